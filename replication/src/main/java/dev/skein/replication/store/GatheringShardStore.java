@@ -1,8 +1,8 @@
 package dev.skein.replication.store;
 
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +24,12 @@ final class GatheringShardStore implements ShardStore {
     /** Rows are given on at the first write after this long, so that a crash leaves seconds of a log to replay and not minutes. */
     static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
+    /** Rows are given on after so many writes: whoever does that holds the shard up, some microseconds for each row. */
+    static final int WRITES_ENOUGH = 64;
+
+    /** But not before there are so many other rows for each changing one, because those are stored again each time. */
+    static final int ROWS_PER_CHANGING = 3;
+
     /** Stands for a row that is to be removed. */
     private static final byte[] REMOVED = new byte[0];
 
@@ -31,10 +37,12 @@ final class GatheringShardStore implements ShardStore {
     private final LongSupplier bytesMax;
     private final LongSupplier nanoTime;
 
-    // Guarded by `this`.
-    private final Map<RowKey, byte[]> rows = new HashMap<>();
-    private final Map<RowKey, ChangingRow> changing = new HashMap<>();
+    // Guarded by `this`. In the order in which they came, which is much like that of their keys and of their places in
+    // memory.
+    private final Map<RowKey, byte[]> rows = new LinkedHashMap<>();
+    private final Map<RowKey, ChangingRow> changing = new LinkedHashMap<>();
     private long gathering = 1;
+    private long writes;
     private long bytes;
     private long sinceNanos;
 
@@ -55,7 +63,9 @@ final class GatheringShardStore implements ShardStore {
         long now = nanoTime.getAsLong();
         sinceNanos = isEmpty() ? now : sinceNanos;
         changes.forEach(this::gather, this::gather);
-        if (bytes >= bytesMax.getAsLong() || now - sinceNanos > AGE_NANOS_MAX) {
+        writes++;
+        boolean enough = writes >= WRITES_ENOUGH && rows.size() >= ROWS_PER_CHANGING * changing.size();
+        if (enough || bytes >= bytesMax.getAsLong() || now - sinceNanos > AGE_NANOS_MAX) {
             flush();
         }
     }
@@ -79,14 +89,11 @@ final class GatheringShardStore implements ShardStore {
         if (isEmpty()) {
             return;
         }
-        List<RowKey> keys = new ArrayList<>(rows.size() + changing.size());
-        keys.addAll(rows.keySet());
-        keys.addAll(changing.keySet());
-        Collections.sort(keys);
-        store.write(change -> keys.forEach(key -> {
-            byte[] value = gathered(key);
-            change.accept(key.bytes, value == REMOVED ? null : value);
-        }));
+        List<Row> all = new ArrayList<>(rows.size() + changing.size());
+        changing.forEach((key, row) -> all.add(new Row(key.bytes, row.value())));
+        rows.forEach((key, value) -> all.add(new Row(key.bytes, value == REMOVED ? null : value)));
+        all.sort((one, other) -> Arrays.compareUnsigned(one.key, other.key));
+        store.write(change -> all.forEach(row -> change.accept(row.key, row.value)));
         forget();
     }
 
@@ -146,6 +153,10 @@ final class GatheringShardStore implements ShardStore {
         rows.clear();
         changing.clear();
         gathering++;
+        writes = 0;
         bytes = 0;
     }
+
+    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+    private record Row(byte[] key, byte @Nullable [] value) {}
 }

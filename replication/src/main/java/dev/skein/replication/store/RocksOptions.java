@@ -4,6 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.CompactionOptionsUniversal;
+import org.rocksdb.CompactionStopStyle;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.InfoLogLevel;
@@ -28,10 +30,18 @@ final class RocksOptions implements AutoCloseable {
     private static final long BLOCK_CACHE_BYTES = 8L << 20;
 
     /**
-     * Sorted runs that are merged together. The more, the less often a row is written again, and the more runs a read looks through. With 8 in place of 4, and without LZ4,
-     * compaction took 3.6 in place of 8.4 % of the processor time of a cluster that takes 300,000 messages a second.
+     * Sorted runs of about one size that are merged together. The more, the less often a row is written again, and the more runs a read looks through.
      */
-    private static final int RUNS_MERGED = 8;
+    private static final int RUNS_MERGED = 6;
+
+    /** Sizes count as alike up to this difference, in percent. Left to itself RocksDB compares with the sum of those before, and takes large runs along with small ones. */
+    private static final int SIZES_ALIKE_PERCENT = 200;
+
+    /**
+     * Sorted runs from which on some are merged. When none are alike RocksDB merges the newest whatever their sizes, the same rows after each write buffer; so there
+     * is room for several sizes.
+     */
+    private static final int RUNS_MAX = 20;
 
     private static final int OPEN_FILES_MAX = 128;
     private static final int BACKGROUND_JOBS = 2;
@@ -66,9 +76,15 @@ final class RocksOptions implements AutoCloseable {
                 .setEnableWriteThreadAdaptiveYield(false)
                 // The index is a twentieth of the log and less: half of that isn't worth the processor time.
                 .setCompressionType(CompressionType.NO_COMPRESSION)
-                .setLevelZeroFileNumCompactionTrigger(RUNS_MERGED)
+                .setLevelZeroFileNumCompactionTrigger(RUNS_MAX)
+                .setLevelZeroSlowdownWritesTrigger(2 * RUNS_MAX)
+                .setLevelZeroStopWritesTrigger(3 * RUNS_MAX)
                 // The index is written far more than it is read: fewer times over, at the price of room on disk.
                 .setCompactionStyle(CompactionStyle.UNIVERSAL)
+                .setCompactionOptionsUniversal(keep(new CompactionOptionsUniversal())
+                        .setStopStyle(CompactionStopStyle.CompactionStopStyleSimilarSize)
+                        .setMinMergeWidth(RUNS_MERGED)
+                        .setSizeRatio(SIZES_ALIKE_PERCENT))
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setMaxOpenFiles(OPEN_FILES_MAX)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)

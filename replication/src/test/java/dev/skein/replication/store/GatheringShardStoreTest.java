@@ -44,11 +44,11 @@ final class GatheringShardStoreTest extends ShardStoreContract {
 
     @Test
     void gathersALimitedNumberOfBytes() {
-        int rows = BYTES_MAX / (4 + 1 + GatheringShardStore.ROW_BYTES) + 1;
+        int rows = BYTES_MAX / (4 + 1_000 + GatheringShardStore.ROW_BYTES) + 1;
         for (int i = 0; i < rows; i++) {
             assertEquals(0, stored());
             byte[] key = ByteBuffer.allocate(4).putInt(i).array();
-            store.write(change -> change.accept(key, new byte[1]));
+            store.write(change -> change.accept(key, new byte[1_000]));
         }
         assertEquals(rows, stored());
         store.write(change -> change.accept(new byte[1], new byte[BYTES_MAX]));
@@ -56,9 +56,31 @@ final class GatheringShardStoreTest extends ShardStoreContract {
     }
 
     @Test
+    void givesRowsOnAfterSomeWrites() {
+        for (int i = 0; i < 2 * GatheringShardStore.WRITES_ENOUGH + 1; i++) {
+            assertEquals(i - i % GatheringShardStore.WRITES_ENOUGH, stored());
+            write("row" + i, "1");
+        }
+    }
+
+    @Test
+    void manyChangingRowsWaitForMoreOfTheOthers() {
+        int changing = GatheringShardStore.WRITES_ENOUGH;
+        for (int i = 0; i < changing; i++) {
+            store.write(new CountingRow("head" + i));
+        }
+        int rows = changing * GatheringShardStore.ROWS_PER_CHANGING;
+        for (int i = 0; i < rows; i++) {
+            assertEquals(0, stored());
+            write("row" + i, "1");
+        }
+        assertEquals(changing + rows, stored());
+    }
+
+    @Test
     void aRowThatChangesAllTheTimeCountsOnce() {
-        for (int i = 0; i < BYTES_MAX / 100; i++) {
-            write("a", "x".repeat(200));
+        for (int i = 0; i < 10; i++) {
+            write("a", "x".repeat(BYTES_MAX / 2));
         }
         assertEquals(0, stored());
     }
