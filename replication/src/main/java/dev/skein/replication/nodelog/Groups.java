@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * All groups of the log by number, and the replay of frames into them. Numbers are never used twice. Changed by the writer thread
@@ -17,6 +18,10 @@ final class Groups {
 
     private final Segments segments;
     private final Map<Integer, GroupIndex> byNumber = new TreeMap<>();
+
+    /** Asked with each request of a leader, so without the monitor. */
+    private final Map<String, GroupIndex> byName = new ConcurrentHashMap<>();
+
     private int nextNumber = 1;
 
     Groups(Segments segments) {
@@ -27,10 +32,8 @@ final class Groups {
         return new ArrayList<>(byNumber.values());
     }
 
-    synchronized Optional<GroupIndex> find(String name) {
-        return byNumber.values().stream()
-                .filter(group -> group.name().equals(name))
-                .findFirst();
+    Optional<GroupIndex> find(String name) {
+        return Optional.ofNullable(byName.get(name));
     }
 
     synchronized Optional<GroupIndex> find(int number) {
@@ -47,12 +50,14 @@ final class Groups {
         }
         nextNumber = number + 1;
         GroupIndex group = new GroupIndex(number, name, segments);
-        byNumber.put(number, group);
+        put(group);
         return group;
     }
 
     synchronized void drop(int number) {
-        require(number).forget();
+        GroupIndex group = require(number);
+        byName.remove(group.name());
+        group.forget();
         byNumber.remove(number);
     }
 
@@ -94,7 +99,12 @@ final class Groups {
         if (known || find(group.name()).isPresent()) {
             throw new IllegalStateException("a checkpoint with group " + group.number() + " named " + group.name());
         }
+        put(group);
+    }
+
+    private void put(GroupIndex group) {
         byNumber.put(group.number(), group);
+        byName.put(group.name(), group);
     }
 
     /** Does what a frame says, exactly as when it was written. */
