@@ -59,16 +59,11 @@ public record ChannelName(String namespace, String name) {
         return c >= 'a' && c <= 'z';
     }
 
-    /**
-     * Whether what follows in a text is a valid name, as far as that can be told at a glance: most names are ASCII. False says nothing.
-     *
-     * @param from where the name begins
-     */
-    public static boolean isPlain(String text, int from) {
-        int length = text.length() - from;
-        boolean plain = length > 0 && length <= NAME_BYTES_MAX;
-        for (int i = from; plain && i < text.length(); i++) {
-            char c = text.charAt(i);
+    /** Whether a name is valid, as far as that can be told at a glance: most names are ASCII. False says nothing. */
+    private static boolean isPlain(String name) {
+        boolean plain = !name.isEmpty() && name.length() <= NAME_BYTES_MAX;
+        for (int i = 0; plain && i < name.length(); i++) {
+            char c = name.charAt(i);
             plain = c >= ' ' && c <= '~';
         }
         return plain;
@@ -85,7 +80,7 @@ public record ChannelName(String namespace, String name) {
     }
 
     private static void checkName(String name) {
-        boolean valid = isPlain(name, 0)
+        boolean valid = isPlain(name)
                 || !name.isEmpty()
                         && name.length() <= NAME_BYTES_MAX
                         && name.codePoints().noneMatch(ChannelName::isForbidden)

@@ -1,6 +1,5 @@
 package dev.skein.wire;
 
-import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
@@ -19,17 +18,27 @@ public final class ChannelHash {
      * @return 0 to {@code shards - 1}
      */
     public static int shardOf(String fullName, int shards) {
+        return shardOf(ChannelKey.of(fullName).checksum(), shards);
+    }
+
+    /** The same for whoever has the name's {@link #checksum} already. */
+    public static int shardOf(int checksum, int shards) {
         if (shards < 1) {
             throw new IllegalArgumentException("shards: " + shards + " (expected: at least 1)");
         }
-        CRC32C crc = new CRC32C();
-        crc.update(fullName.getBytes(StandardCharsets.UTF_8));
-        int h = (int) crc.getValue();
+        int h = checksum;
         h ^= h >>> 16;
         h *= 0x85ebca6b;
         h ^= h >>> 13;
         h *= 0xc2b2ae35;
         h ^= h >>> 16;
         return Integer.remainderUnsigned(h, shards);
+    }
+
+    /** CRC32C of a full name in UTF-8, which is a part of an array, from inclusive to exclusive. */
+    public static int checksum(byte[] array, int from, int to) {
+        CRC32C crc = new CRC32C();
+        crc.update(array, from, to - from);
+        return (int) crc.getValue();
     }
 }

@@ -27,7 +27,9 @@ public final class SectionView {
     private boolean ephemeral;
 
     private int parts;
-    private String[] channels = new String[1];
+
+    /** Where the name of each part's channel begins and ends, in turn. */
+    private int[] names = new int[2];
 
     /** Ordinal of the first message of each part, and at the end the number of messages. */
     private int[] firsts = new int[2];
@@ -94,8 +96,15 @@ public final class SectionView {
         return parts;
     }
 
+    /** A part's channel, decoded with each call; what is no UTF-8 becomes U+FFFD. */
     public String channel(int part) {
-        return channels[part];
+        int from = names[2 * part];
+        return new String(range.array(), from, names[2 * part + 1] - from, StandardCharsets.UTF_8);
+    }
+
+    /** The same without decoding or copying it. */
+    public ChannelKey channelKey(int part) {
+        return ChannelKey.of(range.array(), names[2 * part], names[2 * part + 1]);
     }
 
     /** Ordinal of a part's first message; of {@code parts()}: the number of all messages. */
@@ -179,12 +188,12 @@ public final class SectionView {
     }
 
     private void part(WireReader in) throws InvalidProtocolBufferException {
-        if (parts == channels.length) {
-            channels = Arrays.copyOf(channels, parts * 4);
+        if (2 * parts == names.length) {
+            names = Arrays.copyOf(names, names.length * 4);
             firsts = Arrays.copyOf(firsts, parts * 4 + 1);
         }
         firsts[parts] = messages;
-        String channel = "";
+
         for (int tag = in.tag(); tag != 0; tag = in.tag()) {
             int field = WireFormat.getTagFieldNumber(tag);
             boolean string = WireFormat.getTagWireType(tag) == STRING;
@@ -193,12 +202,13 @@ public final class SectionView {
                 message(in.position() - length, in.position());
             } else if (string && field == SectionChannel.CHANNEL_FIELD_NUMBER) {
                 int length = in.length();
-                channel = new String(range.array(), in.position() - length, length, StandardCharsets.UTF_8);
+                names[2 * parts] = in.position() - length;
+                names[2 * parts + 1] = in.position();
             } else {
                 in.skip(tag);
             }
         }
-        channels[parts++] = channel;
+        parts++;
     }
 
     private void message(int from, int to) {

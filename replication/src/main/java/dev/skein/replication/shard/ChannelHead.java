@@ -1,6 +1,7 @@
 package dev.skein.replication.shard;
 
 import dev.skein.replication.store.ChangingRow;
+import dev.skein.wire.ChannelKey;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A channel's counters, and the newest part of its index: a row that changes with each entry that has messages for the channel. Owned by the apply thread; readers make their
  * own from the row.
  */
-final class ChannelHead extends RecentRow<String> implements ChangingRow {
+final class ChannelHead extends RecentRow<ChannelKey> implements ChangingRow {
 
     /** What a row takes besides {@link #open}, mostly less. */
     private static final int NUMBERS_BYTES = 40;
@@ -40,7 +41,7 @@ final class ChannelHead extends RecentRow<String> implements ChangingRow {
     @Nullable
     Deque<Run> oldest;
 
-    // As of the last write. The runs' bytes are only added to: what belonged to them then stays.
+    // As of the last write. A block's bytes are only added to until it is closed.
     private long writtenLastSerial;
     private long writtenFirstSerial;
     private long writtenBytes;
@@ -74,13 +75,13 @@ final class ChannelHead extends RecentRow<String> implements ChangingRow {
     }
 
     @Override
-    boolean isOf(String channel) {
+    boolean isOf(ChannelKey channel) {
         return Keys.isHeadOf(key, channel);
     }
 
     @Override
     int touch() {
-        return hash + key[0] + open.lastByte();
+        return (int) (lastSerial + writtenBytes) + key[key.length - 1] + open.lastByte();
     }
 
     @Override
@@ -117,7 +118,7 @@ final class ChannelHead extends RecentRow<String> implements ChangingRow {
     }
 
     @Override
-    public byte[] value() {
+    public synchronized byte[] value() {
         return new RowWriter(size())
                 .number(writtenLastSerial)
                 .number(writtenFirstSerial)
@@ -127,6 +128,19 @@ final class ChannelHead extends RecentRow<String> implements ChangingRow {
                 .number(writtenOpen)
                 .bytes(writtenRuns, 0, writtenRunsSize)
                 .done();
+    }
+
+    /**
+     * Ends the block that grows and returns its row. The next block takes over its memory, so what was last written is read from the row from now on;
+     * under the lock, because {@link #value} may be reading it.
+     */
+    synchronized byte[] closeBlock() {
+        byte[] row = open.row();
+        if (writtenRuns == open.bytes()) {
+            writtenRuns = row;
+        }
+        open.next(lastSerial + 1);
+        return row;
     }
 
     boolean isEmpty() {

@@ -1,6 +1,6 @@
 package dev.skein.replication.shard;
 
-import dev.skein.wire.SectionView;
+import dev.skein.wire.ChannelKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,7 +33,7 @@ final class ChannelTable {
 
     private final PendingWrites writes;
     private final Progress progress;
-    private final RecentRows<String, ChannelHead> heads = new RecentRows<>(ChannelTable::recentMax, this::stored);
+    private final RecentRows<ChannelKey, ChannelHead> heads = new RecentRows<>(ChannelTable::recentMax, this::stored);
 
     /** The entry's runs, one for each channel. */
     private final List<RunBuilder> ofEntry = new ArrayList<>();
@@ -50,17 +50,18 @@ final class ChannelTable {
 
     /** The channel's head; an empty one when it has had no message. */
     ChannelHead head(String channel) {
-        return heads.get(channel);
+        return heads.get(ChannelKey.of(channel));
     }
 
-    private ChannelHead stored(String channel) {
+    private ChannelHead stored(ChannelKey key) {
+        String channel = key.toString();
         return ChannelHead.read(channel, writes.get(Keys.head(channel)));
     }
 
     /** The heads of a section's channels, by part. */
-    ChannelHead[] heads(SectionView section) {
-        ChannelHead[] found = new ChannelHead[section.parts()];
-        heads.getAll(section::channel, found);
+    ChannelHead[] heads(ChannelKey[] channels) {
+        ChannelHead[] found = new ChannelHead[channels.length];
+        heads.getAll(channels, found);
         return found;
     }
 
@@ -144,8 +145,8 @@ final class ChannelTable {
         ChannelHead head = run.head;
         run.addTo(head.open, progress.index, progress.logTime);
         if (head.open.isFull()) {
-            writes.append(Keys.run(head.channel(), head.open.firstSerial()), head.open.row());
-            head.open.next(head.lastSerial + 1);
+            byte[] key = Keys.run(head.key(), head.open.firstSerial());
+            writes.append(key, head.closeBlock());
         }
     }
 

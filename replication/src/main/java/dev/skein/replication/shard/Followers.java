@@ -2,6 +2,7 @@ package dev.skein.replication.shard;
 
 import dev.skein.replication.TailBatch;
 import dev.skein.replication.TailMessage;
+import dev.skein.wire.ChannelKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Followers {
 
-    private final Map<String, List<Follower>> byChannel = new ConcurrentHashMap<>();
+    private final Map<ChannelKey, List<Follower>> byChannel = new ConcurrentHashMap<>();
 
     /** Hold it to make a batch visible and to start a following. */
     Object lock() {
@@ -23,12 +24,12 @@ final class Followers {
     }
 
     synchronized void add(Follower follower) {
-        byChannel.merge(follower.channel, List.of(follower), Followers::joined);
+        byChannel.merge(ChannelKey.of(follower.channel), List.of(follower), Followers::joined);
     }
 
     /** Without the lock, which may be held for as long as the store takes to write: event loops call this. */
     void remove(Follower follower) {
-        byChannel.computeIfPresent(follower.channel, (channel, all) -> {
+        byChannel.computeIfPresent(ChannelKey.of(follower.channel), (channel, all) -> {
             List<Follower> rest =
                     all.stream().filter(other -> other != follower).toList();
             return rest.isEmpty() ? null : rest;
@@ -40,13 +41,14 @@ final class Followers {
         if (byChannel.isEmpty()) {
             return List.of();
         }
-        Map<String, Delivery> deliveries = new LinkedHashMap<>();
+        Map<ChannelKey, Delivery> deliveries = new LinkedHashMap<>();
         for (TailSlice slice : slices) {
             List<Follower> followers = byChannel.get(slice.channel());
             if (followers != null) {
                 deliveries
                         .computeIfAbsent(
-                                slice.channel(), channel -> new Delivery(channel, new ArrayList<>(), followers))
+                                slice.channel(),
+                                channel -> new Delivery(channel.toString(), new ArrayList<>(), followers))
                         .slices
                         .add(slice);
             }

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard;
 
 import com.google.protobuf.ByteString;
+import dev.skein.wire.ChannelKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -78,6 +79,13 @@ final class Keys {
     /** Of the block that starts with a serial. */
     static byte[] run(String channel, long firstSerial) {
         return named(RUNS, channel, Long.BYTES).putLong(firstSerial).array();
+    }
+
+    /** The same of the channel with this key of {@link #HEADS}. */
+    static byte[] run(byte[] head, long firstSerial) {
+        byte[] key = Arrays.copyOf(head, head.length + Long.BYTES);
+        key[0] = RUNS;
+        return ByteBuffer.wrap(key).putLong(head.length, firstSerial).array();
     }
 
     /** Past the last block of a channel. */
@@ -215,17 +223,8 @@ final class Keys {
     }
 
     /** Whether a key of {@link #HEADS} is this channel's. */
-    static boolean isHeadOf(byte[] key, String channel) {
-        int bytes = key.length - HEAD_NAME_AT - 1;
-        if (channel.length() != bytes) {
-            return channel.length() < bytes && headChannel(key).equals(channel);
-        }
-        for (int i = 0; i < bytes; i++) {
-            if (channel.charAt(i) != key[HEAD_NAME_AT + i]) {
-                return false;
-            }
-        }
-        return true;
+    static boolean isHeadOf(byte[] key, ChannelKey channel) {
+        return channel.isAt(key, HEAD_NAME_AT, key.length - 1);
     }
 
     /** Producer of a {@link #PRODUCER_CHECKS} key. */

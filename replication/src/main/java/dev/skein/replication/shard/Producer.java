@@ -12,7 +12,7 @@ final class Producer extends RecentRow<ByteString> {
     long last;
     /** Log time of the last section taken. */
     long lastTime;
-    /** No remembered section starts below this sequence. */
+    /** Where the first remembered section starts. */
     long rememberedFrom = 1;
     /** Time in the key of the producer's one row in {@link Keys#PRODUCER_CHECKS}. */
     long checkTime;

@@ -23,8 +23,8 @@ final class ProducerTable {
 
     private static final int RECENT_MAX = 256;
 
-    /** Rows are removed once this many sequences too many have gathered: one scan pays for many sections. */
-    private static final int SURPLUS_MAX = Limits.PRODUCER_SEQUENCES_REMEMBERED;
+    /** Rows are removed once this many sequences too many have gathered. Each may be a row, and the entry that removes them waits for all. */
+    static final int SURPLUS_MAX = 64;
 
     /** Silent producers looked at per entry, so that none takes long. */
     private static final int CHECKS_PER_ENTRY = 4;
@@ -70,14 +70,12 @@ final class ProducerTable {
         }
         RememberedSection remembered = RememberedSection.of(section, from, marks, publication);
         writes.put(Keys.sequence(id, remembered.first()), remembered.row());
-        if (producer.sections.areKnown()) {
-            producer.sections.add(remembered.first());
-        }
+        producer.sections.add(remembered.first());
         producer.last = remembered.last();
         producer.lastTime = progress.logTime;
         producers.changed(producer);
         if (producer.last - producer.rememberedFrom > Limits.PRODUCER_SEQUENCES_REMEMBERED + SURPLUS_MAX) {
-            removeSurplus(id, producer);
+            removeSections(producer, producer.last - Limits.PRODUCER_SEQUENCES_REMEMBERED);
         }
     }
 
@@ -145,8 +143,9 @@ final class ProducerTable {
 
     private RememberedSection remembered(ByteString id, Producer producer, long sequence) {
         long start = producer.sections.startOf(sequence);
-        RememberedSection section =
-                start < 0 ? lookUp(id, sequence) : read(start, writes.get(Keys.sequence(id, start)));
+        RememberedSection section = start == SectionStarts.UNKNOWN
+                ? lookUp(id, sequence)
+                : read(start, writes.get(Keys.sequence(id, start)));
         if (section == null || sequence > section.last()) {
             throw new StateBrokenException("sequence " + sequence + " should be remembered but isn't");
         }
@@ -182,12 +181,11 @@ final class ProducerTable {
             writes.put(Keys.producerCheck(producer.checkTime, id), new byte[0]);
             nextCheckTime = Math.min(nextCheckTime, producer.checkTime + Limits.PRODUCER_IDLE_MS_MAX + 1);
         } else {
-            removeSections(id, producer, Long.MAX_VALUE);
+            removeSections(producer, producer.last);
         }
         producer.last = 0;
         producer.rememberedFrom = 1;
-        producer.sections.forget();
-        producer.sections.known();
+
         return producer;
     }
 
@@ -205,38 +203,36 @@ final class ProducerTable {
             producers.changed(producer);
             return;
         }
-        removeSections(id, producer, Long.MAX_VALUE);
+        removeSections(producer, producer.last);
         producers.remove(id);
         writes.remove(Keys.producer(id));
     }
 
-    private void removeSurplus(ByteString id, Producer producer) {
-        producer.rememberedFrom = removeSections(id, producer, producer.last - Limits.PRODUCER_SEQUENCES_REMEMBERED);
-    }
-
-    /** Removes the sections that end at or before a sequence; returns where the first one left starts. */
-    private long removeSections(ByteString id, Producer producer, long upTo) {
-        return producer.sections.areKnown()
-                ? producer.sections.removeUpTo(upTo, producer.last, first -> writes.remove(Keys.sequence(id, first)))
-                : lookUpAndRemove(id, producer, upTo);
-    }
-
-    /** Looks from the first section that is there: the store would walk over every row that was ever removed before it. */
-    private long lookUpAndRemove(ByteString id, Producer producer, long upTo) {
-        long firstLeft = 0;
-        byte[] from = Keys.sequence(id, producer.rememberedFrom);
-        producer.sections.known();
-        try (Cursor rows = writes.ascending(from, Keys.sequence(id, Long.MAX_VALUE))) {
-            while (producer.sections.areKnown() && rows.next()) {
-                long first = Keys.lastNumber(rows.key());
-                if (firstLeft == 0 && RememberedSection.end(first, rows.value()) - 1 <= upTo) {
-                    writes.remove(rows.key());
-                } else {
-                    firstLeft = firstLeft == 0 ? first : firstLeft;
-                    producer.sections.add(first);
-                }
+    /** Removes the sections that end at or before a sequence. */
+    private void removeSections(Producer producer, long upTo) {
+        while (producer.rememberedFrom <= upTo) {
+            long next = endOfFirst(producer);
+            if (next - 1 > upTo) {
+                break;
             }
+            writes.remove(Keys.sequence(producer.id, producer.rememberedFrom));
+            producer.rememberedFrom = next;
         }
-        return Math.max(firstLeft, 1);
+        producer.sections.removeBelow(producer.rememberedFrom);
+    }
+
+    /** One after the first remembered section's last sequence. Never by a cursor, for which the store would write all that it has gathered. */
+    private long endOfFirst(Producer producer) {
+        long first = producer.rememberedFrom;
+        long known = producer.sections.startAfter(first);
+        if (known != SectionStarts.UNKNOWN) {
+            return known;
+        }
+        byte[] row = writes.get(Keys.sequence(producer.id, first));
+        long end = row == null ? first : RememberedSection.end(first, row);
+        if (end == first) {
+            throw new StateBrokenException("sequence " + first + " should be remembered but isn't");
+        }
+        return end;
     }
 }

@@ -3,9 +3,6 @@ package dev.skein.replication.shard;
 /** A decoded row with what {@link RecentRows} note of it, so that finding it touches little else. */
 abstract class RecentRow<K> {
 
-    /** Of the key. */
-    int hash;
-
     /** Since it was last looked at whether to let it go. */
     boolean used;
 
@@ -17,6 +14,6 @@ abstract class RecentRow<K> {
 
     /** Reads what whoever looks the row up will need of it, so that it is in the processor's caches then; the result means nothing. */
     int touch() {
-        return hash;
+        return 0;
     }
 }

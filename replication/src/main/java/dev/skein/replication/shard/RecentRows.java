@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +26,9 @@ final class RecentRows<K, V extends RecentRow<K>> {
 
     /** At most half full; a row is in the first free slot from its own on. */
     private @Nullable V[] slots = slots(SLOTS_MIN);
+
+    /** Of the rows' keys, slot by slot: rows that are only in the way aren't fetched. */
+    private int[] hashes = new int[SLOTS_MIN];
 
     private int size;
 
@@ -55,8 +57,7 @@ final class RecentRows<K, V extends RecentRow<K>> {
         V row = slots[slot];
         if (row == null) {
             row = load.apply(key);
-            row.hash = hash;
-            add(row);
+            add(row, hash);
         }
         row.used = true;
         return row;
@@ -67,16 +68,36 @@ final class RecentRows<K, V extends RecentRow<K>> {
      *
      * @param found the rows, as many as keys
      */
-    void getAll(IntFunction<K> keys, V[] found) {
-        for (int i = 0; i < found.length; i++) {
-            found[i] = slots[home(keys.apply(i).hashCode() * SPREAD)];
+    void getAll(K[] keys, V[] found) {
+        int[] wanted = new int[keys.length];
+        for (int i = 0; i < keys.length; i++) {
+            wanted[i] = keys[i].hashCode() * SPREAD;
         }
-        for (V row : found) {
-            touched += row == null ? 0 : row.touch();
+        fetchAhead(wanted, found);
+        for (int i = 0; i < keys.length; i++) {
+            V likely = found[i];
+            if (likely != null && likely.isOf(keys[i])) {
+                likely.used = true;
+            } else {
+                found[i] = get(keys[i]);
+            }
         }
-        for (int i = 0; i < found.length; i++) {
-            found[i] = get(keys.apply(i));
+    }
+
+    /** Finds the first row of each hash. One short loop for each step on the way: the processor runs ahead by only so many instructions. */
+    private void fetchAhead(int[] wanted, @Nullable V[] likely) {
+        int sum = 0;
+        for (int hash : wanted) {
+            int slot = home(hash);
+            sum += hashes[slot] + (slots[slot] == null ? 0 : 1);
         }
+        for (int i = 0; i < wanted.length; i++) {
+            likely[i] = slots[withHash(wanted[i], home(wanted[i]))];
+        }
+        for (V row : likely) {
+            sum += row == null ? 0 : row.touch();
+        }
+        touched += sum;
     }
 
     /** A row was changed that was looked up since the last call of {@link #trim}. */
@@ -110,34 +131,44 @@ final class RecentRows<K, V extends RecentRow<K>> {
 
     /** Where a row is, or the free slot that shows that it isn't here. */
     private int find(K key, int hash) {
-        int slot = home(hash);
-        V row = slots[slot];
-        while (row != null && (row.hash != hash || !row.isOf(key))) {
-            slot = after(slot);
-            row = slots[slot];
+        int slot = withHash(hash, home(hash));
+        while (slots[slot] != null && !slots[slot].isOf(key)) {
+            slot = withHash(hash, after(slot));
         }
         return slot;
     }
 
-    private void add(V row) {
+    /** The first slot from this one on that is free or has a row of this hash. */
+    private int withHash(int hash, int from) {
+        int slot = from;
+        while (hashes[slot] != hash && slots[slot] != null) {
+            slot = after(slot);
+        }
+        return slot;
+    }
+
+    private void add(V row, int hash) {
         if (2 * ++size > slots.length) {
             V[] before = slots;
+            int[] hashesBefore = hashes;
             slots = slots(2 * before.length);
-            for (V each : before) {
-                if (each != null) {
-                    put(each);
+            hashes = new int[slots.length];
+            for (int i = 0; i < before.length; i++) {
+                if (before[i] != null) {
+                    put(before[i], hashesBefore[i]);
                 }
             }
         }
-        put(row);
+        put(row, hash);
     }
 
-    private void put(V row) {
-        int slot = home(row.hash);
+    private void put(V row, int hash) {
+        int slot = home(hash);
         while (slots[slot] != null) {
             slot = after(slot);
         }
         slots[slot] = row;
+        hashes[slot] = hash;
     }
 
     /** Lets rows go that were not changed: round and round, and who was used since the last time is spared once. */
@@ -160,8 +191,9 @@ final class RecentRows<K, V extends RecentRow<K>> {
     private void removeAt(int slot) {
         int free = slot;
         for (int next = after(free); slots[next] != null; next = after(next)) {
-            if (distance(home(slots[next].hash), next) >= distance(free, next)) {
+            if (distance(home(hashes[next]), next) >= distance(free, next)) {
                 slots[free] = slots[next];
+                hashes[free] = hashes[next];
                 free = next;
             }
         }
@@ -170,7 +202,7 @@ final class RecentRows<K, V extends RecentRow<K>> {
     }
 
     private int home(int hash) {
-        return hash >>> Integer.numberOfLeadingZeros(slots.length) + 1;
+        return (int) (Integer.toUnsignedLong(hash) * slots.length >>> Integer.SIZE);
     }
 
     private int after(int slot) {

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard;
 
 import dev.skein.replication.store.Cursor;
+import java.util.List;
 
 /**
  * Takes messages away, whole runs from the oldest on. By count and bytes: when their channel gets a message, and so that at least
@@ -28,8 +29,14 @@ final class Retention {
         this.channels = channels;
     }
 
-    /** By count and bytes, on a channel that just got messages. */
-    void enforce(ChannelHead head) {
+    /** By count and bytes, on the channels that just got messages. */
+    void enforce(List<ChannelHead> heads) {
+        if (limitsChannels()) {
+            heads.forEach(this::enforce);
+        }
+    }
+
+    private void enforce(ChannelHead head) {
         for (int i = 0; i < RUNS_PER_CHANNEL_AND_ENTRY && isOverLimit(head); i++) {
             if (!isSurplus(head, channels.oldest(head))) {
                 return;
@@ -73,7 +80,7 @@ final class Retention {
      * Each entry is looked at again whenever it has got twice as old; so all replicas look at the same ones, and nothing has to be remembered for it.
      */
     void glean() {
-        if (messagesMax() == 0 && bytesMax() == 0) {
+        if (!limitsChannels()) {
             return;
         }
         for (long age = AGE_MIN; progress.index - age >= progress.trimmedBelow; age *= 2) {
@@ -122,6 +129,10 @@ final class Retention {
 
     private static boolean isOver(long amount, long max) {
         return max > 0 && amount > max;
+    }
+
+    private boolean limitsChannels() {
+        return messagesMax() != 0 || bytesMax() != 0;
     }
 
     private long messagesMax() {

@@ -8,6 +8,7 @@ import java.util.Arrays;
 class RowWriter {
 
     private static final int BYTES = 64;
+    private static final int NUMBER_BYTES_MAX = 10;
 
     private byte[] bytes;
     private int size;
@@ -22,27 +23,29 @@ class RowWriter {
     }
 
     RowWriter number(long value) {
+        reserve(NUMBER_BYTES_MAX);
+        byte[] to = bytes;
+        int at = size;
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
-            put((byte) (rest | 0x80));
+            to[at++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
-        put((byte) rest);
+        to[at] = (byte) rest;
+        size = at + 1;
         return this;
     }
 
     /** Always 8 bytes: for digests and epochs, which are large anyway. */
     RowWriter fixed(long value) {
-        for (int shift = 56; shift >= 0; shift -= 8) {
-            put((byte) (value >>> shift));
-        }
-        return this;
+        return fixed((int) (value >>> Integer.SIZE)).fixed((int) value);
     }
 
     /** Always 4 bytes: for checksums. */
     RowWriter fixed(int value) {
+        reserve(Integer.BYTES);
         for (int shift = 24; shift >= 0; shift -= 8) {
-            put((byte) (value >>> shift));
+            bytes[size++] = (byte) (value >>> shift);
         }
         return this;
     }
@@ -77,9 +80,11 @@ class RowWriter {
         return this;
     }
 
-    /** Begins another row of about so many bytes. Whoever has the bytes of the last one keeps them. */
-    void renew(int ofBytes) {
-        bytes = new byte[ofBytes];
+    /** Begins another row, over the last one unless that has taken more memory than so many bytes. */
+    void clear(int keptBytesMax) {
+        if (bytes.length > keptBytesMax) {
+            bytes = new byte[BYTES];
+        }
         size = 0;
     }
 
@@ -101,14 +106,13 @@ class RowWriter {
         return Arrays.copyOf(bytes, size);
     }
 
-    private void put(byte value) {
-        reserve(1);
-        bytes[size++] = value;
-    }
-
     private void reserve(int more) {
         if (bytes.length - size < more) {
-            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, size + more));
+            grow(more);
         }
+    }
+
+    private void grow(int more) {
+        bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, size + more));
     }
 }

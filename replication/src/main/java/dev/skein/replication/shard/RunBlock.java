@@ -35,9 +35,9 @@ final class RunBlock extends RowWriter {
         this.firstSerial = firstSerial;
     }
 
-    /** Begins the next block: it will most likely take as much room, and has it from the beginning. */
+    /** Begins the next block in the same memory: new memory would live just long enough to be copied by each collection. */
     void next(long nextSerial) {
-        renew(Math.min(size(), BYTES_MAX));
+        clear(2 * BYTES_MAX);
         firstSerial = nextSerial;
         runs = 0;
         index = 0;

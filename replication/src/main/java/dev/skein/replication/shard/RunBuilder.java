@@ -1,58 +1,62 @@
 package dev.skein.replication.shard;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A channel's run of the entry being applied. */
 final class RunBuilder {
-
-    /** Section, ordinal, messages and shard serial of a {@link Slice}. */
-    private static final int NUMBERS = 4;
 
     final ChannelHead head;
     final long firstSerial;
     private int count;
     private long bytes;
 
-    /** The slices' numbers, one slice after the other; nearly always there is one. */
-    private long[] slices = new long[NUMBERS];
+    /** The slices before the last one; nearly always there are none. */
+    private @Nullable List<Slice> earlier;
 
-    private int end;
+    // The last slice.
+    private int section;
+    private int ordinal;
+    private int messages;
+    private long shardSerial;
 
     RunBuilder(ChannelHead head) {
         this.head = head;
         this.firstSerial = head.lastSerial + 1;
     }
 
-    void add(int section, int ordinal, int messageBytes, long shardSerial) {
+    void add(int ofSection, int ofOrdinal, int messageBytes, long ofShardSerial) {
+        if (messages == 0
+                || section != ofSection
+                || ordinal + messages != ofOrdinal
+                || shardSerial + messages != ofShardSerial) {
+            begin(ofSection, ofOrdinal, ofShardSerial);
+        }
+        messages++;
         count++;
         bytes += messageBytes;
-        int last = end - NUMBERS;
-        if (last >= 0
-                && slices[last] == section
-                && slices[last + 1] + slices[last + 2] == ordinal
-                && slices[last + 3] + slices[last + 2] == shardSerial) {
-            slices[last + 2]++;
-        } else {
-            begin(section, ordinal, shardSerial);
-        }
     }
 
-    private void begin(int section, int ordinal, long shardSerial) {
-        if (end == slices.length) {
-            slices = Arrays.copyOf(slices, 2 * end);
+    private void begin(int ofSection, int ofOrdinal, long ofShardSerial) {
+        if (messages > 0) {
+            earlier = earlier == null ? new ArrayList<>() : earlier;
+            earlier.add(new Slice(section, ordinal, messages, shardSerial));
         }
-        slices[end] = section;
-        slices[end + 1] = ordinal;
-        slices[end + 2] = 1;
-        slices[end + 3] = shardSerial;
-        end += NUMBERS;
+        section = ofSection;
+        ordinal = ofOrdinal;
+        messages = 0;
+        shardSerial = ofShardSerial;
     }
 
     /** Puts the run at a block's end. */
     void addTo(RunBlock block, long index, long timeMillis) {
-        block.beginRun(index, timeMillis, count, bytes, end / NUMBERS);
-        for (int at = 0; at < end; at += NUMBERS) {
-            block.slice(slices[at], slices[at + 1], slices[at + 2], slices[at + 3]);
+        block.beginRun(index, timeMillis, count, bytes, earlier == null ? 1 : earlier.size() + 1);
+        if (earlier != null) {
+            for (Slice slice : earlier) {
+                block.slice(slice.section(), slice.ordinal(), slice.count(), slice.shardSerial());
+            }
         }
+        block.slice(section, ordinal, messages, shardSerial);
     }
 }

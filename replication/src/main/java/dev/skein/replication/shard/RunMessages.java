@@ -2,13 +2,14 @@ package dev.skein.replication.shard;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
 import org.jspecify.annotations.Nullable;
 
 /** A run's messages, read back from its Raft entry. */
 final class RunMessages {
 
-    private final String channel;
+    private final ChannelKey channel;
     private final Run run;
     private final EntryView entry;
 
@@ -18,7 +19,7 @@ final class RunMessages {
     private int sectionOrdinal;
 
     private RunMessages(String channel, Run run, EntryView entry) {
-        this.channel = channel;
+        this.channel = ChannelKey.of(channel);
         this.run = run;
         this.entry = entry;
     }
@@ -89,7 +90,7 @@ final class RunMessages {
         while (found.first(part + 1) <= ordinal) {
             part++;
         }
-        return found.channel(part).equals(channel);
+        return found.channelKey(part).equals(channel);
     }
 
     private StateBrokenException mismatch(long serial) {

@@ -6,6 +6,7 @@ import dev.skein.proto.client.v1.ReceiptRun;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.wire.ChannelKey;
 import dev.skein.wire.ReceiptRuns;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
@@ -13,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The rules of a publish, in this order: producer sequence, message ids, condition, serials. Whatever was seen before is answered
@@ -52,16 +52,17 @@ final class SectionApplier {
     }
 
     private PublishOutcome decide(SectionView section, int ordinal) {
-        Optional<Error> malformed = SectionShape.malformed(section);
+        ChannelKey[] keys = SectionShape.channels(section);
+        Optional<Error> malformed = SectionShape.malformed(section, keys);
         if (malformed.isPresent()) {
             return new PublishOutcome.Refused(malformed.get());
         }
-        int[] marks = SectionShape.marks(section);
+        int[] marks = SectionShape.marks(section, keys);
         for (int mark : marks) {
             progress.digest.add(mark);
         }
         if (section.producer().isEmpty()) {
-            return outcome(List.of(), publish(section, ordinal, 0));
+            return outcome(List.of(), publish(section, keys, ordinal, 0));
         }
         SequenceVerdict verdict = producers.check(section, marks);
         if (verdict instanceof SequenceVerdict.Refuse refuse) {
@@ -69,18 +70,18 @@ final class SectionApplier {
         }
         if (verdict instanceof SequenceVerdict.Seen seen) {
             return Mutation.DEDUP_BY_CONNECTION.isOn()
-                    ? outcome(List.of(), publish(section, ordinal, 0))
+                    ? outcome(List.of(), publish(section, keys, ordinal, 0))
                     : seen.outcome();
         }
         List<ReceiptRun> seen = ((SequenceVerdict.Fresh) verdict).seen();
         int from = ReceiptRuns.count(seen);
-        Publication publication = publish(section, ordinal, from);
+        Publication publication = publish(section, keys, ordinal, from);
         producers.remember(section, from, marks, publication);
         return outcome(seen, publication);
     }
 
     /** Publishes the messages from {@code from} on. */
-    private Publication publish(SectionView section, int ordinal, int from) {
+    private Publication publish(SectionView section, ChannelKey[] keys, int ordinal, int from) {
         Optional<Error> denial = denial(section, from);
         if (denial.isPresent()) {
             return new Publication.Denied(denial.get());
@@ -89,9 +90,10 @@ final class SectionApplier {
         if (section.ephemeral()) {
             pass(section, from, receipts);
         } else {
-            ChannelHead[] heads = channels.heads(section);
+            ChannelHead[] heads = channels.heads(keys);
+            Storing storing = new Storing(section, ordinal, receipts);
             for (int part = 0; part < heads.length; part++) {
-                store(section, ordinal, part, heads[part], from, receipts);
+                storing.store(keys[part], heads[part], Math.max(from, section.first(part)), section.first(part + 1));
             }
         }
         return new Publication.Taken(receipts.build());
@@ -125,51 +127,16 @@ final class SectionApplier {
         for (int i = from; i < section.messages(); i++) {
             receipts.add(serial, 0, progress.logTime, false);
         }
-        tails.add(new TailSlice(channel, section, from, section.messages() - from, serial, 0, progress.logTime));
-    }
-
-    /** A part's messages from {@code from} on: each gets the original's receipt, or the next serial. */
-    private void store(SectionView section, int ordinal, int part, ChannelHead head, int from, ReceiptRuns receipts) {
-        String channel = section.channel(part);
-        int end = section.first(part + 1);
-        int fresh = Math.max(from, section.first(part));
-        RunBuilder run = null;
-        WireReader reader = section.reader();
-        for (int i = fresh; i < end; i++) {
-            ByteString id = ids.idOf(section, i, reader);
-            Receipt original = id.isEmpty() ? null : ids.find(channel, id);
-            if (original != null) {
-                tell(section, part, run, fresh, i);
-                fresh = i + 1;
-                receipts.add(original.getSerial(), original.getShardSerial(), original.getTimeMs(), true);
-            } else {
-                run = run == null ? channels.run(head) : run;
-                channels.append(run, ordinal, i, section.messageBytes(i));
-                receipts.add(run.head.lastSerial, progress.shardSerial, progress.logTime, false);
-                if (!id.isEmpty()) {
-                    ids.remember(channel, id, run.head.lastSerial);
-                }
-            }
-        }
-        tell(section, part, run, fresh, end);
-    }
-
-    /** Neighbouring messages have just got the channel's last serials. */
-    private void tell(SectionView section, int part, @Nullable RunBuilder run, int from, int to) {
-        int count = to - from;
-        if (run != null && count > 0) {
-            long serial = run.head.lastSerial - count + 1;
-            long shardSerial = progress.shardSerial - count + 1;
-            tails.add(
-                    new TailSlice(section.channel(part), section, from, count, serial, shardSerial, progress.logTime));
-        }
+        tails.add(new TailSlice(
+                section.channelKey(0), section, from, section.messages() - from, serial, 0, progress.logTime));
     }
 
     private int known(SectionView section, int from) {
         int known = 0;
+        String channel = section.channel(0);
         WireReader reader = section.reader();
         for (int i = from; i < section.messages(); i++) {
-            known += ids.find(section.channel(0), ids.idOf(section, i, reader)) != null ? 1 : 0;
+            known += ids.find(channel, ids.idOf(section, i, reader)) != null ? 1 : 0;
         }
         return known;
     }
@@ -209,6 +176,56 @@ final class SectionApplier {
             progress.digest.add(run.getTimeMs() << 1 | (run.getDuplicate() ? 1 : 0));
             for (int i = 0; i < run.getSerialsCount(); i++) {
                 progress.digest.add(run.getSerials(i));
+            }
+        }
+    }
+
+    /** A section whose messages are being stored. */
+    private final class Storing {
+
+        private final SectionView section;
+        private final int ordinal;
+        private final ReceiptRuns receipts;
+        private final WireReader reader;
+
+        Storing(SectionView section, int ordinal, ReceiptRuns receipts) {
+            this.section = section;
+            this.ordinal = ordinal;
+            this.receipts = receipts;
+            this.reader = section.reader();
+        }
+
+        /** Neighbouring messages of one channel: each gets the original's receipt, or the next serial. */
+        void store(ChannelKey channel, ChannelHead head, int from, int to) {
+            int fresh = from;
+            RunBuilder run = null;
+            for (int i = from; i < to; i++) {
+                ByteString id = ids.idOf(section, i, reader);
+                String name = id.isEmpty() ? null : channel.toString();
+                Receipt original = name == null ? null : ids.find(name, id);
+                if (original != null) {
+                    tell(channel, head, fresh, i);
+                    fresh = i + 1;
+                    receipts.add(original.getSerial(), original.getShardSerial(), original.getTimeMs(), true);
+                } else {
+                    run = run == null ? channels.run(head) : run;
+                    channels.append(run, ordinal, i, section.messageBytes(i));
+                    receipts.add(head.lastSerial, progress.shardSerial, progress.logTime, false);
+                    if (name != null) {
+                        ids.remember(name, id, head.lastSerial);
+                    }
+                }
+            }
+            tell(channel, head, fresh, to);
+        }
+
+        /** Neighbouring messages have just got the channel's last serials. */
+        private void tell(ChannelKey channel, ChannelHead head, int from, int to) {
+            int count = to - from;
+            if (count > 0) {
+                long serial = head.lastSerial - count + 1;
+                long shardSerial = progress.shardSerial - count + 1;
+                tails.add(new TailSlice(channel, section, from, count, serial, shardSerial, progress.logTime));
             }
         }
     }

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Limits;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -19,9 +19,18 @@ final class SectionShape {
 
     private SectionShape() {}
 
-    static Optional<Error> malformed(SectionView section) {
+    /** The channels of a section, by part. */
+    static ChannelKey[] channels(SectionView section) {
+        ChannelKey[] channels = new ChannelKey[section.parts()];
+        for (int part = 0; part < channels.length; part++) {
+            channels[part] = section.channelKey(part);
+        }
+        return channels;
+    }
+
+    static Optional<Error> malformed(SectionView section, ChannelKey[] channels) {
         for (int part = 0; part < section.parts(); part++) {
-            if (!validChannel(section.channel(part))) {
+            if (!validChannel(channels[part])) {
                 return Optional.of(Refusals.channel(section.channel(part)));
             }
             if (section.first(part) == section.first(part + 1)) {
@@ -44,13 +53,11 @@ final class SectionShape {
      * A mark of each message, made of its channel and its bytes: its identity towards a retry, and part of the digest. The same
      * bytes published another way, to be stored or not, have another mark.
      */
-    static int[] marks(SectionView section) {
+    static int[] marks(SectionView section, ChannelKey[] channels) {
         int[] marks = new int[section.messages()];
         CRC32C crc = new CRC32C();
         for (int part = 0; part < section.parts(); part++) {
-            crc.reset();
-            crc.update(section.channel(part).getBytes(StandardCharsets.UTF_8));
-            int channel = (int) crc.getValue() * 0x9E3779B1;
+            int channel = channels[part].checksum() * 0x9E3779B1;
             int target = section.ephemeral() ? ~channel : channel;
             for (int i = section.first(part); i < section.first(part + 1); i++) {
                 crc.reset();
@@ -61,12 +68,10 @@ final class SectionShape {
         return marks;
     }
 
-    private static boolean validChannel(String channel) {
-        return !channel.isEmpty()
-                && channel.length() <= CHANNEL_BYTES_MAX
-                && channel.indexOf('\0') < 0
-                && (3 * channel.length() <= CHANNEL_BYTES_MAX
-                        || channel.getBytes(StandardCharsets.UTF_8).length <= CHANNEL_BYTES_MAX);
+    private static boolean validChannel(ChannelKey channel) {
+        return channel.size() > 0
+                && channel.size() <= CHANNEL_BYTES_MAX
+                && (channel.isPlain() || channel.toString().indexOf('\0') < 0);
     }
 
     private static Optional<Error> malformedProducer(SectionView section) {

@@ -1,70 +1,55 @@
 package dev.skein.replication.shard;
 
-import java.util.Arrays;
-import java.util.function.LongConsumer;
+import java.util.BitSet;
 
 /**
- * Where a producer's remembered sections start: their rows can then be removed without looking for them in the store. Sections follow each
- * other, so each ends where the next one starts. Lost when the producer leaves memory, and when there are more than {@value #MAX}.
- * Owned by the apply thread.
+ * Where a producer's sections start, of those that came since it is in memory: their rows are then found and removed without reading the store. Sections follow each
+ * other, so each ends where the next one starts. One bit for each remembered sequence, about 1 KiB. Owned by the apply thread.
  */
 final class SectionStarts {
 
-    /** 4 KiB of them. */
-    static final int MAX = 512;
+    static final long UNKNOWN = -1;
 
-    private long[] starts = new long[8];
-    private int from;
-    private int to;
-    private boolean known;
+    private BitSet starts = new BitSet();
 
-    /** Whether these are all that there are. */
-    boolean areKnown() {
-        return known;
-    }
+    /** The sequence of bit 0. */
+    private long base;
 
-    /** Where the section with a sequence starts; -1 when it isn't known. */
-    long startOf(long sequence) {
-        int at = Arrays.binarySearch(starts, from, to, sequence);
-        int before = at >= 0 ? at : -at - 2;
-        return before >= from ? starts[before] : -1;
-    }
-
-    /** From now on these are all. */
-    void known() {
-        known = true;
-    }
-
-    void forget() {
-        known = false;
-        from = 0;
-        to = 0;
-    }
-
-    /** The next one; the first of too many makes all of them forgotten. */
+    /** The next section's first sequence. */
     void add(long start) {
-        if (to - from == MAX) {
-            forget();
-            return;
+        if (starts.isEmpty()) {
+            base = start;
         }
-        if (to == starts.length) {
-            starts = Arrays.copyOfRange(starts, from, from + Math.max(2 * (to - from), starts.length));
-            to -= from;
-            from = 0;
-        }
-        starts[to++] = start;
+        starts.set(bit(start));
     }
 
-    /**
-     * Takes those away whose section ends at or before a sequence.
-     *
-     * @param last sequence of the last section's last message
-     * @return where the first one left starts; 1 when none is left
-     */
-    long removeUpTo(long upTo, long last, LongConsumer removed) {
-        while (from < to && (from + 1 < to ? starts[from + 1] - 1 : last) <= upTo) {
-            removed.accept(starts[from++]);
+    /** Where the section with a sequence starts, or {@link #UNKNOWN}. */
+    long startOf(long sequence) {
+        return covers(sequence) ? sequence(starts.previousSetBit(bit(sequence))) : UNKNOWN;
+    }
+
+    /** Where the section after the one with a sequence starts, or {@link #UNKNOWN}. */
+    long startAfter(long sequence) {
+        return covers(sequence) ? sequence(starts.nextSetBit(bit(sequence) + 1)) : UNKNOWN;
+    }
+
+    /** Forgets the sections that start below a sequence. */
+    void removeBelow(long sequence) {
+        if (covers(sequence)) {
+            starts = starts.get(bit(sequence), Math.max(bit(sequence), starts.length()));
+            base = sequence;
         }
-        return from < to ? starts[from] : 1;
+    }
+
+    private boolean covers(long sequence) {
+        return !starts.isEmpty() && sequence >= base;
+    }
+
+    private int bit(long sequence) {
+        return Math.toIntExact(sequence - base);
+    }
+
+    private long sequence(int bit) {
+        return bit < 0 ? UNKNOWN : base + bit;
     }
 }

@@ -288,7 +288,7 @@ public final class ShardMachine implements AutoCloseable {
             int first = section.first(part);
             long serial = extent(section.channel(part)).lastSerial() + 1;
             slices.add(new TailSlice(
-                    section.channel(part),
+                    section.channelKey(part),
                     section,
                     first,
                     section.first(part + 1) - first,

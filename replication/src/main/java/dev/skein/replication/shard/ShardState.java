@@ -53,10 +53,12 @@ final class ShardState {
             outcomes.add(sections.apply(entry.section(i), i));
         }
         ids.endEntry();
-        channels.endEntry().forEach(retention::enforce);
+        retention.enforce(channels.endEntry());
         retention.ageOut(entry.trimBeforeMillis());
         sweep();
-        presenceOutcomes = entry.presence().stream().map(presence::apply).toList();
+        presenceOutcomes = entry.presence().isEmpty()
+                ? List.of()
+                : entry.presence().stream().map(presence::apply).toList();
         return outcomes;
     }
 

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard;
 
 import com.google.protobuf.ByteString;
+import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
 
 /**
@@ -15,7 +16,13 @@ import dev.skein.wire.SectionView;
  * @param timeMillis log time
  */
 record TailSlice(
-        String channel, SectionView section, int ordinal, int count, long serial, long shardSerial, long timeMillis) {
+        ChannelKey channel,
+        SectionView section,
+        int ordinal,
+        int count,
+        long serial,
+        long shardSerial,
+        long timeMillis) {
 
     /** One of them. */
     PlacedMessage at(int offset) {

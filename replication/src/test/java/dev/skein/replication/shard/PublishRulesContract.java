@@ -25,7 +25,10 @@ import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.store.ShardStore;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +49,7 @@ abstract class PublishRulesContract {
 
     /** Also of channels whose names have the same hash, and of names beyond ASCII. */
     @ParameterizedTest
-    @CsvSource({"default:a,default:b", "default:Aa,default:BB", "default:größe,default:größte"})
+    @CsvSource({"default:a,default:b", "default:vrsvxkqp,default:edknxurb", "default:größe,default:größte"})
     void givesContiguousSerialsPerChannelAndPerShard(String channel, String other) {
         ShardEntry.Builder entry = ShardEntry.newBuilder()
                 .addSections(to(channel, "1", "2"))
@@ -182,6 +185,45 @@ abstract class PublishRulesContract {
     }
 
     @Test
+    void theOldestRetryIsAnsweredWhateverSizesSectionsHaveAndWheneverTheShardRestarts() {
+        int window = Limits.PRODUCER_SEQUENCES_REMEMBERED;
+        Random random = new Random(3);
+        TreeMap<Long, Integer> sizes = new TreeMap<>();
+        long next = 1;
+        while (next < 5L * window) {
+            int size = 1 + random.nextInt(random.nextBoolean() ? 3 : 300);
+            shard.publish(from(ALICE, next, Collections.nCopies(size, "m").toArray(String[]::new)));
+            sizes.put(next, size);
+            next += size;
+            if (random.nextInt(150) == 0) {
+                shard.restart();
+            }
+            long oldest = Math.max(1, next - window);
+            assertEquals(List.of(oldest), serials(shard.publish(from(ALICE, oldest, "m"))));
+        }
+        int allowed = sizes.tailMap(next - window - ProducerTable.SURPLUS_MAX).size() + 1;
+        assertTrue(countRows(Keys.SEQUENCES) <= allowed, "rows are removed in time");
+    }
+
+    /** The next block of a channel's index grows in the memory of the last one, which a reader may still need. */
+    @Test
+    void readersSeeNothingOfABatchThatFillsBlocksOfTheIndexUntilItIsFinished() {
+        shard.publish(to(ROOM, "a"));
+        shard.publish(to(ROOM, "b", "c"));
+        ApplyBatch batch = shard.machine.begin();
+        ByteString entry =
+                ShardEntry.newBuilder().addSections(to(ROOM, "later")).build().toByteString();
+        for (int i = 1; i <= 40; i++) {
+            long index = shard.machine.appliedIndex() + i;
+            shard.log.put(index, entry);
+            batch.apply(index, shard.term, entry);
+        }
+        assertEquals(List.of("a", "b", "c"), shard.texts(ROOM));
+        batch.finish();
+        assertEquals(43, shard.texts(ROOM).size());
+    }
+
+    @Test
     void producersCountApart() {
         shard.publish(from(ALICE, 1, "x"));
         assertEquals(List.of(2L), serials(shard.publish(from(BOB, 1, "x"))));
@@ -197,7 +239,7 @@ abstract class PublishRulesContract {
         assertEquals(List.of(oldest), serials(shard.publish(from(ALICE, oldest, "m" + oldest))));
         Error error = refusal(shard.publish(from(ALICE, oldest - 1, "m" + (oldest - 1))));
         assertEquals(Reason.REASON_SEQUENCE_TOO_OLD, error.getReason());
-        assertTrue(countRows(Keys.SEQUENCES) <= 2 * window + 1, "rows are removed in time");
+        assertTrue(countRows(Keys.SEQUENCES) <= window + ProducerTable.SURPLUS_MAX + 1, "rows are removed in time");
     }
 
     @Test
@@ -212,7 +254,7 @@ abstract class PublishRulesContract {
                 shard.restart();
             }
         }
-        assertTrue(countRows(Keys.SEQUENCES) <= 2 * window / size + 1, "rows are removed in time");
+        assertTrue(countRows(Keys.SEQUENCES) <= window / size + 1, "rows are removed in time");
         long oldest = (long) sections * size - window + 1;
         assertEquals(oldest, serials(shard.publish(from(ALICE, oldest, texts))).get(0));
         Error error = refusal(shard.publish(from(ALICE, oldest - size, texts)));

@@ -104,6 +104,15 @@ class RecentRowsTest {
         assertEquals(List.of(), loaded);
     }
 
+    @Test
+    void rowsThatAreFetchedTogetherAreToldApartThoughTheirHashesAreEqual() {
+        Row first = rows.get("Aa");
+        Row[] found = new Row[4];
+        rows.getAll(new String[] {"BB", "Aa", "BB", "c"}, found);
+        assertEquals(List.of(rows.get("BB"), first, rows.get("BB"), rows.get("c")), List.of(found));
+        assertEquals(List.of("Aa", "BB", "c"), loaded);
+    }
+
     private Row load(String key) {
         loaded.add(key);
         return new Row(key);

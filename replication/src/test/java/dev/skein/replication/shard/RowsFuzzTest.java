@@ -32,7 +32,7 @@ final class RowsFuzzTest {
             EntryView entry = EntryView.of(ByteString.copyFrom(bytes));
             for (int i = 0; i < entry.sections(); i++) {
                 entry.section(i).messageBytes();
-                SectionShape.malformed(entry.section(i));
+                SectionShape.malformed(entry.section(i), SectionShape.channels(entry.section(i)));
             }
         } catch (InvalidProtocolBufferException refused) {
             return;

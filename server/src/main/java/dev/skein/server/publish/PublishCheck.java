@@ -14,8 +14,10 @@ import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.server.locate.NamespaceFacts;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.wire.ChannelHash;
+import dev.skein.wire.ChannelKey;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -121,10 +123,11 @@ public final class PublishCheck {
     }
 
     private @Nullable Error wrongChannel(SectionView section, int part, Place place) {
-        String written = section.channel(part);
-        if (place.names(written)) {
-            return wrongShard(written, part, place);
+        ChannelKey key = section.channelKey(part);
+        if (place.names(key)) {
+            return wrongShard(key, part, place);
         }
+        String written = key.toString();
         if (!place.isUtf8 && written.indexOf(REPLACEMENT) >= 0) {
             if (!isReadable(section)) {
                 return SectionRefusals.channel(part, Checks.text("channel", "\"" + written + "\"", "UTF-8"));
@@ -146,21 +149,22 @@ public final class PublishCheck {
         }
         if (place.facts == null) {
             place.facts = facts;
+            place.prefix = (facts.name() + ":").getBytes(StandardCharsets.UTF_8);
         }
         String full = name.full();
         place.hasShortName |= full.length() != written.length();
         String namespace = place.facts.name();
         return name.namespace().equals(namespace)
-                ? wrongShard(full, part, place)
+                ? wrongShard(ChannelKey.of(full), part, place)
                 : invalid(
                         SectionRefusals.channelName(part) + ".channel",
                         full,
                         "one of namespace " + namespace + ", as channels[0]");
     }
 
-    private static @Nullable Error wrongShard(String full, int part, Place place) {
+    private static @Nullable Error wrongShard(ChannelKey full, int part, Place place) {
         NamespaceFacts facts = Objects.requireNonNull(place.facts);
-        int number = ChannelHash.shardOf(full, facts.shards());
+        int number = ChannelHash.shardOf(full.checksum(), facts.shards());
         ShardId shard = place.shard;
         if (shard == null) {
             place.shard = new ShardId(facts.name(), number);
@@ -229,20 +233,19 @@ public final class PublishCheck {
         private @Nullable ShardId shard;
         private boolean hasShortName;
 
+        /** What the namespace's full names begin with. */
+        private byte @Nullable [] prefix;
+
         /** All channels are known to be; found out at most once, because it means decoding everything. */
         private boolean isUtf8;
 
         /** Whether this is clearly the full name of a channel in the same namespace, as nearly all are. */
-        private boolean names(String written) {
-            if (facts == null) {
-                return false;
-            }
-            String namespace = facts.name();
-            int colon = namespace.length();
-            return written.length() > colon
-                    && written.charAt(colon) == ':'
-                    && written.startsWith(namespace)
-                    && ChannelName.isPlain(written, colon + 1);
+        private boolean names(ChannelKey written) {
+            return prefix != null
+                    && written.isPlain()
+                    && written.size() > prefix.length
+                    && written.size() <= prefix.length + ChannelName.NAME_BYTES_MAX
+                    && written.startsWith(prefix, 0, prefix.length);
         }
     }
 

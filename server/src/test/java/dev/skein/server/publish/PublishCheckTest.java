@@ -145,6 +145,14 @@ class PublishCheckTest {
     }
 
     @Test
+    void laterChannelsOfASectionAreCheckedAsTheFirstIs() {
+        for (String name : new String[] {"x".repeat(257), "a\tb", "a\u007f", "é".repeat(129)}) {
+            Error error = refused(section(body(1)).addChannels(channel("chat:" + name, body(1))));
+            assertEquals(Reason.REASON_INVALID_CHANNEL, error.getReason(), name);
+        }
+    }
+
+    @Test
     void refusesAChannelThatIsNotUtf8() {
         ByteString name = ByteString.copyFromUtf8("chat:").concat(ByteString.copyFrom(new byte[] {(byte) 0xC0, 0x20}));
         Error error = refused(rawChannel(field(1, name).concat(field(2, body(1).toByteString()))));
