@@ -1,5 +1,6 @@
 package dev.skein.client.internal.core;
 
+import dev.skein.wire.ChannelHash;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -17,11 +18,13 @@ public final class Channel {
     private final String namespace;
     private final String full;
     private final byte[] utf8;
+    private final int checksum;
 
     private Channel(String namespace, String full) {
         this.namespace = namespace;
         this.full = full;
         this.utf8 = full.getBytes(StandardCharsets.UTF_8);
+        this.checksum = ChannelHash.checksum(utf8, 0, utf8.length);
     }
 
     /**
@@ -52,6 +55,11 @@ public final class Channel {
         return full;
     }
 
+    /** Its shard among so many. */
+    int shard(int shards) {
+        return ChannelHash.shardOf(checksum, shards);
+    }
+
     /** The full name as it is sent; nobody changes it. */
     byte[] utf8() {
         return utf8;
@@ -59,12 +67,12 @@ public final class Channel {
 
     @Override
     public boolean equals(Object other) {
-        return this == other || (other instanceof Channel that && full.equals(that.full));
+        return this == other || (other instanceof Channel that && checksum == that.checksum && full.equals(that.full));
     }
 
     @Override
     public int hashCode() {
-        return full.hashCode();
+        return checksum;
     }
 
     @Override

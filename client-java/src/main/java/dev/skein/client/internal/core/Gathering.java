@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class Gathering {
 
-    static final long NANOS_MIN = 2_000_000;
+    static final long NANOS_MIN = 1_000_000;
     static final long NANOS_MAX = 20_000_000;
 
     /** The newest answer counts for one in so many. */

@@ -1,7 +1,6 @@
 package dev.skein.client.internal.core;
 
 import com.google.protobuf.ByteString;
-import dev.skein.wire.ChannelHash;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,19 +13,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lanes of a client, by namespace and shard. What a namespace's shard count is not known for yet waits here. Lanes are as many as the
- * shards that were published to; the channels' way to them is remembered for some.
+ * shards that were published to.
  */
 final class LaneTable {
 
-    /** Reached: all are forgotten; finding the lane again costs one hash of the name. */
-    private static final int CHANNELS_MAX = 8_192;
-
     private final RandomGenerator random;
     private final ByteString producer;
-    private final Map<String, Integer> shardsByNamespace = new HashMap<>();
+
     private final Map<String, ArrayDeque<PendingPublish>> homeless = new HashMap<>();
-    private final Map<LaneKey, PublishLane> lanes = new HashMap<>();
-    private final Map<Channel, PublishLane> byChannel = new HashMap<>();
+    private final List<PublishLane> lanes = new ArrayList<>();
+
+    /** Of each described namespace, by shard; null where nothing was published yet. */
+    private final Map<String, @Nullable PublishLane[]> byShard = new HashMap<>();
 
     LaneTable(RandomGenerator random) {
         this.random = random;
@@ -36,12 +34,18 @@ final class LaneTable {
     /** The lane, or nothing until the channel's namespace has been described. */
     @Nullable
     PublishLane laneOf(Channel channel) {
-        PublishLane known = byChannel.get(channel);
-        if (known != null) {
-            return known;
+        @Nullable PublishLane[] ofNamespace = byShard.get(channel.namespace());
+        if (ofNamespace == null) {
+            return null;
         }
-        Integer shards = shardsByNamespace.get(channel.namespace());
-        return shards == null ? null : learn(channel, shards);
+        int shard = channel.shard(ofNamespace.length);
+        PublishLane lane = ofNamespace[shard];
+        if (lane == null) {
+            lane = new PublishLane(producer, this::newProducer, random);
+            ofNamespace[shard] = lane;
+            lanes.add(lane);
+        }
+        return lane;
     }
 
     /** Keeps a publish until its namespace has been described. */
@@ -55,7 +59,7 @@ final class LaneTable {
     }
 
     void described(String namespace, int shards) {
-        shardsByNamespace.put(namespace, shards);
+        byShard.computeIfAbsent(namespace, unseen -> new PublishLane[shards]);
     }
 
     /** What waited for this namespace, in order; it waits no longer. */
@@ -71,33 +75,21 @@ final class LaneTable {
     }
 
     Collection<PublishLane> lanes() {
-        return lanes.values();
+        return lanes;
     }
 
     /** Everything there is; the table is empty after it. */
     List<PendingPublish> removeAll() {
         List<PendingPublish> all = new ArrayList<>();
         homeless.values().forEach(all::addAll);
-        for (PublishLane lane : lanes.values()) {
+        for (PublishLane lane : lanes) {
             lane.numbered().forEach(all::add);
             lane.waiting().forEach(all::add);
         }
         homeless.clear();
         lanes.clear();
-        byChannel.clear();
+        byShard.clear();
         return all;
-    }
-
-    private PublishLane learn(Channel channel, int shards) {
-        int shard = ChannelHash.shardOf(channel.full(), shards);
-        PublishLane lane = lanes.computeIfAbsent(
-                new LaneKey(channel.namespace(), shard),
-                unseen -> new PublishLane(producer, this::newProducer, random));
-        if (byChannel.size() >= CHANNELS_MAX) {
-            byChannel.clear();
-        }
-        byChannel.put(channel, lane);
-        return lane;
     }
 
     private ByteString newProducer() {
@@ -105,6 +97,4 @@ final class LaneTable {
         random.nextBytes(bytes);
         return ByteString.copyFrom(bytes);
     }
-
-    private record LaneKey(String namespace, int shard) {}
 }

@@ -2,10 +2,9 @@ package dev.skein.client.internal.core;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +13,8 @@ final class WaitingLine {
 
     /** From here on a section costs little more per message than a full one. */
     static final int GATHERED_BYTES = 16 << 10;
+
+    private static final int NONE = -1;
 
     private final Deque<PendingPublish> publishes = new ArrayDeque<>();
     private int messages;
@@ -53,7 +54,7 @@ final class WaitingLine {
      * @param messagesMax that the section may take
      */
     void groupByChannel(int messagesMax, long bytesMax) {
-        Map<Channel, List<PendingPublish>> groups = new LinkedHashMap<>();
+        List<PendingPublish> front = new ArrayList<>();
         int taken = 0;
         long size = 0;
         for (PendingPublish next = publishes.peek(); next != null && !next.alone; next = publishes.peek()) {
@@ -62,13 +63,42 @@ final class WaitingLine {
             if (taken > messagesMax || size > bytesMax) {
                 break;
             }
-            groups.computeIfAbsent(next.channel, unseen -> new ArrayList<>()).add(publishes.remove());
+            front.add(publishes.remove());
         }
-        List<PendingPublish> together = new ArrayList<>();
-        groups.values().forEach(together::addAll);
-        for (int i = together.size() - 1; i >= 0; i--) {
-            publishes.addFirst(together.get(i));
+        putBackByChannel(front);
+    }
+
+    /** Channels come in the order of their first publishes. Without an object for each: there may be as many channels as publishes. */
+    private void putBackByChannel(List<PendingPublish> front) {
+        int[] first = firstOfChannel(front);
+        int[] last = new int[first.length];
+        int[] before = new int[first.length];
+        for (int i = 0; i < first.length; i++) {
+            before[i] = first[i] == i ? NONE : last[first[i]];
+            last[first[i]] = i;
         }
+        for (int i = first.length - 1; i >= 0; i--) {
+            for (int each = first[i] == i ? last[i] : NONE; each != NONE; each = before[each]) {
+                publishes.addFirst(front.get(each));
+            }
+        }
+    }
+
+    /** For each publish, where the first one of its channel stands. */
+    private static int[] firstOfChannel(List<PendingPublish> front) {
+        int[] first = new int[front.size()];
+        int[] table = new int[4 * Integer.highestOneBit(first.length)];
+        Arrays.fill(table, NONE);
+        for (int i = 0; i < first.length; i++) {
+            Channel channel = front.get(i).channel;
+            int slot = channel.hashCode() & table.length - 1;
+            while (table[slot] != NONE && !front.get(table[slot]).channel.equals(channel)) {
+                slot = slot + 1 & table.length - 1;
+            }
+            first[i] = table[slot] == NONE ? i : table[slot];
+            table[slot] = first[i];
+        }
+        return first;
     }
 
     Iterable<PendingPublish> publishes() {

@@ -1,6 +1,7 @@
 package dev.skein.client.internal.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -51,6 +52,17 @@ class ChannelTest {
         }
         assertThrows(IllegalArgumentException.class, () -> known.get("a\n"));
         assertThrows(IllegalArgumentException.class, () -> known.get("a\n"));
+    }
+
+    @Test
+    void namesWithTheSameHashStayApart() {
+        KnownChannels known = new KnownChannels();
+        assertEquals("default:Aa", known.get("Aa").full());
+        assertEquals("default:BB", known.get("BB").full());
+        Channel one = known.get("default:vrsvxkqp");
+        Channel other = known.get("default:edknxurb");
+        assertEquals(one.hashCode(), other.hashCode());
+        assertNotEquals(one, other);
     }
 
     private static void refuses(String channel) {
