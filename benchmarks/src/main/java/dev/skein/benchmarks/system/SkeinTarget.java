@@ -41,10 +41,16 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
             "-Xmn128m",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseParallelGC",
+            "-XX:MaxTenuringThreshold=2",
+            "-XX:MetaspaceSize=96m",
             "-XX:+UseTransparentHugePages",
             "-XX:MaxDirectMemorySize=256m",
             "-XX:+ExitOnOutOfMemoryError",
+            "-Dio.netty.leakDetection.level=disabled",
             "-Djava.awt.headless=true");
+
+    /** As scripts/server: a thread that is woken doesn't take the core from the one that woke it. */
+    private static final List<String> BATCH_SCHEDULING = List.of("chrt", "--batch", "0");
 
     /** Some workloads have all subscribers at one node, on purpose. */
     private static final Map<String, Object> NOBODY_MOVES = Map.of("shedding", Map.of("settled", "24h"));
@@ -114,15 +120,31 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
             throws IOException {
         List<String> flags = new ArrayList<>(JVM_FLAGS);
         flags.addAll(moreJvmFlags);
-        List<String> command = ServerProcess.java(
+        List<String> command = new ArrayList<>(schedulingIfAllowed());
+        command.addAll(ServerProcess.java(
                 flags,
                 classPath(),
                 MAIN,
-                List.of("--config", directory.config(node.id()).toString()));
+                List.of("--config", directory.config(node.id()).toString())));
         Path log = directory.root().resolve("logs").resolve(node.id() + ".log");
         // JRaft's dump handler takes SIGUSR2, which the JVM wants for suspending threads: the JVM gets another one.
         Map<String, String> environment = Map.of("_JAVA_SR_SIGNUM", "40", "MALLOC_ARENA_MAX", "2");
         return ServerProcess.start(node.id(), command, environment, log);
+    }
+
+    private static List<String> schedulingIfAllowed() {
+        List<String> trial = new ArrayList<>(BATCH_SCHEDULING);
+        trial.add("true");
+        try {
+            return ServerProcess.run(
+                                    trial,
+                                    ProcessBuilder.Redirect.DISCARD.file().toPath())
+                            == 0
+                    ? BATCH_SCHEDULING
+                    : List.of();
+        } catch (IOException notInstalled) {
+            return List.of();
+        }
     }
 
     /** Without other systems' jars. */
