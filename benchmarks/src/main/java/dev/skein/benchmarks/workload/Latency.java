@@ -66,9 +66,7 @@ final class Latency implements Workload {
                 deliveries.record(Stamp.intendedNanos(payload), System.nanoTime());
                 delivered.increment();
             });
-            load.go(settings.ratePerSecond());
-            Measuring.letPass(settings.warmup());
-            settle();
+            Measuring.rehearse(settings, this::measure);
         }
 
         /** Lets the load end and everything arrive. */
@@ -82,6 +80,10 @@ final class Latency implements Workload {
 
         @Override
         public Figures measure() throws IOException {
+            return measure(settings.measure());
+        }
+
+        private Figures measure(Duration length) throws IOException {
             long failed = acks.failedCount();
             UsageMeter meter = Measuring.meter(target);
             long before = acks.ackedCount();
@@ -89,7 +91,7 @@ final class Latency implements Workload {
             acks.latencies().open(start);
             deliveries.open(start);
             load.go(settings.ratePerSecond());
-            Measuring.letPass(settings.measure());
+            Measuring.letPass(length);
             load.pause();
             Usage usage = meter.read();
             long messages = acks.ackedCount() - before;

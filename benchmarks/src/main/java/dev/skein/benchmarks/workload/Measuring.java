@@ -18,6 +18,8 @@ final class Measuring {
     private static final double MIB = 1 << 20;
     private static final double MILLION = 1e6;
 
+    private static final Duration REHEARSAL = Duration.ofSeconds(5);
+
     private Measuring() {}
 
     static UsageMeter meter(RunningTarget target) {
@@ -73,5 +75,22 @@ final class Measuring {
                 : figures.with(Figure.DELIVERY_P50_MS, latencies.p50Ms())
                         .with(Figure.DELIVERY_P99_MS, latencies.p99Ms())
                         .with(Figure.DELIVERY_P999_MS, latencies.p999Ms());
+    }
+
+    /** One measurement. */
+    interface Round {
+        Figures measure(Duration length) throws IOException;
+    }
+
+    /**
+     * Warms up by measurements that nobody reads. Mere load would leave pausing and recording for the first one that counts, and the compilers would
+     * then do much of their work again, on the cores that are being measured.
+     */
+    static void rehearse(Settings settings, Round round) throws IOException {
+        Duration left = settings.warmup();
+        while (left.compareTo(Duration.ZERO) > 0) {
+            round.measure(left.compareTo(REHEARSAL) < 0 ? left : REHEARSAL);
+            left = left.minus(REHEARSAL);
+        }
     }
 }

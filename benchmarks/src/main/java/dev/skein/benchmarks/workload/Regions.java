@@ -78,9 +78,7 @@ final class Regions implements OwnWorkload {
             }
             TargetClient publisher = connect(target.regions().get(0), backlog);
             load = new PublishLoad(publisher, channels, shape.payloadBytes(), backlog, acks);
-            load.go(rate);
-            Measuring.letPass(settings.warmup());
-            settle();
+            Measuring.rehearse(settings, this::measure);
         }
 
         private TargetClient connect(String region, int backlog) throws IOException {
@@ -112,13 +110,17 @@ final class Regions implements OwnWorkload {
 
         @Override
         public Figures measure() throws IOException {
+            return measure(settings.measure());
+        }
+
+        private Figures measure(Duration length) throws IOException {
             target.awaitHome();
             long failed = acks.failedCount();
             long before = acks.ackedCount();
             UsageMeter meter = Measuring.meter(target);
-            open(System.nanoTime());
+            open(System.nanoTime(), length);
             load.go(rate);
-            Measuring.letPass(settings.measure());
+            Measuring.letPass(length);
             load.pause();
             Usage usage = meter.read();
             long messages = acks.ackedCount() - before;
@@ -131,9 +133,9 @@ final class Regions implements OwnWorkload {
             return figures.with(Figure.FAILED, acks.failedCount() - failed + acks.inFlight() + undelivered);
         }
 
-        private void open(long startNanos) {
+        private void open(long startNanos, Duration length) {
             long interval = TimeUnit.SECONDS.toNanos(1) / rate;
-            int messages = (int) (settings.measure().toNanos() / interval);
+            int messages = (int) (length.toNanos() / interval);
             Map<String, Journeys> fresh = new ConcurrentHashMap<>();
             others().forEach(region -> fresh.put(region, new Journeys(startNanos, interval, messages)));
             acks.latencies().open(startNanos);
