@@ -309,6 +309,15 @@ abstract class PublishRulesContract {
     }
 
     @Test
+    void forgottenProducerMayBeginAgainWithOtherSections() {
+        shard.publish(from(ALICE, 1, "a"));
+        shard.publish(from(ALICE, 2, "b"));
+        shard.now += Limits.PRODUCER_IDLE_MS_MAX + 1;
+        assertEquals(List.of(3L, 4L), serials(shard.publish(from(ALICE, 1, "c", "d"))));
+        assertEquals(List.of(4L), serials(shard.publish(from(ALICE, 2, "d"))));
+    }
+
+    @Test
     void silentProducersLeaveNoRows() {
         for (int i = 1; i <= 20; i++) {
             shard.publish(from(TestShard.producer(i), 1, "a", "b"));

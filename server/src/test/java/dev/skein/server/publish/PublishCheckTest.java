@@ -21,6 +21,7 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.SectionView;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PublishCheckTest {
@@ -150,6 +151,19 @@ class PublishCheckTest {
             Error error = refused(section(body(1)).addChannels(channel("chat:" + name, body(1))));
             assertEquals(Reason.REASON_INVALID_CHANNEL, error.getReason(), name);
         }
+    }
+
+    @Test
+    void aChannelOfAnotherNamespaceIsRefusedThoughItsShardHasTheSameNumber() {
+        int shard = ChannelHash.shardOf("chat:room", SHARDS);
+        String foreign = Stream.iterate("default:room", name -> name + "x")
+                .filter(name -> ChannelHash.shardOf(name, SHARDS) == shard)
+                .findFirst()
+                .orElseThrow();
+
+        Error error = refused(section(body(1)).addChannels(channel(foreign, body(1))));
+
+        assertTrue(error.getText().startsWith("channels[1].channel: " + foreign), error.getText());
     }
 
     @Test
