@@ -102,7 +102,7 @@ public final class SectionView {
         return new String(range.array(), from, names[2 * part + 1] - from, StandardCharsets.UTF_8);
     }
 
-    /** The same without decoding or copying it. */
+    /** The same as a key; a name of printable ASCII is neither decoded nor copied. */
     public ChannelKey channelKey(int part) {
         return ChannelKey.of(range.array(), names[2 * part], names[2 * part + 1]);
     }

@@ -135,13 +135,9 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
     private static List<String> schedulingIfAllowed() {
         List<String> trial = new ArrayList<>(BATCH_SCHEDULING);
         trial.add("true");
+        Path nowhere = ProcessBuilder.Redirect.DISCARD.file().toPath();
         try {
-            return ServerProcess.run(
-                                    trial,
-                                    ProcessBuilder.Redirect.DISCARD.file().toPath())
-                            == 0
-                    ? BATCH_SCHEDULING
-                    : List.of();
+            return ServerProcess.run(trial, nowhere) == 0 ? BATCH_SCHEDULING : List.of();
         } catch (IOException notInstalled) {
             return List.of();
         }

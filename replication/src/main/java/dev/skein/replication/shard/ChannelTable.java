@@ -182,7 +182,7 @@ final class ChannelTable {
         if (head.firstBlock == head.open.firstSerial()) {
             return head.open.runs();
         }
-        byte[] row = writes.get(Keys.run(head.channel(), head.firstBlock));
+        byte[] row = writes.get(Keys.run(head.key(), head.firstBlock));
         if (row == null) {
             throw new StateBrokenException("channel " + head.channel() + " has no block of runs at " + head.firstBlock);
         }
@@ -192,7 +192,7 @@ final class ChannelTable {
     /** Everything in the first block is gone. */
     private void removeBlock(ChannelHead head) {
         if (head.firstBlock != head.open.firstSerial()) {
-            writes.remove(Keys.run(head.channel(), head.firstBlock));
+            writes.remove(Keys.run(head.key(), head.firstBlock));
         }
         head.firstBlock = head.firstSerial;
     }

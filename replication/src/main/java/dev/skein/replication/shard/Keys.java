@@ -76,12 +76,7 @@ final class Keys {
         return ByteBuffer.allocate(1 + name.length).put(HEADS).put(name).array();
     }
 
-    /** Of the block that starts with a serial. */
-    static byte[] run(String channel, long firstSerial) {
-        return named(RUNS, channel, Long.BYTES).putLong(firstSerial).array();
-    }
-
-    /** The same of the channel with this key of {@link #HEADS}. */
+    /** Of the block that starts with a serial, by its channel's key of {@link #HEADS}. */
     static byte[] run(byte[] head, long firstSerial) {
         byte[] key = Arrays.copyOf(head, head.length + Long.BYTES);
         key[0] = RUNS;

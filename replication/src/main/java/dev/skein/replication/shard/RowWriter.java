@@ -88,7 +88,7 @@ class RowWriter {
         size = 0;
     }
 
-    /** Begins with the {@link #size} bytes written so far, which stay as they are when more follow. */
+    /** Begins with the {@link #size} bytes written so far, which stay as they are until {@link #clear}. */
     byte[] bytes() {
         return bytes;
     }

@@ -30,7 +30,7 @@ final class RunCursor implements AutoCloseable {
             cursor.take(head.open.runs());
         } else {
             cursor.blocks =
-                    view.ascending(Keys.run(head.channel(), blockOf(view, head, serial)), Keys.runsEnd(head.channel()));
+                    view.ascending(Keys.run(head.key(), blockOf(view, head, serial)), Keys.runsEnd(head.channel()));
         }
         cursor.skipTo(serial);
         return cursor;
@@ -116,6 +116,6 @@ final class RunCursor implements AutoCloseable {
 
     /** Full blocks downwards, from the one with a serial on. */
     private static Cursor stored(StoreReader view, ChannelHead head, long serial) {
-        return view.descending(Keys.run(head.channel(), 0), Keys.run(head.channel(), serial + 1));
+        return view.descending(Keys.run(head.key(), 0), Keys.run(head.key(), serial + 1));
     }
 }

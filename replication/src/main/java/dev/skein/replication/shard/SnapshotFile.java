@@ -14,6 +14,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UTFDataFormatException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -137,10 +138,14 @@ final class SnapshotFile {
                 rows.next();
             }
             while (rows.next()) {
-                out.writeInt(rows.key().length);
-                out.write(rows.key());
-                out.writeInt(rows.value().length);
-                out.write(rows.value());
+                byte[] key = rows.key();
+                byte[] value = rows.value();
+                out.write(ByteBuffer.allocate(2 * Integer.BYTES + key.length)
+                        .putInt(key.length)
+                        .put(key)
+                        .putInt(value.length)
+                        .array());
+                out.write(value);
                 count++;
             }
         }
