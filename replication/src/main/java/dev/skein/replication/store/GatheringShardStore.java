@@ -1,10 +1,5 @@
 package dev.skein.replication.store;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class GatheringShardStore implements ShardStore {
 
-    /** What a row takes in memory besides its bytes. */
-    static final int ROW_BYTES = 120;
-
     /** Rows are given on at the first write after this long, so that a crash leaves seconds of a log to replay and not minutes. */
     static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
@@ -30,20 +22,16 @@ final class GatheringShardStore implements ShardStore {
     /** But not before there are so many other rows for each changing one, because those are stored again each time. */
     static final int ROWS_PER_CHANGING = 3;
 
-    /** Stands for a row that is to be removed. */
-    private static final byte[] REMOVED = new byte[0];
-
     private final ShardStore store;
     private final LongSupplier bytesMax;
     private final LongSupplier nanoTime;
 
-    // Guarded by `this`. In the order in which they came, which is much like that of their keys and of their places in
-    // memory.
-    private final Map<RowKey, byte[]> rows = new LinkedHashMap<>();
-    private final Map<RowKey, ChangingRow> changing = new LinkedHashMap<>();
+    // Guarded by `this`.
+    private final GatheredRows rows = new GatheredRows();
     private long gathering = 1;
     private long writes;
-    private long bytes;
+    private long changing;
+    private long changingBytes;
     private long sinceNanos;
 
     /**
@@ -62,57 +50,36 @@ final class GatheringShardStore implements ShardStore {
     public synchronized void write(StoreChanges changes) {
         long now = nanoTime.getAsLong();
         sinceNanos = isEmpty() ? now : sinceNanos;
-        changes.forEach(this::gather, this::gather);
+        changes.forEach(rows::put, this::gather);
         writes++;
-        boolean enough = writes >= WRITES_ENOUGH && rows.size() >= ROWS_PER_CHANGING * changing.size();
-        if (enough || bytes >= bytesMax.getAsLong() || now - sinceNanos > AGE_NANOS_MAX) {
+        boolean enough = writes >= WRITES_ENOUGH && rows.size() - changing >= ROWS_PER_CHANGING * changing;
+        if (enough || rows.bytes() + changingBytes >= bytesMax.getAsLong() || now - sinceNanos > AGE_NANOS_MAX) {
             flush();
         }
-    }
-
-    private void gather(byte[] key, byte @Nullable [] value) {
-        byte[] gathered = value == null ? REMOVED : value;
-        byte[] before = rows.put(new RowKey(key), gathered);
-        bytes += gathered.length + (before == null ? key.length + ROW_BYTES : -before.length);
     }
 
     private void gather(ChangingRow row) {
         row.written();
         if (row.join(gathering)) {
-            changing.put(new RowKey(row.key()), row);
-            bytes += row.key().length + row.size() + ROW_BYTES;
+            rows.put(row);
+            changing++;
+            changingBytes += row.size();
         }
     }
 
-    /** Gives what was gathered to the store below, in the order of keys: RocksDB then finds each row's place beside the one before. */
+    /** Gives what was gathered to the store below. */
     synchronized void flush() {
         if (isEmpty()) {
             return;
         }
-        List<Row> all = new ArrayList<>(rows.size() + changing.size());
-        changing.forEach((key, row) -> all.add(new Row(key.bytes, row.value())));
-        rows.forEach((key, value) -> all.add(new Row(key.bytes, value == REMOVED ? null : value)));
-        all.sort((one, other) -> Arrays.compareUnsigned(one.key, other.key));
-        store.write(change -> all.forEach(row -> change.accept(row.key, row.value)));
+        store.write(rows);
         forget();
     }
 
     @Override
     public synchronized byte @Nullable [] get(byte[] key) {
-        byte[] gathered = gathered(new RowKey(key));
-        if (gathered == null) {
-            return store.get(key);
-        }
-        return gathered == REMOVED ? null : gathered;
-    }
-
-    private byte @Nullable [] gathered(RowKey key) {
-        byte[] value = rows.get(key);
-        if (value != null) {
-            return value;
-        }
-        ChangingRow row = changing.get(key);
-        return row == null ? null : row.value();
+        int row = rows.find(key);
+        return row == GatheredRows.ABSENT ? store.get(key) : rows.value(row);
     }
 
     @Override
@@ -146,17 +113,14 @@ final class GatheringShardStore implements ShardStore {
     }
 
     private boolean isEmpty() {
-        return rows.isEmpty() && changing.isEmpty();
+        return rows.size() == 0;
     }
 
     private void forget() {
         rows.clear();
-        changing.clear();
         gathering++;
         writes = 0;
-        bytes = 0;
+        changing = 0;
+        changingBytes = 0;
     }
-
-    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
-    private record Row(byte[] key, byte @Nullable [] value) {}
 }

@@ -44,7 +44,7 @@ final class GatheringShardStoreTest extends ShardStoreContract {
 
     @Test
     void gathersALimitedNumberOfBytes() {
-        int rows = BYTES_MAX / (4 + 1_000 + GatheringShardStore.ROW_BYTES) + 1;
+        int rows = BYTES_MAX / (4 + 1_000 + GatheredRows.ROW_BYTES) + 1;
         for (int i = 0; i < rows; i++) {
             assertEquals(0, stored());
             byte[] key = ByteBuffer.allocate(4).putInt(i).array();
@@ -78,11 +78,11 @@ final class GatheringShardStoreTest extends ShardStoreContract {
     }
 
     @Test
-    void aRowThatChangesAllTheTimeCountsOnce() {
-        for (int i = 0; i < 10; i++) {
-            write("a", "x".repeat(BYTES_MAX / 2));
-        }
+    void valuesThatWereReplacedCountAgainstTheLimit() {
+        write("a", "x".repeat(BYTES_MAX / 2));
         assertEquals(0, stored());
+        write("a", "y".repeat(BYTES_MAX / 2));
+        assertEquals(1, stored());
     }
 
     @Test
