@@ -8,6 +8,7 @@ import org.rocksdb.CompactionOptionsUniversal;
 import org.rocksdb.CompactionStopStyle;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -15,8 +16,8 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.WriteOptions;
 
 /**
- * How RocksDB is set up: small. The whole store of a node is meant to stay under about 40 MiB: two write buffers, one block
- * cache that also holds indexes and filters, and what open table files need.
+ * How RocksDB is set up: small, however large the store grows. Two write buffers, one block cache that also holds indexes and filters, and what open table
+ * files need: about 50 MiB beside a heap of 768.
  */
 final class RocksOptions implements AutoCloseable {
 
@@ -26,8 +27,15 @@ final class RocksOptions implements AutoCloseable {
      */
     private static final long WRITE_BUFFER_BYTES = 8L << 20;
 
-    /** More saves disk reads for history, dedup of old ids and cold channels. */
-    private static final long BLOCK_CACHE_BYTES = 8L << 20;
+    /** More saves disk reads for history, dedup of old ids and cold channels. Outside the heap, but sized by it, as all else of a node is. */
+    private static final long BLOCK_CACHE_BYTES =
+            Math.max(8L << 20, Runtime.getRuntime().maxMemory() / 24);
+
+    /** Of the block cache: what rows can't take from indexes and filters, which every read needs. */
+    private static final double INDEX_SHARE = 0.8;
+
+    /** Caches have four parts. With the 64 that RocksDB makes of the open files, some push each other out long before the limit is reached. */
+    private static final int CACHE_SHARD_BITS = 2;
 
     /**
      * Sorted runs of about one size that are merged together. The more, the less often a row is written again, and the more runs a read looks through.
@@ -43,25 +51,26 @@ final class RocksOptions implements AutoCloseable {
      */
     private static final int RUNS_MAX = 20;
 
-    private static final int OPEN_FILES_MAX = 128;
+    private static final long TABLE_FILE_BYTES = 32L << 20;
+
+    /** All of a store of up to 32 GiB. Opening one costs as much as many reads. */
+    private static final int OPEN_FILES_MAX = 1_024;
+
     private static final int BACKGROUND_JOBS = 2;
     private static final int BLOOM_BITS = 10;
 
     final Options options;
     final WriteOptions writes;
     final ReadOptions reads;
+    private final BloomFilter bloom;
 
     /** Native objects, last made first: RocksDB wants them to outlive what uses them. */
     private final Deque<AutoCloseable> natives = new ArrayDeque<>();
 
     RocksOptions() {
-        LRUCache cache = keep(new LRUCache(BLOCK_CACHE_BYTES));
-        BloomFilter bloom = keep(new BloomFilter(BLOOM_BITS, false));
-        BlockBasedTableConfig table = new BlockBasedTableConfig()
-                .setBlockCache(cache)
-                .setFilterPolicy(bloom)
-                .setCacheIndexAndFilterBlocks(true)
-                .setPinL0FilterAndIndexBlocksInCache(true);
+        bloom = keep(new BloomFilter(BLOOM_BITS, false));
+        BlockBasedTableConfig table =
+                tables().setBlockCache(keep(new LRUCache(BLOCK_CACHE_BYTES, CACHE_SHARD_BITS, false, INDEX_SHARE)));
         options = keep(new Options());
         options.setCreateIfMissing(true)
                 .setParanoidChecks(true)
@@ -69,7 +78,7 @@ final class RocksOptions implements AutoCloseable {
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
                 .setMaxWriteBufferNumber(2)
                 .setArenaBlockSize(WRITE_BUFFER_BYTES / 64)
-                .setTargetFileSizeBase(WRITE_BUFFER_BYTES)
+                .setTargetFileSizeBase(TABLE_FILE_BYTES)
                 .setMaxBytesForLevelBase(4 * WRITE_BUFFER_BYTES)
                 .setAllowConcurrentMemtableWrite(false)
                 // Writers that wait for their turn spin by default, on cores that have other work.
@@ -87,11 +96,22 @@ final class RocksOptions implements AutoCloseable {
                         .setSizeRatio(SIZES_ALIKE_PERCENT))
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setMaxOpenFiles(OPEN_FILES_MAX)
+                .setTableCacheNumshardbits(CACHE_SHARD_BITS)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
                 .setStatsDumpPeriodSec(0);
         writes = keep(new WriteOptions().setDisableWAL(true));
         reads = keep(new ReadOptions());
+    }
+
+    /** How table files are made. Index and filter are partitioned: a read that doesn't find them in the cache fetches 4 KiB of each, and not all. */
+    BlockBasedTableConfig tables() {
+        return new BlockBasedTableConfig()
+                .setFilterPolicy(bloom)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setCacheIndexAndFilterBlocks(true)
+                .setPinL0FilterAndIndexBlocksInCache(true);
     }
 
     @Override

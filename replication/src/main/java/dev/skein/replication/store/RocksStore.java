@@ -160,8 +160,9 @@ public final class RocksStore implements AutoCloseable {
     }
 
     private boolean isWhole(LiveFileMetaData file) {
-        try (Options plain = new Options();
-                SstFileReader reader = new SstFileReader(plain)) {
+        // A filter's partitions are checked only by being loaded, into the empty cache that such options come with.
+        try (Options uncached = new Options().setTableFormatConfig(options.tables());
+                SstFileReader reader = new SstFileReader(uncached)) {
             reader.open(Path.of(file.path(), file.fileName()).toString());
             reader.verifyChecksum();
             return true;

@@ -11,8 +11,11 @@ import dev.skein.core.ShardId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,6 +123,35 @@ final class RocksStoreIT extends ShardStoreContract {
         FileTree.delete(path);
         open();
         assertNull(store.get(key("a")));
+    }
+
+    @Test
+    void verifyingFindsRotInRowsAndInTheFilter() throws IOException {
+        // Rows this small leave a tenth of the file to the filter.
+        store.write(change -> IntStream.range(0, 20_000).forEach(i -> change.accept(key("k" + i), new byte[0])));
+        rocks.flush();
+        rocks.verify(bytes -> {});
+        assertEquals(Optional.empty(), rocks.damage());
+        for (int percent = 79; percent < 100; percent += 2) {
+            Path copy = directory.resolve("rot-" + percent);
+            copy(directory.resolve("store"), copy);
+            try (RocksStore rotting = RocksStore.open(copy)) {
+                flipInTable(copy, percent);
+                rotting.verify(bytes -> {});
+                assertTrue(rotting.damage().isPresent(), "rot at " + percent + " % of the file");
+            }
+        }
+    }
+
+    private static void flipInTable(Path store, int percent) throws IOException {
+        try (Stream<Path> files = Files.list(store)) {
+            Path table = files.filter(file -> file.toString().endsWith(".sst"))
+                    .findAny()
+                    .orElseThrow();
+            byte[] bytes = Files.readAllBytes(table);
+            bytes[bytes.length / 100 * percent] ^= 1;
+            Files.write(table, bytes, StandardOpenOption.WRITE);
+        }
     }
 
     @Test
