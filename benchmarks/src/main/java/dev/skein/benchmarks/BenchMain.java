@@ -141,7 +141,7 @@ public final class BenchMain implements Callable<Integer> {
     @Option(names = "--chart", paramLabel = "FILE", description = "A picture, SVG.")
     private @Nullable Path chart;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Where servers keep data (.skein/bench/TIME).")
+    @Option(names = "--data", paramLabel = "DIR", description = "Where servers keep data (.skein/bench/TIME-PID).")
     private @Nullable Path data;
 
     @Option(names = "--keep", description = "Leaves data and logs of the servers.")
@@ -295,7 +295,7 @@ public final class BenchMain implements Callable<Integer> {
     private static Path freshDirectory() {
         String time =
                 DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).format(LocalDateTime.now());
-        return Path.of(".skein", "bench", time);
+        return Path.of(".skein", "bench", time + "-" + ProcessHandle.current().pid());
     }
 
     private static Progress timed() {
