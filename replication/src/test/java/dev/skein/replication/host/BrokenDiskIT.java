@@ -44,8 +44,8 @@ class BrokenDiskIT {
     private static final List<String> NODES = List.of("us-a", "eu-a", "ap-a");
     private static final String NODE = "ap-a";
 
-    /** Fill RocksDB's write buffer of 4 MiB, twice over, with what is remembered of their ids. */
-    private static final int SECTIONS_MAX = 200;
+    /** Their ids fill a gathering and RocksDB's write buffer, of 8 MiB each, several times over: only a write after the failed flush is refused. */
+    private static final int SECTIONS_MAX = 800;
 
     private static final int SECTION_MESSAGES = 1_000;
 
