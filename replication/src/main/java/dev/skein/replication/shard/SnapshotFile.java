@@ -14,7 +14,6 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UTFDataFormatException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -140,11 +139,9 @@ final class SnapshotFile {
             while (rows.next()) {
                 byte[] key = rows.key();
                 byte[] value = rows.value();
-                out.write(ByteBuffer.allocate(2 * Integer.BYTES + key.length)
-                        .putInt(key.length)
-                        .put(key)
-                        .putInt(value.length)
-                        .array());
+                out.writeInt(key.length);
+                out.write(key);
+                out.writeInt(value.length);
                 out.write(value);
                 count++;
             }
