@@ -78,6 +78,20 @@ final class GatheringShardStoreTest extends ShardStoreContract {
     }
 
     @Test
+    void changingRowsCountAgainstTheLimitOfTheirOwnGatheringOnly() {
+        int rowBytes = "10000".length() + new CountingRow("").size() + GatheredRows.ROW_BYTES;
+        int rows = BYTES_MAX / rowBytes + 1;
+        for (int i = 0; i < 2 * rows; i++) {
+            assertEquals(i - i % rows, stored());
+            store.write(new CountingRow(Integer.toString(10_000 + i)));
+        }
+        for (int i = 0; i < GatheringShardStore.WRITES_ENOUGH; i++) {
+            write("row" + i, "1");
+        }
+        assertEquals(2 * rows + GatheringShardStore.WRITES_ENOUGH, stored());
+    }
+
+    @Test
     void valuesThatWereReplacedCountAgainstTheLimit() {
         write("a", "x".repeat(BYTES_MAX / 2));
         assertEquals(0, stored());
