@@ -112,6 +112,12 @@ public final class SectionView {
         return firsts[part];
     }
 
+    /** The part that a message is in, provided that no part is empty. */
+    public int partOf(int ordinal) {
+        int found = Arrays.binarySearch(firsts, 0, parts, ordinal);
+        return found >= 0 ? found : -found - 2;
+    }
+
     /** All messages. */
     public int messages() {
         return messages;

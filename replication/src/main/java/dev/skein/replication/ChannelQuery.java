@@ -11,12 +11,36 @@ import java.util.OptionalLong;
  * @param messagesMax messages at most, at least 1
  * @param bytesMax bytes of message bodies at most; one message is returned even if it is larger
  * @param sinceMillis start at the first message whose log time isn't before this
+ * @param logBytesMax a page that has a message ends when entries of so many bytes were looked through for it, which hold other channels' messages too. A wish: another node's replica
+ *     isn't told
  */
 public record ChannelQuery(
-        String channel, long fromSerial, boolean backward, int messagesMax, long bytesMax, OptionalLong sinceMillis) {
+        String channel,
+        long fromSerial,
+        boolean backward,
+        int messagesMax,
+        long bytesMax,
+        OptionalLong sinceMillis,
+        long logBytesMax) {
+
+    /** For a page that is filled however much of the log that takes. */
+    public ChannelQuery(
+            String channel,
+            long fromSerial,
+            boolean backward,
+            int messagesMax,
+            long bytesMax,
+            OptionalLong sinceMillis) {
+        this(channel, fromSerial, backward, messagesMax, bytesMax, sinceMillis, Long.MAX_VALUE);
+    }
 
     /** Ascending from a serial. */
     public static ChannelQuery forward(String channel, long fromSerial, int messagesMax, long bytesMax) {
         return new ChannelQuery(channel, fromSerial, false, messagesMax, bytesMax, OptionalLong.empty());
+    }
+
+    /** The same with another {@link #logBytesMax}. */
+    public ChannelQuery withinLogBytes(long max) {
+        return new ChannelQuery(channel, fromSerial, backward, messagesMax, bytesMax, sinceMillis, max);
     }
 }

@@ -16,6 +16,7 @@ import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.replication.nodelog.ReadRepair;
 import dev.skein.replication.shard.EntrySource;
 import dev.skein.replication.shard.RetainedEntries;
+import dev.skein.wire.ByteRange;
 import dev.skein.wire.Errors;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -102,7 +103,8 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
             return Optional.empty();
         }
         // An entry may be written, and leave memory, between the first two looks.
-        return stored(index).or(() -> unwritten(index)).or(() -> stored(index)).map(ByteString::copyFrom);
+        return stored(index).or(() -> unwritten(index)).or(() -> stored(index)).map(payload -> ByteRange.of(payload)
+                .toByteString());
     }
 
     /** The state has gone on behind another node's snapshot, and Raft hasn't told the log yet: it doesn't know what it misses. */

@@ -10,6 +10,7 @@ import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.replication.store.StoreView;
+import dev.skein.wire.ChannelKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,13 +29,13 @@ final class ChannelReader {
     private static final int ATTEMPTS = 3;
 
     private final ShardStore store;
-    private final EntrySource entries;
+    private final StoredEntries entries;
     private final TimeSource time;
     private final LoadGuard guard;
 
     ChannelReader(ShardStore store, EntrySource entries, TimeSource time, LoadGuard guard) {
         this.store = store;
-        this.entries = entries;
+        this.entries = new StoredEntries(entries);
         this.time = time;
         this.guard = guard;
     }
@@ -124,11 +125,11 @@ final class ChannelReader {
         return false;
     }
 
-    /** A run's messages; null when retention took the run since the view was taken. */
+    /** A run's messages as the log has them now, which is what a dump is to show; null when retention took the run since the view was taken. */
     @Nullable
     RunMessages messages(String channel, Run run) {
         try {
-            return RunMessages.read(entries, channel, run);
+            return RunMessages.read(entries::fromLog, ChannelKey.of(channel), run);
         } catch (EntryMissingException e) {
             try (StoreView now = guard.view(store)) {
                 if (head(now, channel).firstSerial > run.lastSerial()) {

@@ -60,11 +60,6 @@ record MessageFields(ByteString messageId, ByteString payload, long ttlMillis) {
         return (int) crc.getValue();
     }
 
-    /** Whether it may still be read at {@code nowMillis}. */
-    boolean isAlive(long timeMillis, long nowMillis) {
-        return ttlMillis <= 0 || nowMillis - timeMillis < ttlMillis;
-    }
-
     private static MessageFields read(CodedInputStream input) throws IOException {
         ByteString messageId = ByteString.EMPTY;
         ByteString payload = ByteString.EMPTY;

@@ -20,6 +20,7 @@ final class PageCollector {
     private final List<TailMessage> messages = new ArrayList<>();
     private final List<HistoryGap> gaps = new ArrayList<>();
     private long bytes;
+    private long logBytes;
     private int passedOver;
 
     PageCollector(ChannelQuery query, long nowMillis) {
@@ -29,8 +30,9 @@ final class PageCollector {
 
     /** Takes a message, or notes that it expired; false when the page is full and the message wasn't taken. */
     boolean take(PlacedMessage message) {
-        if (MessageFields.of(message.body()).isAlive(message.timeMillis(), nowMillis)) {
-            return takeAlive(message);
+        long expiresMillis = message.expiresMillis();
+        if (nowMillis < expiresMillis) {
+            return takeAlive(message, expiresMillis);
         }
         if (passedOver == PASSED_OVER_MAX) {
             return false;
@@ -38,6 +40,16 @@ final class PageCollector {
         passedOver++;
         gap(message.serial(), message.serial(), GapCause.GAP_CAUSE_EXPIRED);
         return true;
+    }
+
+    /** Notes an entry that was needed for the page. */
+    void lookedThrough(int entryBytes) {
+        logBytes += entryBytes;
+    }
+
+    /** Whether the page should end before another entry is looked through. */
+    boolean hasCostEnough() {
+        return !messages.isEmpty() && logBytes >= query.logBytesMax();
     }
 
     /** Notes serials that can't be read; neighbours of one cause become one gap. */
@@ -65,12 +77,12 @@ final class PageCollector {
         return new ChannelPage(extent, messages, gaps, nextSerial);
     }
 
-    private boolean takeAlive(PlacedMessage message) {
+    private boolean takeAlive(PlacedMessage message, long expiresMillis) {
         int size = message.body().size();
         boolean fits = messages.size() < Math.max(1, query.messagesMax())
                 && (messages.isEmpty() || bytes + size <= query.bytesMax());
         if (fits) {
-            messages.add(message.encode());
+            messages.add(message.encode(expiresMillis));
             bytes += size;
         }
         return fits;

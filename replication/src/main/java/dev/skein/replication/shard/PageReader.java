@@ -5,25 +5,26 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.store.StoreReader;
+import dev.skein.wire.ChannelKey;
 
 /** Reads one page of one channel from one view of the state. */
 final class PageReader {
 
     private final StoreReader view;
-    private final EntrySource entries;
+    private final StoredEntries entries;
     private final ChannelQuery query;
-    private final String channel;
+    private final ChannelKey channel;
     private final ChannelHead head;
     private final ChannelExtent extent;
     private final PageCollector page;
 
-    PageReader(StoreReader view, EntrySource entries, ChannelQuery query, long wallMillis) {
+    PageReader(StoreReader view, StoredEntries entries, ChannelQuery query, long wallMillis) {
         this.view = view;
         this.entries = entries;
         this.query = query;
-        this.channel = query.channel();
+        this.channel = ChannelKey.of(query.channel());
         Progress progress = Progress.read(view.get(Keys.meta()));
-        this.head = ChannelHead.read(channel, view.get(Keys.head(channel)));
+        this.head = ChannelHead.read(query.channel(), view.get(Keys.head(query.channel())));
         this.extent = new ChannelExtent(progress.epoch(), head.firstSerial, head.lastSerial);
         this.page = new PageCollector(query, Math.max(wallMillis, progress.logTime));
     }
@@ -46,8 +47,11 @@ final class PageReader {
         }
         try (RunCursor runs = RunCursor.up(view, head, next)) {
             while (next <= head.lastSerial) {
+                if (page.hasCostEnough()) {
+                    return page.page(extent, next);
+                }
                 Run run = runs.next();
-                RunMessages messages = RunMessages.read(entries, channel, run);
+                RunMessages messages = messages(run);
                 for (; next <= run.lastSerial(); next++) {
                     if (!page.take(messages.at(next))) {
                         return page.page(extent, next);
@@ -65,8 +69,11 @@ final class PageReader {
         }
         try (RunCursor runs = RunCursor.down(view, head, next)) {
             while (next >= head.firstSerial) {
+                if (page.hasCostEnough()) {
+                    return page.page(extent, next);
+                }
                 Run run = runs.next();
-                RunMessages messages = RunMessages.read(entries, channel, run);
+                RunMessages messages = messages(run);
                 for (; next >= run.firstSerial(); next--) {
                     if (!page.take(messages.at(next))) {
                         return page.page(extent, next);
@@ -75,6 +82,12 @@ final class PageReader {
             }
         }
         return endBackward(next);
+    }
+
+    private RunMessages messages(Run run) {
+        RunMessages messages = RunMessages.read(entries::shared, channel, run);
+        page.lookedThrough(messages.entryBytes());
+        return messages;
     }
 
     private ChannelPage endBackward(long next) {

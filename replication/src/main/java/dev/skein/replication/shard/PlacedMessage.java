@@ -28,8 +28,18 @@ record PlacedMessage(
         long sequence,
         ByteString body) {
 
+    /** See {@link TailMessage#expiresMillis}. */
+    long expiresMillis() {
+        return TailMessage.expiry(timeMillis, MessageFields.of(body).ttlMillis());
+    }
+
     /** Encodes a {@link StoredMessage} around the publisher's own bytes, which are copied as they are. */
     TailMessage encode() {
+        return encode(expiresMillis());
+    }
+
+    /** The same for who knows {@link #expiresMillis} already. */
+    TailMessage encode(long expires) {
         byte[] bytes = new byte[encodedSize()];
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         try {
@@ -38,7 +48,6 @@ record PlacedMessage(
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
-        long expires = TailMessage.expiry(timeMillis, MessageFields.of(body).ttlMillis());
         return new TailMessage(serial, timeMillis, ephemeral, UnsafeByteOperations.unsafeWrap(bytes), expires);
     }
 

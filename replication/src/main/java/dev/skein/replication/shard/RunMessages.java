@@ -1,96 +1,78 @@
 package dev.skein.replication.shard;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.function.LongFunction;
 
 /** A run's messages, read back from its Raft entry. */
 final class RunMessages {
 
     private final ChannelKey channel;
     private final Run run;
-    private final EntryView entry;
+    private final TailSlice[] slices;
+    private final int entryBytes;
 
-    /** The section looked at last; a run's neighbours are mostly in one. */
-    private @Nullable SectionView section;
-
-    private int sectionOrdinal;
-
-    private RunMessages(String channel, Run run, EntryView entry) {
-        this.channel = ChannelKey.of(channel);
+    private RunMessages(ChannelKey channel, Run run, StoredEntry entry) {
+        this.channel = channel;
         this.run = run;
-        this.entry = entry;
+        this.entryBytes = entry.size();
+        this.slices = new TailSlice[run.slices().size()];
+        long serial = run.firstSerial();
+        for (int i = 0; i < slices.length; i++) {
+            slices[i] = find(entry, run.slices().get(i), serial);
+            serial += slices[i].count();
+        }
     }
 
-    /** @throws EntryMissingException when the log doesn't have the entry */
-    static RunMessages read(EntrySource entries, String channel, Run run) {
-        ByteString bytes = entries.read(run.index())
-                .orElseThrow(() -> new EntryMissingException(run.index(), channel, run.firstSerial()));
-        try {
-            return new RunMessages(channel, run, EntryView.of(bytes));
-        } catch (InvalidProtocolBufferException e) {
-            throw new StateBrokenException("entry " + run.index() + " isn't a shard entry", e);
-        }
+    /**
+     * @param entries by index
+     * @throws EntryMissingException when the log doesn't have the entry
+     * @throws StateBrokenException when the entry doesn't hold the run
+     */
+    static RunMessages read(LongFunction<Optional<StoredEntry>> entries, ChannelKey channel, Run run) {
+        StoredEntry entry = entries.apply(run.index())
+                .orElseThrow(() -> new EntryMissingException(run.index(), channel.toString(), run.firstSerial()));
+        return new RunMessages(channel, run, entry);
+    }
+
+    /** Size of the whole entry. */
+    int entryBytes() {
+        return entryBytes;
     }
 
     /** The message of a serial of the run. */
     PlacedMessage at(long serial) {
-        long before = run.firstSerial();
-        for (Slice slice : run.slices()) {
-            if (serial < before + slice.count()) {
-                return at(slice, serial, (int) (serial - before));
+        for (TailSlice slice : slices) {
+            long offset = serial - slice.serial();
+            if (offset >= 0 && offset < slice.count()) {
+                return slice.at((int) offset);
             }
-            before += slice.count();
         }
         throw mismatch(serial);
     }
 
-    private PlacedMessage at(Slice slice, long serial, int offset) {
-        SectionView found = section(slice.section(), serial);
-        if (!holds(found, slice.ordinal() + offset)) {
+    private TailSlice find(StoredEntry entry, Slice slice, long serial) {
+        SectionView section = slice.section() < entry.sections() ? entry.section(slice.section()) : null;
+        if (section == null || !holds(section, slice)) {
             throw mismatch(serial);
         }
         return new TailSlice(
-                        channel,
-                        found,
-                        slice.ordinal(),
-                        slice.count(),
-                        serial - offset,
-                        slice.shardSerial(),
-                        run.timeMillis())
-                .at(offset);
+                channel, section, slice.ordinal(), slice.count(), serial, slice.shardSerial(), run.timeMillis());
     }
 
-    private SectionView section(int ordinal, long serial) {
-        SectionView present = section;
-        if (present != null && ordinal == sectionOrdinal) {
-            return present;
-        }
-        if (ordinal >= entry.sections()) {
-            throw mismatch(serial);
-        }
-        try {
-            SectionView found = entry.section(ordinal);
-            section = found;
-            sectionOrdinal = ordinal;
-            return found;
-        } catch (InvalidProtocolBufferException e) {
-            throw new StateBrokenException("entry " + run.index() + " holds a malformed section", e);
-        }
-    }
-
-    /** Whether the section's message is one of this channel, and a stored one. */
-    private boolean holds(SectionView found, int ordinal) {
-        if (found.ephemeral() || ordinal >= found.messages()) {
+    /** Whether all messages of the slice are of this channel, and stored ones. */
+    private boolean holds(SectionView section, Slice slice) {
+        long end = (long) slice.ordinal() + slice.count();
+        if (section.ephemeral() || end > section.messages()) {
             return false;
         }
-        int part = 0;
-        while (found.first(part + 1) <= ordinal) {
-            part++;
+        for (int part = section.partOf(slice.ordinal()); section.first(part) < end; part++) {
+            if (!section.channelKey(part).equals(channel)) {
+                return false;
+            }
         }
-        return found.channelKey(part).equals(channel);
+        return true;
     }
 
     private StateBrokenException mismatch(long serial) {

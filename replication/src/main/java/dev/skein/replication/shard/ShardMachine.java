@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One replica's deterministic state machine: committed entries in, outcomes and new messages out.
  *
- * <p>Threads: {@link #begin}, the batch, {@link #prepareSnapshot}, {@link #loadSnapshot} and {@link #wipe} belong to the shard's
+ * <p>Threads: {@link #begin}, the batch, {@link #prepareSnapshot} and {@link #loadSnapshot} belong to the shard's
  * apply thread. Everything else may be called from anywhere; it reads what the last finished batch left, never a batch in
  * progress.
  *
@@ -182,13 +182,6 @@ public final class ShardMachine implements AutoCloseable {
         }
         restart();
         return true;
-    }
-
-    /** Forgets everything: Raft will start from the beginning, or with a snapshot. */
-    public void wipe() {
-        guard.begin();
-        store.clear();
-        restart();
     }
 
     /** See {@link dev.skein.replication.ShardReplica#extent}. */

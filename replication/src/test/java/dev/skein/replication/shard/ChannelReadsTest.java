@@ -88,6 +88,26 @@ final class ChannelReadsTest {
     }
 
     @Test
+    void pageEndsAtItsShareOfTheLogButHoldsAtLeastOneMessage() {
+        shard.publish(TestShard.bodies(TestShard.mortal("expired", 1)));
+        for (String text : List.of("a", "b", "c", "d")) {
+            shard.publish(to("default:noise", "n".repeat(1_000)).addChannels(TestShard.part(ROOM, text)));
+        }
+        shard.wallMillis = shard.now + 1;
+        ChannelQuery up = ChannelQuery.forward(ROOM, 1, 100, BYTES);
+        ChannelQuery down = new ChannelQuery(ROOM, 0, true, 100, BYTES, OptionalLong.empty());
+
+        assertEquals(List.of("a", "b", "c", "d"), texts(read(up)));
+        assertEquals(List.of("a"), texts(read(up.withinLogBytes(1))));
+        ChannelPage first = read(up.withinLogBytes(2_000));
+        assertEquals(List.of("a", "b"), texts(first));
+        assertEquals(4, first.nextSerial());
+        ChannelPage last = read(down.withinLogBytes(2_000));
+        assertEquals(List.of("d", "c"), texts(last));
+        assertEquals(3, last.nextSerial());
+    }
+
+    @Test
     void readingPastTheEndGivesAnEmptyLastPage() {
         fill(3);
         ChannelPage page = read(ChannelQuery.forward(ROOM, 4, 10, BYTES));
@@ -323,6 +343,22 @@ final class ChannelReadsTest {
                         .addSections(to("default:other", "x"))
                         .build()
                         .toByteString());
+        assertThrows(StateBrokenException.class, () -> shard.texts(ROOM));
+    }
+
+    @Test
+    void aRunThatGoesOnInAnotherChannelIsAnError() {
+        shard.publish(to(ROOM, "a").addChannels(TestShard.part(ROOM, "b")));
+        assertEquals(List.of("a", "b"), shard.texts(ROOM));
+
+        shard.log.put(
+                2L,
+                ShardEntry.newBuilder()
+                        .addSections(to(ROOM, "a").addChannels(TestShard.part("default:other", "b")))
+                        .build()
+                        .toByteString());
+        shard.restart();
+
         assertThrows(StateBrokenException.class, () -> shard.texts(ROOM));
     }
 

@@ -209,14 +209,6 @@ final class SnapshotTest {
     }
 
     @Test
-    void wipedMachineStartsFromNothing() {
-        source.machine.wipe();
-        assertEquals(AppliedPoint.START, source.machine.applied());
-        assertEquals(List.of(), source.dump());
-        assertEquals(1, source.applyLogged(1).size() + 1);
-    }
-
-    @Test
     void snapshotWithoutDedupForgetsRetries() throws IOException {
         SnapshotSections mutated = new SnapshotSections(SnapshotSections.MESSAGES);
         try (StoreView view = source.store.view()) {
