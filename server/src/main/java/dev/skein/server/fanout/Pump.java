@@ -1,6 +1,7 @@
 package dev.skein.server.fanout;
 
 import dev.skein.server.loop.Loop;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -21,6 +22,9 @@ public final class Pump {
 
     /** Subscriptions that have to read first, and wait for others to have read. */
     private final Set<Subscription> toRead = new LinkedHashSet<>();
+
+    /** Those whose turn to read has come; each is runnable, and a read is kept for it. */
+    private final Set<Subscription> called = new HashSet<>();
 
     private int reads;
     private boolean scheduled;
@@ -43,11 +47,14 @@ public final class Pump {
     public void forget(Subscription subscription) {
         runnable.remove(subscription);
         toRead.remove(subscription);
+        if (called.remove(subscription)) {
+            go();
+        }
     }
 
-    /** Whether a subscription may read now; {@link #hasRead} must follow. Otherwise it has its turn later. */
+    /** Whether a subscription may read now; {@link #hasRead} must follow. Otherwise it has its turn later: nobody passes those who wait. */
     boolean mayRead(Subscription subscription) {
-        if (reads < readsMax) {
+        if (called.remove(subscription) || (toRead.isEmpty() && hasFreeRead())) {
             reads++;
             return true;
         }
@@ -76,10 +83,16 @@ public final class Pump {
     /** As many of those who wait for a read as may read now. Of some the ring has what they want by then, so others are called after each turn. */
     private void callReaders() {
         Iterator<Subscription> waiting = toRead.iterator();
-        for (int free = readsMax - reads; free > 0 && waiting.hasNext(); free--) {
-            runnable.add(waiting.next());
+        while (hasFreeRead() && waiting.hasNext()) {
+            Subscription next = waiting.next();
             waiting.remove();
+            called.add(next);
+            runnable.add(next);
         }
+    }
+
+    private boolean hasFreeRead() {
+        return reads + called.size() < readsMax;
     }
 
     /** Whether only the transport keeps somebody from sending. */
@@ -92,6 +105,7 @@ public final class Pump {
         closed = true;
         runnable.clear();
         toRead.clear();
+        called.clear();
     }
 
     private void turn() {
@@ -102,6 +116,7 @@ public final class Pump {
             if (next.pump(this) && !closed) {
                 runnable.add(next);
             }
+            called.remove(next);
         }
         if (transportReady.getAsBoolean()) {
             go();

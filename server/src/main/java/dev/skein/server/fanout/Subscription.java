@@ -35,6 +35,9 @@ public final class Subscription {
     private static final long PAUSE_MILLIS_MIN = 50;
     private static final long PAUSE_MILLIS_MAX = 1_000;
 
+    /** Subscriptions that catch up together go through the log in steps of this size, and so find its entries still in memory. */
+    private static final long PAGE_LOG_BYTES_MAX = 2 << 20;
+
     private final Parts parts;
     private final Loop loop;
     private final Outlet outlet;
@@ -231,7 +234,8 @@ public final class Subscription {
         }
         reading = true;
         int countMax = (int) Math.min(demand, parts.limits.batchMessagesMax());
-        ChannelQuery query = ChannelQuery.forward(channel.full(), next, countMax, parts.limits.batchBytesMax());
+        ChannelQuery query = ChannelQuery.forward(channel.full(), next, countMax, parts.limits.batchBytesMax())
+                .withinLogBytes(PAGE_LOG_BYTES_MAX);
         parts.metrics.storeRead();
         parts.reads
                 .page(shard, query, false)

@@ -4,25 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
-import dev.skein.core.ShardId;
 import dev.skein.server.fanout.FanoutLimits;
-import dev.skein.server.fanout.ReaderPool;
-import dev.skein.server.locate.Neighbours;
-import dev.skein.server.loop.Loops;
 import dev.skein.server.loopback.LoopbackReplication;
 import dev.skein.server.loopback.ManualLoop;
 import dev.skein.server.session.MessagingServices;
-import dev.skein.server.session.NodeIdentity;
-import dev.skein.server.session.SessionLimits;
-import io.grpc.netty.NettyChannelBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,13 +21,14 @@ import org.junit.jupiter.api.Test;
 /** What a session does as time passes, on a clock that the test turns. */
 class EdgeSessionTest {
 
+    private static final NodeId SELF = new NodeId("n");
     private static final String CONNECT = "{\"id\":1,\"connect\":{}}";
     private static final String PING = "{}";
     private static final String PONG = "{}";
 
     private final ManualLoop loop = new ManualLoop();
     private final MessagingServices messaging =
-            new MessagingServices(parts(), new Loops(loop), new ReaderPool(loop::execute));
+            loop.messaging(SELF, new LoopbackReplication(SELF, List.of()), FanoutLimits.DEFAULT);
     private final EdgeSessions sessions = new EdgeSessions(messaging.edge(Optional.empty(), 3));
     private final Client client = new Client(false);
 
@@ -209,20 +201,6 @@ class EdgeSessionTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private MessagingServices.Parts parts() {
-        NodeId self = new NodeId("n");
-        return new MessagingServices.Parts(
-                new NodeIdentity(self, "us", "a", "cluster"),
-                new LoopbackReplication(self, List.of()),
-                new Alone(),
-                address -> NettyChannelBuilder.forTarget(address).usePlaintext().build(),
-                loop,
-                new Random(5),
-                new MetricRegistry(),
-                SessionLimits.DEFAULT,
-                FanoutLimits.DEFAULT);
-    }
-
     /** A client at the other end of a connection in memory. */
     private final class Client implements Transport {
 
@@ -285,21 +263,4 @@ class EdgeSessionTest {
     }
 
     /** Gossip of a cluster of one. */
-    private static final class Alone implements Neighbours {
-
-        @Override
-        public Optional<NodeId> leaderOf(ShardId shard) {
-            return Optional.empty();
-        }
-
-        @Override
-        public boolean reachable(NodeId node) {
-            return true;
-        }
-
-        @Override
-        public long rttMicros(String region) {
-            return 0;
-        }
-    }
 }

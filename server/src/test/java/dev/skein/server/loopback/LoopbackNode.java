@@ -80,7 +80,7 @@ public final class LoopbackNode implements AutoCloseable {
         return channel;
     }
 
-    LoopbackReplication replication() {
+    public LoopbackReplication replication() {
         return replication;
     }
 

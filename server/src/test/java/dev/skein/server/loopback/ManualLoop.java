@@ -1,10 +1,24 @@
 package dev.skein.server.loopback;
 
+import com.codahale.metrics.MetricRegistry;
+import dev.skein.core.NodeId;
+import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.replication.Replication;
+import dev.skein.server.fanout.FanoutLimits;
+import dev.skein.server.fanout.ReaderPool;
+import dev.skein.server.locate.Neighbours;
 import dev.skein.server.loop.Loop;
+import dev.skein.server.loop.Loops;
+import dev.skein.server.session.MessagingServices;
+import dev.skein.server.session.NodeIdentity;
+import dev.skein.server.session.SessionLimits;
+import io.grpc.netty.NettyChannelBuilder;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Random;
 
 /** A loop and a clock that the test turns by hand. */
 public final class ManualLoop implements Loop, TimeSource {
@@ -25,6 +39,21 @@ public final class ManualLoop implements Loop, TimeSource {
         Waiting added = new Waiting(nowNanos + delayMillis * 1_000_000, order++, task);
         waiting.add(added);
         return () -> waiting.remove(added);
+    }
+
+    /** Messaging of a node without neighbours, all of it on this loop and by this clock. */
+    public MessagingServices messaging(NodeId self, Replication replication, FanoutLimits limits) {
+        MessagingServices.Parts parts = new MessagingServices.Parts(
+                new NodeIdentity(self, "us", "a", "cluster"),
+                replication,
+                new Alone(),
+                address -> NettyChannelBuilder.forTarget(address).usePlaintext().build(),
+                this,
+                new Random(5),
+                new MetricRegistry(),
+                SessionLimits.DEFAULT,
+                limits);
+        return new MessagingServices(parts, new Loops(this), new ReaderPool(this::execute));
     }
 
     /** Runs everything that is ready. */
@@ -58,4 +87,22 @@ public final class ManualLoop implements Loop, TimeSource {
     }
 
     private record Waiting(long atNanos, long order, Runnable task) {}
+
+    private static final class Alone implements Neighbours {
+
+        @Override
+        public Optional<NodeId> leaderOf(ShardId shard) {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean reachable(NodeId node) {
+            return true;
+        }
+
+        @Override
+        public long rttMicros(String region) {
+            return 0;
+        }
+    }
 }
