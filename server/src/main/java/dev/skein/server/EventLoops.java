@@ -1,10 +1,9 @@
 package dev.skein.server;
 
 import dev.skein.server.edge.EdgeSockets;
+import dev.skein.server.loop.IoThreads;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Executor;
@@ -31,11 +30,11 @@ final class EventLoops implements AutoCloseable {
     private final ThreadPoolExecutor services;
 
     EventLoops(String node, int threads) {
-        acceptor = group(1, "skein-accept-" + node, NioIoHandler.newFactory());
-        io = group(threads, "skein-io-" + node, NioIoHandler.newFactory());
-        peers = group(threads, "skein-peers-" + node, NioIoHandler.newFactory());
-        edgeAcceptor = group(1, "skein-edge-accept-" + node, EdgeSockets.handlers());
-        edge = group(threads, "skein-edge-" + node, EdgeSockets.handlers());
+        acceptor = new IoThreads(1, "skein-accept-" + node);
+        io = new IoThreads(threads, "skein-io-" + node);
+        peers = new IoThreads(threads, "skein-peers-" + node);
+        edgeAcceptor = ofEdge(1, "skein-edge-accept-" + node);
+        edge = ofEdge(threads, "skein-edge-" + node);
         services = new ThreadPoolExecutor(
                 SERVICE_THREADS,
                 SERVICE_THREADS,
@@ -104,7 +103,8 @@ final class EventLoops implements AutoCloseable {
         };
     }
 
-    private static EventLoopGroup group(int threads, String name, IoHandlerFactory sockets) {
-        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), sockets);
+    /** Not {@link IoThreads}: here those who are connected get their messages before more newcomers are heard. */
+    private static EventLoopGroup ofEdge(int threads, String name) {
+        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), EdgeSockets.handlers());
     }
 }

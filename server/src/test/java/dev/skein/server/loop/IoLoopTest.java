@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
@@ -26,8 +23,7 @@ class IoLoopTest {
 
     private static final int MANY = 100_000;
 
-    private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("loop-under-test", true), NioIoHandler.newFactory());
+    private final EventLoopGroup threads = new IoThreads(1, "loop-under-test");
     private final IoLoop loop = new IoLoop((EventLoop) threads.next());
 
     @AfterEach
@@ -90,6 +86,29 @@ class IoLoopTest {
         eventually("three timers", () -> ran.size() == 3);
         assertEquals(List.of("first", "second", "third"), List.copyOf(ran));
         assertTrue(turns.get() > 3);
+    }
+
+    /** Timers are looked at when sockets are. A slow machine only makes the tasks fewer. */
+    @Test
+    void endlessTasksGiveWayToTimersAndSockets() {
+        AtomicInteger tasks = new AtomicInteger();
+        AtomicInteger beforeTheTimer = new AtomicInteger();
+        loop.execute(new Runnable() {
+            @Override
+            public void run() {
+                if (tasks.incrementAndGet() == 1) {
+                    loop.schedule(0, () -> beforeTheTimer.set(tasks.get()));
+                }
+                burn(1);
+                if (beforeTheTimer.get() == 0) {
+                    loop.execute(this);
+                }
+            }
+        });
+
+        eventually("the timer", () -> beforeTheTimer.get() > 0);
+
+        assertTrue(beforeTheTimer.get() < 200, "tasks before it: " + beforeTheTimer);
     }
 
     @Test
