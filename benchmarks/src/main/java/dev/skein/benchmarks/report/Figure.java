@@ -14,6 +14,9 @@ public enum Figure {
     DELIVERY_P50_MS("deliveryP50Ms", "deliv p50", 2, false),
     DELIVERY_P99_MS("deliveryP99Ms", "deliv p99", 2, false),
     DELIVERY_P999_MS("deliveryP999Ms", "deliv p99.9", 2, false),
+    /** Publish to acknowledgement for a client that has nothing to do with the load but to be at the same node. */
+    BYSTANDER_P50_MS("bystanderP50Ms", "bystander p50", 1, false),
+    BYSTANDER_P99_MS("bystanderP99Ms", "bystander p99", 1, false),
     /** Longest time without an acknowledgement after a failure. */
     GAP_P50_MS("gapP50Ms", "gap p50", 0, false),
     GAP_P99_MS("gapP99Ms", "gap p99", 0, false),

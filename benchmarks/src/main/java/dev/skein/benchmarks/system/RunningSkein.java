@@ -11,6 +11,7 @@ import dev.skein.wire.ChannelHash;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** A started Skein cluster. */
@@ -41,6 +42,11 @@ final class RunningSkein implements RunningTarget {
     public TargetClient connect(Aim aim, int inFlightMax) {
         return new SkeinTargetClient(
                 builder().unansweredMessagesMax(inFlightMax).build());
+    }
+
+    @Override
+    public Optional<TargetClient> connectAt(int server, int inFlightMax) {
+        return Optional.of(connectTo(endpoints.get(server), inFlightMax));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.skein.benchmarks.system;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** A started system. Used by one thread; closing it ends every process. */
 public interface RunningTarget extends AutoCloseable {
@@ -23,7 +24,16 @@ public interface RunningTarget extends AutoCloseable {
     TargetClient connect(Aim aim, int inFlightMax) throws IOException;
 
     /**
-     * A client whose subscriptions are streams of their own, all to one server.
+     * A client that stays at one server; empty when the system has no such thing.
+     *
+     * @param server its place among {@link #servers}
+     */
+    default Optional<TargetClient> connectAt(int server, int inFlightMax) {
+        return Optional.empty();
+    }
+
+    /**
+     * A client whose subscriptions are streams of their own, all to the first server.
      *
      * @param connections that the streams share
      * @throws UnsupportedOperationException when the system has no such thing

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -91,6 +92,7 @@ record Fanout(String name, String about, By by) implements Workload {
         private final LongAdder copies = new LongAdder();
         private final List<TargetClient> clients = new ArrayList<>();
         private final PublishLoad load;
+        private final Optional<Bystander> bystander;
 
         Copies(RunningTarget target, Shape shape, Settings settings) throws IOException {
             this.target = target;
@@ -102,7 +104,7 @@ record Fanout(String name, String about, By by) implements Workload {
                 copies.increment();
             };
             subscribe(channels.get(0), receiver);
-            TargetClient publisher = target.connect(Aim.THROUGHPUT, WINDOW_MAX);
+            TargetClient publisher = publisher();
             clients.add(publisher);
             load = PublishLoad.completing(
                     publisher,
@@ -111,8 +113,18 @@ record Fanout(String name, String about, By by) implements Workload {
                     new SendWindow(by == By.SOCKETS ? SOCKETS_WINDOW_MIN : WINDOW_MIN, WINDOW_MAX, System.nanoTime()),
                     acks,
                     () -> copies.sum() / shape.subscribers());
+            bystander = by == By.STREAMS
+                    ? target.connectAt(0, Bystander.IN_FLIGHT_MAX).map(Bystander::new)
+                    : Optional.empty();
             load.go(0);
             Measuring.letPass(settings.warmup());
+        }
+
+        /** Not at the node of the streams: there its publishes would gather behind the deliveries, which flatters the fan-out. */
+        private TargetClient publisher() throws IOException {
+            Optional<TargetClient> elsewhere =
+                    by == By.STREAMS ? target.connectAt(target.servers().size() - 1, WINDOW_MAX) : Optional.empty();
+            return elsewhere.isPresent() ? elsewhere.get() : target.connect(Aim.THROUGHPUT, WINDOW_MAX);
         }
 
         private void subscribe(String channel, Receiver receiver) throws IOException {
@@ -137,6 +149,7 @@ record Fanout(String name, String about, By by) implements Workload {
             long copiesBefore = copies.sum();
             long ackedBefore = acks.ackedCount();
             deliveries.openForAnswers();
+            bystander.ifPresent(Bystander::open);
             Measuring.letPass(settings.measure());
             long arrived = copies.sum() - copiesBefore;
             if (arrived == 0) {
@@ -149,6 +162,7 @@ record Fanout(String name, String about, By by) implements Workload {
                     .with(Figure.DELIVERIES_PER_SEC, arrived / usage.seconds());
             figures = Measuring.publishLatency(figures, deliveries.take());
             figures = Measuring.cost(figures, usage, arrived, messages * shape.payloadBytes());
+            figures = bystander.isPresent() ? bystander.get().addTo(figures) : figures;
             return figures.with(Figure.FAILED, acks.failedCount());
         }
 
@@ -159,6 +173,7 @@ record Fanout(String name, String about, By by) implements Workload {
 
         @Override
         public void close() {
+            bystander.ifPresent(Bystander::close);
             load.drain(DRAIN);
             load.close();
             clients.forEach(TargetClient::close);
