@@ -116,7 +116,7 @@ public final class LoopbackNode implements AutoCloseable {
     }
 
     /** Gossip that knows nothing. */
-    private static final class Silent implements Neighbours {
+    static final class Silent implements Neighbours {
 
         @Override
         public Optional<NodeId> leaderOf(ShardId shard) {

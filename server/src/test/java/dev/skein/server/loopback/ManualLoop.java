@@ -2,12 +2,10 @@ package dev.skein.server.loopback;
 
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
-import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.Replication;
 import dev.skein.server.fanout.FanoutLimits;
 import dev.skein.server.fanout.ReaderPool;
-import dev.skein.server.locate.Neighbours;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.session.MessagingServices;
@@ -16,7 +14,6 @@ import dev.skein.server.session.SessionLimits;
 import io.grpc.netty.NettyChannelBuilder;
 import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 
@@ -46,7 +43,7 @@ public final class ManualLoop implements Loop, TimeSource {
         MessagingServices.Parts parts = new MessagingServices.Parts(
                 new NodeIdentity(self, "us", "a", "cluster"),
                 replication,
-                new Alone(),
+                new LoopbackNode.Silent(),
                 address -> NettyChannelBuilder.forTarget(address).usePlaintext().build(),
                 this,
                 new Random(5),
@@ -87,22 +84,4 @@ public final class ManualLoop implements Loop, TimeSource {
     }
 
     private record Waiting(long atNanos, long order, Runnable task) {}
-
-    private static final class Alone implements Neighbours {
-
-        @Override
-        public Optional<NodeId> leaderOf(ShardId shard) {
-            return Optional.empty();
-        }
-
-        @Override
-        public boolean reachable(NodeId node) {
-            return true;
-        }
-
-        @Override
-        public long rttMicros(String region) {
-            return 0;
-        }
-    }
 }
