@@ -38,6 +38,11 @@ final class Bystander implements AutoCloseable {
                 : figures.with(Figure.BYSTANDER_P50_MS, took.p50Ms()).with(Figure.BYSTANDER_P99_MS, took.p99Ms());
     }
 
+    /** Publishes that failed, in all; they have no latency. */
+    long failedCount() {
+        return acks.failedCount();
+    }
+
     @Override
     public void close() {
         load.close();

@@ -163,7 +163,9 @@ record Fanout(String name, String about, By by) implements Workload {
             figures = Measuring.publishLatency(figures, deliveries.take());
             figures = Measuring.cost(figures, usage, arrived, messages * shape.payloadBytes());
             figures = bystander.isPresent() ? bystander.get().addTo(figures) : figures;
-            return figures.with(Figure.FAILED, acks.failedCount());
+            long failed =
+                    acks.failedCount() + bystander.map(Bystander::failedCount).orElse(0L);
+            return figures.with(Figure.FAILED, failed);
         }
 
         @Override
