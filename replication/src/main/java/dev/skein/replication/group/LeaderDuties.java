@@ -52,7 +52,9 @@ final class LeaderDuties {
 
     /** One turn in the term in which this replica leads. */
     void tick(ShardLog log, ShardDirective directive, long term) {
-        if (machine.policyVersion() < directive.policy().getVersion()) {
+        if (machine.policyVersion() < directive.policy().getVersion()
+                || machine.policyVersion() == directive.policy().getVersion()
+                        && machine.featureLevel() < directive.policy().getFeatureLevel()) {
             proposePolicy(directive.policy(), term);
             return;
         }

@@ -34,11 +34,13 @@ final class ShardPlan {
 
     private final Map<String, NodeRecord> nodes = new HashMap<>();
     private final Set<String> draining;
+    private final int featureLevel;
     private final TreeMap<ShardId, Placed> shards = new TreeMap<>();
 
     ShardPlan(ControlState state) {
         state.getNodesList().forEach(node -> nodes.put(node.getNode(), node));
         draining = new HashSet<>(state.getDrainingList());
+        featureLevel = state.getFeatureLevel();
         for (Namespace namespace : state.getNamespacesList()) {
             for (ShardPlacement placement : namespace.getPlacementsList()) {
                 ShardId shard = new ShardId(namespace.getSpec().getName(), placement.getShard());
@@ -126,13 +128,14 @@ final class ShardPlan {
                 .toList();
     }
 
-    private static ShardPolicy policy(Namespace namespace) {
+    private ShardPolicy policy(Namespace namespace) {
         ShardPolicy.Builder policy = ShardPolicy.newBuilder();
         if (namespace.getSpec().hasPresence()) {
             policy.setPresence(namespace.getSpec().getPresence());
         }
         return policy.setVersion(namespace.getVersion())
                 .setEpoch(namespace.getEpoch())
+                .setFeatureLevel(featureLevel)
                 .setRetention(namespace.getSpec().getRetention())
                 .setDedupWindowMs(namespace.getSpec().getDedupWindowMs())
                 .build();

@@ -56,6 +56,11 @@ final class Progress {
         return new AppliedPoint(index, term, digest.value(), logTime, shardSerial);
     }
 
+    /** Whether the rules of a {@link dev.skein.core.FeatureLevel} are in force. */
+    boolean hasLevel(int level) {
+        return policy.getFeatureLevel() >= level;
+    }
+
     long epoch() {
         return policy.getEpoch();
     }
@@ -71,7 +76,10 @@ final class Progress {
             return;
         }
         boolean first = policy.equals(ShardPolicy.getDefaultInstance());
-        policy = first ? next : next.toBuilder().setEpoch(policy.getEpoch()).build();
+        policy = next.toBuilder()
+                .setEpoch(first ? next.getEpoch() : policy.getEpoch())
+                .setFeatureLevel(Math.max(next.getFeatureLevel(), policy.getFeatureLevel()))
+                .build();
         digest.add(policy.getVersion());
         digest.add(policy.getEpoch());
     }

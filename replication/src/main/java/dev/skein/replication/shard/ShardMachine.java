@@ -2,6 +2,7 @@ package dev.skein.replication.shard;
 
 import com.codahale.metrics.Timer;
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.ShardPolicy;
@@ -131,6 +132,11 @@ public final class ShardMachine implements AutoCloseable {
 
     public long policyVersion() {
         return policy.getVersion();
+    }
+
+    /** The {@link FeatureLevel} whose rules and formats this shard follows. */
+    public int featureLevel() {
+        return FeatureLevel.of(policy.getFeatureLevel());
     }
 
     /** The shard's epoch, 0 before the first policy. */

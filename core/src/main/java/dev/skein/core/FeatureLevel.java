@@ -1,0 +1,24 @@
+package dev.skein.core;
+
+/**
+ * Feature levels: which commands and formats a node understands. A cluster uses a level only after every node has
+ * reported support for it and the control group has committed it. A level never decreases.
+ */
+public final class FeatureLevel {
+
+    /** The first release. It reports no level, so an unset level (0) means this one. */
+    public static final int INITIAL = 1;
+
+    /** Snapshots without the message index, log compaction, retention driven by the leader, bounded tables. */
+    public static final int BOUNDED_STATE = 2;
+
+    /** The highest level that this build supports. */
+    public static final int SUPPORTED = BOUNDED_STATE;
+
+    private FeatureLevel() {}
+
+    /** The level that a stored or transmitted value stands for. */
+    public static int of(int value) {
+        return Math.max(INITIAL, value);
+    }
+}
