@@ -95,5 +95,7 @@ public enum Reason {
     /** A subscription's listener threw. */
     LISTENER_FAILED,
     /** A reason newer than this client. */
-    UNKNOWN
+    UNKNOWN,
+    /** The request needs a higher feature level than the cluster has committed. */
+    FEATURE_LEVEL_TOO_LOW
 }

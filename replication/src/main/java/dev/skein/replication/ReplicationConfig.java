@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  *
  * @param clusterId the cluster's identity
  * @param configHash hash of the configuration's cluster part; must be the same on every node
- * @param self this node: id, region, zone, addresses
+ * @param self this node: id, region, zone, addresses, software version, highest feature level, replica budget
  * @param founders founding members, the same on every node
  * @param regionOrder regions in the configuration's order; the first is the control group's home
  * @param dataDirectory everything this node stores
@@ -37,6 +37,8 @@ import java.util.function.Supplier;
  * @param random for identities and jitter
  * @param onFatal told once, with the reason, when this node's storage failed or is damaged: the process must stop, because after a
  *     failed write nobody knows what is on disk. Must not block
+ * @param onUnsupported told the reason when this node meets a format of a later release: the process must stop. Must
+ *     not block
  */
 public record ReplicationConfig(
         String clusterId,
@@ -57,7 +59,8 @@ public record ReplicationConfig(
         MetricRegistry metrics,
         TimeSource time,
         Random random,
-        Consumer<String> onFatal) {
+        Consumer<String> onFatal,
+        Consumer<String> onUnsupported) {
 
     public ReplicationConfig {
         Checks.check(!clusterId.isEmpty(), "clusterId", clusterId, "not empty");

@@ -13,7 +13,9 @@ public enum ExitCode {
     /** The data directory belongs to another node or cluster, is in use, or is damaged. */
     DATA_DIRECTORY_REFUSED(4),
     /** The disk failed, or stood still for too long, under a running node: look at it, then start again. */
-    STORAGE_FAILED(5);
+    STORAGE_FAILED(5),
+    /** The node met a command or format of a later release. Nothing is corrupt: upgrade the node. */
+    UNSUPPORTED_FORMAT(6);
 
     private final int number;
 

@@ -33,7 +33,8 @@ import picocli.CommandLine.Spec;
             "2:bad command line or configuration, or the cluster refuses it",
             "3:a port is in use",
             "4:the data directory is refused",
-            "5:the disk failed or stood still for too long"
+            "5:the disk failed or stood still for too long",
+            "6:the data or the cluster needs a later release"
         })
 public final class SkeinServerMain implements Callable<Integer> {
 

@@ -5,6 +5,7 @@ import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.host.ReplicationNode;
 import dev.skein.replication.nodelog.StorageRefusedException;
 import dev.skein.replication.raft.RaftTiming;
@@ -70,6 +71,11 @@ final class StandardParts {
                     ExitCode.BAD_CONFIGURATION,
                     "the cluster refuses this node: " + Errors.shortName(error.getReason()) + ": " + error.getText(),
                     refused);
+        } catch (RuntimeException failed) {
+            String advice = UnsupportedFormatException.in(failed)
+                    .orElseThrow(() -> failed)
+                    .advice();
+            throw new StartException(ExitCode.UNSUPPORTED_FORMAT, advice, failed);
         }
     }
 
@@ -88,7 +94,11 @@ final class StandardParts {
         return new ReplicationConfig(
                 context.clusterId(),
                 hash,
-                record(node.self(), hash),
+                record(node.self(), hash).toBuilder()
+                        .setSoftwareVersion(SoftwareVersion.get())
+                        .setFeatureLevel(node.featureLevelMax())
+                        .setReplicasMax(node.replicasMax())
+                        .build(),
                 cluster.nodes().stream().map(founder -> record(founder, hash)).toList(),
                 cluster.regions(),
                 node.dataDirectory(),
@@ -104,7 +114,8 @@ final class StandardParts {
                 context.metrics(),
                 context.time(),
                 new Random(context.random().nextLong()),
-                reason -> failed.accept(new StartException(ExitCode.STORAGE_FAILED, reason)));
+                reason -> failed.accept(new StartException(ExitCode.STORAGE_FAILED, reason)),
+                reason -> failed.accept(new StartException(ExitCode.UNSUPPORTED_FORMAT, reason)));
     }
 
     private static NodeRecord record(NodeEntry node, String hash) {

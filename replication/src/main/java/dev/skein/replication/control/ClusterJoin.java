@@ -1,5 +1,6 @@
 package dev.skein.replication.control;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
@@ -53,6 +54,7 @@ public final class ClusterJoin {
     private final Map<String, String> founders;
     private final ReplicationConfig config;
     private final Map<String, ManagedChannel> open = new LinkedHashMap<>();
+    private int clusterLevel = FeatureLevel.INITIAL;
 
     /**
      * A join.
@@ -129,6 +131,11 @@ public final class ClusterJoin {
         } finally {
             open.values().forEach(ManagedChannel::shutdownNow);
         }
+    }
+
+    /** The highest committed feature level that any response has named. */
+    public int clusterLevel() {
+        return clusterLevel;
     }
 
     /** A state that is older than this storage may not know it yet. */
@@ -231,6 +238,7 @@ public final class ClusterJoin {
                     throw duplicate(answer.getNode());
                 }
                 answers.add(answer);
+                clusterLevel = Math.max(clusterLevel, answer.getState().getFeatureLevel());
             } catch (StatusRuntimeException failed) {
                 Error refusal = Errors.fromThrowable(failed);
                 if (refusal != null && refusal.getReason() == Reason.REASON_CLUSTER_MISMATCH) {

@@ -7,12 +7,14 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.group.CheckedFile;
 import dev.skein.replication.group.GroupMachine;
 import dev.skein.replication.group.Proposal;
 import dev.skein.replication.group.ShardLog;
 import dev.skein.wire.Errors;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +53,8 @@ public final class ControlGroup implements GroupMachine {
     private volatile Optional<String> failure = Optional.empty();
     private int commandsSinceSnapshot;
     private BiConsumer<Long, Long> applied = (index, term) -> {};
+    private IntConsumer markLevel = level -> {};
+    private Consumer<Throwable> stopNode = failure -> {};
 
     public ControlGroup(ControlMachine machine, Executor listenerExecutor) {
         this.machine = machine;
@@ -59,6 +64,17 @@ public final class ControlGroup implements GroupMachine {
     /** Told of each batch that was applied, by its last index and term; on the apply thread. Set before the group starts. */
     public void whenApplied(BiConsumer<Long, Long> listener) {
         applied = listener;
+    }
+
+    /**
+     * Connects the group to the node's storage. Set before the group starts.
+     *
+     * @param markLevel durably records the feature level; called on the apply thread before listeners learn of it
+     * @param stopNode told of a format of a later release, or that the level could not be recorded
+     */
+    public void useStorage(IntConsumer markLevel, Consumer<Throwable> stopNode) {
+        this.markLevel = markLevel;
+        this.stopNode = stopNode;
     }
 
     @Override
@@ -115,6 +131,12 @@ public final class ControlGroup implements GroupMachine {
         if (target == null || term == 0) {
             return CompletableFuture.failedFuture(new ReplicationException(notLeader()));
         }
+        String unknown = ControlMachine.unknownFields(command);
+        if (unknown != null) {
+            // In the log it would stop every node of this release.
+            return CompletableFuture.failedFuture(
+                    new ReplicationException(Errors.of(Reason.REASON_INVALID_ARGUMENT, "command: " + unknown)));
+        }
         PendingCommand pending = new PendingCommand();
         target.propose(command.toByteString().asReadOnlyByteBuffer(), term, pending);
         return pending.version;
@@ -153,9 +175,21 @@ public final class ControlGroup implements GroupMachine {
         commandsSinceSnapshot++;
         ControlCommand command = ControlMachine.decode(data)
                 .orElseThrow(() -> new IllegalStateException("control entry " + index + " is no command"));
-        Error refusal = machine.apply(index, command);
-        if (proposal instanceof PendingCommand pending) {
-            pending.applied(index, refusal);
+        change(() -> {
+            Error refusal = machine.apply(index, command);
+            if (proposal instanceof PendingCommand pending) {
+                pending.applied(index, refusal);
+            }
+        });
+    }
+
+    private void change(Runnable change) {
+        try {
+            change.run();
+            markLevel.accept(machine.state().getFeatureLevel());
+        } catch (UnsupportedFormatException | UncheckedIOException fatal) {
+            stopNode.accept(fatal);
+            throw fatal;
         }
     }
 
@@ -209,7 +243,8 @@ public final class ControlGroup implements GroupMachine {
 
     @Override
     public void loadSnapshot(Path directory, long index, long term) throws IOException {
-        machine.load(ControlState.parseFrom(CheckedFile.read(directory.resolve(SNAPSHOT_FILE))));
+        ControlState snapshot = ControlState.parseFrom(CheckedFile.read(directory.resolve(SNAPSHOT_FILE)));
+        change(() -> machine.load(snapshot));
         stateChanged();
     }
 

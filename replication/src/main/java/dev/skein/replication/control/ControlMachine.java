@@ -15,10 +15,12 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.wire.Errors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,7 @@ public final class ControlMachine {
 
     /** Replaces the state by a snapshot's. */
     public void load(ControlState snapshot) {
+        UnsupportedFormatException.checkLevel("the control snapshot", snapshot.getFeatureLevel());
         state = snapshot;
     }
 
@@ -56,8 +59,13 @@ public final class ControlMachine {
      *
      * @param index index of its entry: the state's new version
      * @return why it was refused, or null
+     * @throws UnsupportedFormatException if a later release wrote the command; the state is unchanged
      */
     public @Nullable Error apply(long index, ControlCommand command) {
+        String unknown = unknownFields(command);
+        if (unknown != null) {
+            throw new UnsupportedFormatException("control entry " + index + ": " + unknown);
+        }
         try {
             ControlState.Builder next = state.toBuilder();
             change(next, index, command);
@@ -67,6 +75,12 @@ public final class ControlMachine {
             state = state.toBuilder().setVersion(index).build();
             return refusal.error;
         }
+    }
+
+    /** What this build does not understand in a command, or null. Stored records keep their own unknown fields. */
+    static @Nullable String unknownFields(ControlCommand command) {
+        Set<Integer> numbers = command.getUnknownFields().asMap().keySet();
+        return numbers.isEmpty() ? null : "fields " + numbers + " (expected: a command that this release knows)";
     }
 
     private void change(ControlState.Builder next, long index, ControlCommand command) throws Refusal {
@@ -81,6 +95,7 @@ public final class ControlMachine {
             case CREATE_KEY -> AccessRules.createKey(next, command.getCreateKey());
             case REVOKE_KEY -> AccessRules.revokeKey(next, command.getRevokeKey());
             case REVOKE_TOKENS -> AccessRules.revokeTokens(next, command.getRevokeTokens(), command.getTimeMs());
+            case RAISE_FEATURE_LEVEL -> FeatureGate.raise(next, command.getRaiseFeatureLevel());
             case COMMAND_NOT_SET -> throw refuse(Reason.REASON_INVALID_ARGUMENT, "command: not set (expected: one)");
         }
     }
@@ -92,6 +107,10 @@ public final class ControlMachine {
     // node that was
     // removed and comes back, and never is a founder's 1.
     private static void registerNode(ControlState.Builder next, long index, NodeRecord node) throws Refusal {
+        Error tooOld = FeatureGate.refusalOf(next, node.getNode(), node.getFeatureLevel());
+        if (tooOld != null) {
+            throw new Refusal(tooOld);
+        }
         int at = indexOfNode(next, node.getNode());
         if (at < 0) {
             if (node.getStorageIncarnation() != 0) {

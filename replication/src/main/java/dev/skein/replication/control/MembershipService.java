@@ -1,6 +1,8 @@
 package dev.skein.replication.control;
 
+import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.ControlState;
@@ -8,6 +10,8 @@ import dev.skein.proto.replication.v1.JoinRequest;
 import dev.skein.proto.replication.v1.JoinResponse;
 import dev.skein.proto.replication.v1.MembershipGrpc;
 import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.proto.replication.v1.PrepareFeatureLevelRequest;
+import dev.skein.proto.replication.v1.PrepareFeatureLevelResponse;
 import dev.skein.proto.replication.v1.ProposeRequest;
 import dev.skein.proto.replication.v1.ProposeResponse;
 import dev.skein.replication.ReplicationException;
@@ -16,6 +20,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -29,6 +34,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     private final BooleanSupplier vouches;
     private final Function<String, Optional<NodeRecord>> linked;
     private final Function<NodeId, List<AcknowledgedEntries>> acknowledged;
+    private final Function<PrepareFeatureLevelRequest, CompletableFuture<String>> prepare;
 
     /**
      * A service for one node.
@@ -38,13 +44,16 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
      * @param vouches whether this node took no part in anything, so that nothing can have been decided with it
      * @param linked what is registered of the node of a name to which there is a live link
      * @param acknowledged what leaders here have acknowledgements of from a node
+     * @param prepare prepares this node for a feature level; completes with its Raft identity
      */
     public MembershipService(
             Self self,
             Supplier<Optional<ControlGroup>> control,
             BooleanSupplier vouches,
             Function<String, Optional<NodeRecord>> linked,
-            Function<NodeId, List<AcknowledgedEntries>> acknowledged) {
+            Function<NodeId, List<AcknowledgedEntries>> acknowledged,
+            Function<PrepareFeatureLevelRequest, CompletableFuture<String>> prepare) {
+        this.prepare = prepare;
         this.self = self;
         this.control = control;
         this.vouches = vouches;
@@ -62,6 +71,12 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                             + request.getConfigHash() + " (expected: " + self.clusterId() + " " + self.configHash()
                             + ", as on " + self.node() + ")",
                     Map.of("node", self.node()))));
+            return;
+        }
+        Optional<Error> tooOld =
+                knownState().map(state -> FeatureGate.refusalOf(state, request.getNode(), request.getFeatureLevel()));
+        if (tooOld.isPresent()) {
+            response.onError(Errors.toStatus(tooOld.get()));
             return;
         }
         JoinResponse.Builder answer = JoinResponse.newBuilder().setNode(self.node());
@@ -97,6 +112,27 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         group.get().propose(request.getCommand()).whenComplete((version, failure) -> {
             if (failure == null) {
                 response.onNext(ProposeResponse.newBuilder().setVersion(version).build());
+                response.onCompleted();
+            } else {
+                response.onError(statusOf(failure));
+            }
+        });
+    }
+
+    @Override
+    public void prepareFeatureLevel(
+            PrepareFeatureLevelRequest request, StreamObserver<PrepareFeatureLevelResponse> response) {
+        if (!request.getClusterId().equals(self.clusterId())) {
+            response.onError(Errors.toStatus(Errors.of(
+                    Reason.REASON_CLUSTER_MISMATCH,
+                    Checks.text("cluster_id", request.getClusterId(), self.clusterId()))));
+            return;
+        }
+        prepare.apply(request).whenComplete((member, failure) -> {
+            if (failure == null) {
+                response.onNext(PrepareFeatureLevelResponse.newBuilder()
+                        .setMember(member)
+                        .build());
                 response.onCompleted();
             } else {
                 response.onError(statusOf(failure));

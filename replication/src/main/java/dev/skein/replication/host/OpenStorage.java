@@ -6,6 +6,7 @@ import dev.skein.proto.replication.v1.JoinRequest;
 import dev.skein.proto.replication.v1.JoinResponse;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.ReplicationConfig;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.control.ClusterJoin;
 import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.nodelog.Ballast;
@@ -50,19 +51,23 @@ record OpenStorage(
 
     /** Opens the storage; a damaged one is marked and takes no part. */
     static OpenStorage open(ReplicationConfig config, ControlBirth birth, boolean fresh, BooleanSupplier stillWanted) {
+        StorageId newId = StorageId.random(config.random());
+        ClusterJoin firstJoin = join(config, birth, newId, true, config.self().getFeatureLevel());
         NodeStorage storage = NodeStorage.open(
                 config.dataDirectory(),
                 config.clusterId(),
                 new NodeId(config.self().getNode()),
-                () -> joined(config, birth, stillWanted));
+                () -> joined(firstJoin, newId, stillWanted));
         try {
-            List<JoinResponse> said = fresh
-                    ? List.of()
-                    : join(config, birth, storage.id(), false).check(storage.incarnation(), stillWanted);
+            ClusterJoin join =
+                    fresh ? firstJoin : join(config, birth, storage.id(), false, reportedLevel(config, storage));
+            List<JoinResponse> said = fresh ? List.of() : join.check(storage.incarnation(), stillWanted);
             Optional<String> marked = storage.quarantined();
             if (marked.isPresent()) {
                 return new OpenStorage(storage, null, null, marked);
             }
+            // Before any entry or snapshot of that level can arrive.
+            storage.raiseFeatureLevel(join.clusterLevel());
             return opened(config, storage, said);
         } catch (RuntimeException failed) {
             storage.close();
@@ -95,6 +100,9 @@ record OpenStorage(
                     });
         } catch (IOException | RuntimeException refused) {
             closeAll(nodeLog, store);
+            if (refused instanceof UnsupportedFormatException unsupported) {
+                throw unsupported;
+            }
             throw refused instanceof NodeLogDamagedException damaged
                     ? damaged
                     : new NodeLogDamagedException("terms and votes: " + refused.getMessage(), refused);
@@ -128,23 +136,25 @@ record OpenStorage(
                     storage.id(),
                     config.time(),
                     config.metrics(),
-                    new FatalStorage(storage, config.onFatal())::failed);
+                    new FatalStorage(storage, config)::failed);
         } catch (RuntimeException failed) {
             store.close();
             throw failed;
         }
     }
 
-    private static NodeStorage.Fresh joined(ReplicationConfig config, ControlBirth birth, BooleanSupplier stillWanted) {
-        StorageId id = StorageId.random(config.random());
-        return new NodeStorage.Fresh(
-                id,
-                Mutation.SAME_INCARNATION.isOn()
-                        ? FOUNDING_INCARNATION
-                        : join(config, birth, id, true).incarnation(stillWanted));
+    /** The level that the node reports. The configuration cannot hold it below the level of its data directory. */
+    static int reportedLevel(ReplicationConfig config, NodeStorage storage) {
+        return Math.max(config.self().getFeatureLevel(), storage.featureLevel());
     }
 
-    private static ClusterJoin join(ReplicationConfig config, ControlBirth birth, StorageId id, boolean fresh) {
+    private static NodeStorage.Fresh joined(ClusterJoin join, StorageId id, BooleanSupplier stillWanted) {
+        return new NodeStorage.Fresh(
+                id, Mutation.SAME_INCARNATION.isOn() ? FOUNDING_INCARNATION : join.incarnation(stillWanted));
+    }
+
+    private static ClusterJoin join(
+            ReplicationConfig config, ControlBirth birth, StorageId id, boolean fresh, int level) {
         Map<String, String> founders = new LinkedHashMap<>();
         birth.voters().forEach(voter -> founders.put(voter.getNode(), voter.getPeerAddress()));
         JoinRequest request = JoinRequest.newBuilder()
@@ -153,6 +163,7 @@ record OpenStorage(
                 .setNode(config.self().getNode())
                 .setStorageId(ByteString.copyFrom(id.bytes()))
                 .setFresh(fresh)
+                .setFeatureLevel(level)
                 .setPeerAddress(config.self().getPeerAddress())
                 .build();
         return new ClusterJoin(request, founders, config);

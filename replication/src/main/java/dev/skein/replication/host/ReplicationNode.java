@@ -7,6 +7,7 @@ import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.proto.replication.v1.PrepareFeatureLevelRequest;
 import dev.skein.proto.replication.v1.RegisterNode;
 import dev.skein.proto.replication.v1.SetDraining;
 import dev.skein.replication.DiskReport;
@@ -47,6 +48,7 @@ public final class ReplicationNode implements Replication {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationNode.class);
 
     private static final long REGISTER_PAUSE_MILLIS = 300;
+    private static final long UPGRADE_PAUSE_MILLIS = 500;
 
     private final ReplicationConfig config;
     private final NodeThreads threads;
@@ -96,6 +98,17 @@ public final class ReplicationNode implements Replication {
         controlRuns = true;
         control.onState(opened.shards()::follow);
         threads.host.scheduleWithFixedDelay(this::registerIfNeeded, 0, REGISTER_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        LevelUpgrade upgrade = new LevelUpgrade(config, control, opened, threads.joiner);
+        control.onState(state -> upgrade.look());
+        threads.host.scheduleWithFixedDelay(upgrade::look, 0, UPGRADE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private CompletableFuture<String> prepare(PrepareFeatureLevelRequest request) {
+        RunningNode node = running;
+        return node != null && controlRuns && !closed
+                ? CompletableFuture.supplyAsync(() -> node.prepare(request), threads.joiner)
+                : CompletableFuture.failedFuture(new ReplicationException(
+                        Errors.of(Reason.REASON_STARTING, config.self().getNode() + " is starting")));
     }
 
     // The control state must know this node's storage and addresses; whoever leads the control group takes the command.
@@ -232,7 +245,8 @@ public final class ReplicationNode implements Replication {
                         () -> controlRuns ? Optional.of(control) : Optional.empty(),
                         this::vouches,
                         this::linked,
-                        this::acknowledged),
+                        this::acknowledged,
+                        this::prepare),
                 linkService,
                 new StateCheckService(this::hosted));
     }

@@ -1,16 +1,20 @@
 package dev.skein.replication.host;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.MembershipGrpc;
 import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.proto.replication.v1.PrepareFeatureLevelRequest;
 import dev.skein.proto.replication.v1.ProposeRequest;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.replication.DiskReport;
 import dev.skein.replication.ReplicationConfig;
+import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ScrubReport;
 import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.ControlGroup;
@@ -32,6 +36,7 @@ import dev.skein.replication.raft.Members;
 import dev.skein.replication.raft.NodeLogEntries;
 import dev.skein.replication.raft.PeerRecords;
 import dev.skein.replication.raft.RaftTiming;
+import dev.skein.wire.Errors;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -100,7 +105,22 @@ final class RunningNode {
                 .setStorageIncarnation(storage.incarnation())
                 .setStorageId(ByteString.copyFrom(storage.id().bytes()))
                 .setConfigHash(config.configHash())
+                .setFeatureLevel(OpenStorage.reportedLevel(config, storage))
                 .build();
+    }
+
+    /** One step of {@link LevelUpgrade} on this node; may write to the disk. Returns this node's Raft identity. */
+    String prepare(PrepareFeatureLevelRequest request) {
+        int accepted = OpenStorage.reportedLevel(config, storage);
+        if (Integer.compareUnsigned(request.getLevel(), accepted) > 0) {
+            throw new ReplicationException(Errors.of(
+                    Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                    Checks.text("level", Integer.toUnsignedString(request.getLevel()), "at most " + accepted)));
+        }
+        if (request.getMark()) {
+            storage.raiseFeatureLevel(request.getLevel());
+        }
+        return member();
     }
 
     private NodeId self() {
@@ -124,7 +144,7 @@ final class RunningNode {
 
     void startLinks(LateLinkService service) {
         SegmentedNodeLog log = required(nodeLog, "node log");
-        FatalStorage fatal = new FatalStorage(storage, config.onFatal());
+        FatalStorage fatal = new FatalStorage(storage, config);
         Scrubber scrub = new Scrubber(config, threads, log, fatal::failed);
         DiskWatch watch = watchDisk(log, fatal);
         RaftLinks started = new RaftLinks(
@@ -184,6 +204,7 @@ final class RunningNode {
         JRaftRuntime present = required(runtime, "links");
         GroupLog entries = present.nodeLog().group(GroupNames.CONTROL);
         group.whenApplied(entries::committed);
+        group.useStorage(storage::raiseFeatureLevel, present.onStorageFailure());
         ShardLog log = JRaftShardLog.start(present, setup, group);
         group.attach(log);
         // Nobody reads old control entries back.
@@ -204,7 +225,7 @@ final class RunningNode {
                         new SnapshotScrub(GroupNames.CONTROL, controlDirectory(), group::verifySnapshot, log::snapshot),
                         "snapshots",
                         host::scrubSnapshots));
-        FatalStorage fatal = new FatalStorage(storage, config.onFatal());
+        FatalStorage fatal = new FatalStorage(storage, config);
         watch.start(
                 () -> {
                     host.giveUp();

@@ -1,8 +1,11 @@
 package dev.skein.replication.nodelog;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.nodelog.StorageRefusedException.Reason;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -27,7 +30,7 @@ public final class NodeStorage implements AutoCloseable {
     private static final String QUARANTINED = "quarantined";
 
     private final Path directory;
-    private final StorageIdentity identity;
+    private volatile StorageIdentity identity;
     private final FileChannel lockFile;
 
     private NodeStorage(Path directory, StorageIdentity identity, FileChannel lockFile) {
@@ -56,7 +59,7 @@ public final class NodeStorage implements AutoCloseable {
                     Reason.NOT_USABLE,
                     "dataDirectory: " + directory + " (expected: a writable directory): " + failure,
                     failure);
-        } catch (StorageRefusedException refused) {
+        } catch (RuntimeException refused) {
             closeQuietly(lock);
             throw refused;
         }
@@ -78,6 +81,34 @@ public final class NodeStorage implements AutoCloseable {
     /** Grows when the node is wiped and rejoins. */
     public long incarnation() {
         return identity.incarnation();
+    }
+
+    /** The {@link FeatureLevel} whose formats this directory may hold. Releases below it refuse to open it. */
+    public int featureLevel() {
+        return identity.featureLevel();
+    }
+
+    /**
+     * Durably allows the formats of a feature level in this directory. Does nothing at or below the present level.
+     *
+     * @throws UnsupportedFormatException if this build does not support the level
+     * @throws UncheckedIOException if the identity file cannot be written
+     */
+    public void raiseFeatureLevel(int level) {
+        UnsupportedFormatException.checkLevel("the cluster", level);
+        if (level > featureLevel()) {
+            writeFeatureLevel(level);
+        }
+    }
+
+    private synchronized void writeFeatureLevel(int level) {
+        StorageIdentity raised = identity.withFeatureLevel(Math.max(level, featureLevel()));
+        try {
+            writeDurably(directory.resolve(IDENTITY), raised.text());
+        } catch (IOException failure) {
+            throw new UncheckedIOException("feature level " + level + " not recorded in " + directory, failure);
+        }
+        identity = raised;
     }
 
     /** The directory itself. */
@@ -156,7 +187,8 @@ public final class NodeStorage implements AutoCloseable {
         }
         requireEmpty(directory);
         Fresh made = fresh.get();
-        StorageIdentity identity = new StorageIdentity(cluster, node.value(), made.id(), made.incarnation());
+        StorageIdentity identity =
+                new StorageIdentity(cluster, node.value(), made.id(), made.incarnation(), FeatureLevel.INITIAL);
         writeDurably(file, identity.text());
         return identity;
     }

@@ -2,6 +2,7 @@ package dev.skein.replication.nodelog;
 
 import dev.skein.core.NodeId;
 import dev.skein.replication.Mutation;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.nodelog.StorageRefusedException.Reason;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -10,24 +11,37 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /** Whose a data directory is, as its identity file says it: readable lines, the last one a checksum of the others. */
-record StorageIdentity(String cluster, String node, StorageId id, long incarnation) {
+record StorageIdentity(String cluster, String node, StorageId id, long incarnation, int featureLevel) {
+
+    /** The part of the file that every version keeps: the first line and the checksum. */
+    private static final Pattern ENVELOPE =
+            Pattern.compile("(skein-storage ([1-9]\\d{0,8})\n.*\n)crc32c ([0-9a-f]{8})\n", Pattern.DOTALL);
 
     private static final Pattern FORM = Pattern.compile(
-            "(skein-storage 1\ncluster ([^\n]+)\nnode ([^\n]+)\nstorage ([0-9a-f]{32})\nincarnation (\\d{1,18})\n)crc32c ([0-9a-f]{8})\n");
+            "(skein-storage [1-9]\\d{0,8}\ncluster ([^\n]+)\nnode ([^\n]+)\nstorage ([0-9a-f]{32})\nincarnation (\\d{1,18})\n)crc32c ([0-9a-f]{8})\n");
 
     static StorageIdentity parse(Path directory, String text) {
+        Matcher envelope = ENVELOPE.matcher(text);
+        boolean intact = envelope.matches() && envelope.group(3).equals(checksum(envelope.group(1)));
+        int level = intact ? Integer.parseInt(envelope.group(2)) : 0;
+        UnsupportedFormatException.checkLevel("data directory " + directory, level);
         Matcher form = FORM.matcher(text);
-        if (!form.matches() || !form.group(6).equals(checksum(form.group(1)))) {
+        if (!intact || !form.matches()) {
             throw new StorageRefusedException(
                     Reason.DAMAGED_IDENTITY, "dataDirectory: " + directory + " (expected: an undamaged identity file)");
         }
         return new StorageIdentity(
-                form.group(2), form.group(3), StorageId.parse(form.group(4)), Long.parseLong(form.group(5)));
+                form.group(2), form.group(3), StorageId.parse(form.group(4)), Long.parseLong(form.group(5)), level);
+    }
+
+    /** The file's version is the feature level, so a release that does not support the level refuses the directory. */
+    StorageIdentity withFeatureLevel(int level) {
+        return new StorageIdentity(cluster, node, id, incarnation, level);
     }
 
     String text() {
-        String lines = "skein-storage 1\ncluster " + cluster + "\nnode " + node + "\nstorage " + id + "\nincarnation "
-                + incarnation + "\n";
+        String lines = "skein-storage " + featureLevel + "\ncluster " + cluster + "\nnode " + node + "\nstorage " + id
+                + "\nincarnation " + incarnation + "\n";
         return lines + "crc32c " + checksum(lines) + "\n";
     }
 

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,7 @@ public final class ShardMachine implements AutoCloseable {
     private volatile ShardPolicy policy = ShardPolicy.getDefaultInstance();
     private volatile Map<ByteString, PresenceHolder> holders = Map.of();
     private volatile @Nullable Throwable broken;
+    private IntConsumer markLevel = level -> {};
 
     /**
      * Goes on from what the store holds; empty when it holds no whole state.
@@ -75,6 +77,12 @@ public final class ShardMachine implements AutoCloseable {
         }
         this.state = new ShardState(store);
         show();
+    }
+
+    /** Sets what durably records a {@link FeatureLevel} before state of that level is used. Call it before apply. */
+    public void beforeFeatureLevel(IntConsumer mark) {
+        markLevel = mark;
+        mark.accept(policy.getFeatureLevel());
     }
 
     /** The last applied index and what belongs to it, as one consistent picture. */
@@ -318,6 +326,7 @@ public final class ShardMachine implements AutoCloseable {
         List<Followers.Delivery> deliveries;
         synchronized (followers.lock()) {
             try (Timer.Context timed = metrics.writing()) {
+                markLevel.accept(batch.progress.policy.getFeatureLevel());
                 batch.flush(store);
             } catch (RuntimeException e) {
                 broke(e);
@@ -341,6 +350,7 @@ public final class ShardMachine implements AutoCloseable {
     /** After the state was replaced as a whole. */
     private void restart() {
         state = new ShardState(store);
+        markLevel.accept(state.progress.policy.getFeatureLevel());
         points.clear();
         broken = null;
         show();

@@ -3,6 +3,7 @@ package dev.skein.replication.host;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.FileTree;
 import dev.skein.core.Limits;
 import dev.skein.core.ShardId;
@@ -287,7 +288,11 @@ final class TestCluster implements AutoCloseable {
         return new ReplicationConfig(
                 "test",
                 "hash",
-                self,
+                self.getFeatureLevel() > 0
+                        ? self
+                        : self.toBuilder()
+                                .setFeatureLevel(FeatureLevel.SUPPORTED)
+                                .build(),
                 founders,
                 founders.stream().map(NodeRecord::getRegion).distinct().toList(),
                 storage,
@@ -303,6 +308,7 @@ final class TestCluster implements AutoCloseable {
                 new MetricRegistry(),
                 TimeSource.system(),
                 new Random(),
+                fatal::add,
                 fatal::add);
     }
 

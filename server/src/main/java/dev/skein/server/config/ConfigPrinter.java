@@ -198,6 +198,16 @@ public final class ConfigPrinter {
                 "sessionsMax",
                 node.sessionsMax(),
                 "Client sessions; more are sent elsewhere. Higher: more memory.");
+        option(
+                "  ",
+                "replicasMax",
+                node.replicasMax(),
+                "Shard replicas that may be placed on this node. Higher: more memory, heartbeats and start-up time.");
+        option(
+                "  ",
+                "featureLevelMax",
+                node.featureLevelMax(),
+                "Highest feature level that this node reports. Lower: rollback stays possible, new features stay off.");
         shedding(node.shedding());
     }
 

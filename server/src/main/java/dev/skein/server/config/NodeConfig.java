@@ -1,9 +1,11 @@
 package dev.skein.server.config;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.replication.DiskRules;
 import dev.skein.replication.ScrubConfig;
+import dev.skein.replication.control.ReplicaBudget;
 import dev.skein.server.elastic.ShedRules;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -30,6 +32,8 @@ import java.util.function.Predicate;
  * @param eventLoopThreads threads that serve connections of gRPC, and as many more for those of the edge
  * @param sessionsMax client sessions; more are sent elsewhere
  * @param shedding how it sends sessions away
+ * @param featureLevelMax the highest feature level that it reports; a lower one keeps rollback possible
+ * @param replicasMax the most shard replicas that may be placed on it
  */
 public record NodeConfig(
         NodeEntry self,
@@ -46,7 +50,9 @@ public record NodeConfig(
         ScrubConfig scrub,
         int eventLoopThreads,
         int sessionsMax,
-        ShedRules shedding) {
+        ShedRules shedding,
+        int featureLevelMax,
+        int replicasMax) {
 
     static final long SNAPSHOT_ENTRIES_DEFAULT = 50_000;
     static final long SNAPSHOT_BYTES_DEFAULT = 256L << 20;
@@ -74,7 +80,10 @@ public record NodeConfig(
                 scrub(section),
                 (int) section.number("eventLoopThreads", EVENT_LOOP_THREADS_DEFAULT, 1, 64),
                 (int) section.number("sessionsMax", Limits.SESSIONS_MAX, 1, Limits.SESSIONS_MAX),
-                section.optionalSection("shedding").map(NodeConfig::shedding).orElse(ShedRules.DEFAULT));
+                section.optionalSection("shedding").map(NodeConfig::shedding).orElse(ShedRules.DEFAULT),
+                (int) section.number(
+                        "featureLevelMax", FeatureLevel.SUPPORTED, FeatureLevel.INITIAL, FeatureLevel.SUPPORTED),
+                (int) section.number("replicasMax", ReplicaBudget.REPLICAS_DEFAULT, 1, 100_000));
         section.refuseUnknownKeys();
         return node;
     }

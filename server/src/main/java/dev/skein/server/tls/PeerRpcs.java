@@ -61,6 +61,7 @@ final class PeerRpcs {
                         Says.of(ProposeControlRequest.class, propose -> Claim.of(propose.getCommand()).stream()
                                 .toList()),
                         Says.NOTHING));
+        put(all, MembershipGrpc.getPrepareFeatureLevelMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getForwardMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getFollowMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getReadChannelMethod(), PeerRpc.ANONYMOUS);

@@ -1,0 +1,93 @@
+package dev.skein.replication.control;
+
+import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.ControlStateOrBuilder;
+import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.proto.replication.v1.RaiseFeatureLevel;
+import dev.skein.replication.ReplicationException;
+import dev.skein.replication.UnsupportedFormatException;
+import dev.skein.wire.Errors;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The rules of the cluster's {@link FeatureLevel}: when it may rise, and what is refused until it has. Stateless. */
+public final class FeatureGate {
+
+    private FeatureGate() {}
+
+    /** The committed level. */
+    public static int level(ControlStateOrBuilder state) {
+        return FeatureLevel.of(state.getFeatureLevel());
+    }
+
+    /** The highest level that all registered nodes have reported. A report may be stale. */
+    public static int reportedByAll(ControlStateOrBuilder state) {
+        return FeatureLevel.of(state.getNodesList().stream()
+                .mapToInt(NodeRecord::getFeatureLevel)
+                .min()
+                .orElse(FeatureLevel.INITIAL));
+    }
+
+    /**
+     * Refuses a request that needs a higher level than the committed one. Call it before proposing.
+     *
+     * @param feature what the caller asked for, for example the name of an option
+     * @throws ReplicationException FEATURE_LEVEL_TOO_LOW, naming both levels and the nodes that hold the cluster back
+     */
+    public static void require(ControlState state, int needed, String feature) {
+        int level = level(state);
+        if (level >= needed) {
+            return;
+        }
+        List<String> behind = nodesBelow(state, needed);
+        String cause = behind.isEmpty()
+                ? "all nodes have reported it, and it is committed once all are reachable"
+                : "held back by " + String.join(", ", behind) + ": upgrade, or raise node.featureLevelMax";
+        throw new ReplicationException(Errors.of(
+                Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                Checks.text("feature level of the cluster", level, needed + " for " + feature) + "; " + cause,
+                Map.of("needed", String.valueOf(needed), "level", String.valueOf(level))));
+    }
+
+    /** Why a node may not be a member, or null if it supports the committed level. */
+    static @Nullable Error refusalOf(ControlStateOrBuilder state, String node, int reported) {
+        int supported = FeatureLevel.of(reported);
+        if (supported >= level(state)) {
+            return null;
+        }
+        // The first release stops at this reason and prints the text. It would retry any other reason for ever.
+        return Errors.of(
+                Reason.REASON_CLUSTER_MISMATCH,
+                Checks.text("feature level of node " + node, supported, level(state) + " or higher, as in the cluster")
+                        + "; upgrade the node, or raise its node.featureLevelMax");
+    }
+
+    /** Applies the command. A refusal changes nothing, like the first release, which skips the command. */
+    static void raise(ControlState.Builder next, RaiseFeatureLevel command) throws ControlMachine.Refusal {
+        int level = command.getLevel();
+        if (level <= level(next)) {
+            return;
+        }
+        for (NodeRecord node : next.getNodesList()) {
+            if (node.getFeatureLevel() < level || !command.getPreparedList().contains(ShardPlacer.member(node))) {
+                throw ControlMachine.refuse(
+                        Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                        Checks.text("node", node.getNode(), "prepared for feature level " + level));
+            }
+        }
+        UnsupportedFormatException.checkLevel("the cluster", level);
+        next.setFeatureLevel(level);
+    }
+
+    private static List<String> nodesBelow(ControlState state, int level) {
+        return state.getNodesList().stream()
+                .filter(node -> FeatureLevel.of(node.getFeatureLevel()) < level)
+                .map(NodeRecord::getNode)
+                .toList();
+    }
+}
