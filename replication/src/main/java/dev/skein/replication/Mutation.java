@@ -50,7 +50,9 @@ public enum Mutation {
     /** A node whose disk was emptied goes on under its old identity, and votes. */
     SAME_INCARNATION,
     /** A node takes any directory, whosever it is. */
-    OWNER_UNCHECKED;
+    OWNER_UNCHECKED,
+    /** After a restart, the time of the last replayed entry is taken for the present. */
+    REPLAY_AS_PRESENT;
 
     private static final Logger LOG = LoggerFactory.getLogger(Mutation.class);
     private static final @Nullable Mutation ON = switchedOn();

@@ -39,12 +39,19 @@ class ClockJumpIT {
             Map.of("us", new SteppedClock(), "eu", new SteppedClock(), "ap", new SteppedClock());
     private final List<Receipt> receipts = new ArrayList<>();
     private List<SkeinServer> servers = List.of();
+    private TestNodes nodes;
     private ManagedChannel channel;
     private ScriptedClient client;
 
     @BeforeEach
     void start() {
-        servers = new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap").startAll(clocks::get);
+        nodes = new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap");
+        startNodes();
+    }
+
+    private void startNodes() {
+        servers = nodes.startAll(clocks::get);
+        servers.forEach(server -> eventually("the other clocks are known", () -> clockPeers(server) == 2));
         channel = NettyChannelBuilder.forTarget("dns:///" + servers.get(2).clientAddress())
                 .usePlaintext()
                 .build();
@@ -86,6 +93,33 @@ class ClockJumpIT {
         assertInOrder();
     }
 
+    @Test
+    void aMessageHasThePresentTimeAfterARestartOfAQuietShard() {
+        publishBurst();
+        stop();
+        clocks.values().forEach(clock -> clock.step(HOUR));
+        startNodes();
+
+        assertNextMessageHasThePresentTime();
+    }
+
+    @Test
+    void aMessageHasThePresentTimeAfterAllMachinesWereSuspended() {
+        publishBurst();
+        clocks.values().forEach(clock -> clock.step(8 * HOUR));
+
+        assertNextMessageHasThePresentTime();
+    }
+
+    private void assertNextMessageHasThePresentTime() {
+        int next = receipts.size() + 1;
+        long sent = clocks.get("us").wallMillis();
+        client.publish(ScriptedClient.sequenced(next, next, "fresh").setTimeoutMs(30_000));
+        long time = ScriptedClient.receiptsOf(client.receipts(next)).get(0).getTimeMs();
+
+        assertTrue(Math.abs(time - sent) < NEAR, "stamped " + (time - sent) + " ms after it was sent");
+    }
+
     private void publishBurst() {
         int first = receipts.size() + 1;
         for (int i = first; i < first + BURST; i++) {
@@ -110,6 +144,10 @@ class ClockJumpIT {
         assertEquals(times.stream().sorted().toList(), times);
         long now = TimeSource.system().wallMillis();
         assertTrue(times.stream().allMatch(time -> Math.abs(now - time) < NEAR), times::toString);
+    }
+
+    private static int clockPeers(SkeinServer server) {
+        return (Integer) server.metrics().getGauges().get("clock.peers").getValue();
     }
 
     private static long jumps(SkeinServer server) {

@@ -58,6 +58,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     private final ShardMachine machine;
     private final MessageArchive archive;
     private final TimeSource time;
+    private final ClusterClock clock;
     private final DiskFitness disk;
     private final Consumer<Throwable> onStorageFailure;
     private final Proposer proposer;
@@ -91,12 +92,13 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         this.machine = machine;
         this.archive = archive;
         this.time = environment.time();
+        this.clock = environment.clock();
         this.self = environment.self();
         this.disk = environment.disk();
         this.onStorageFailure = environment.onStorageFailure();
         this.proposer = new Proposer(
                 this::requireLog,
-                new LogClock(time),
+                new LogClock(clock),
                 time,
                 environment.unapplied(),
                 environment.timer(),
@@ -216,12 +218,27 @@ public final class HostedShard implements ShardReplica, GroupMachine {
                     .ifPresent(told -> proposer.publish(section, told, this::notLeading));
             return;
         }
-        Optional<Error> refused = refusal;
+        Optional<Error> refused = refusal.or(this::clockInDoubt);
         if (refused.isPresent() && proposer.isOpen()) {
             whenDone.accept(new PublishOutcome.Refused(refused.get()));
         } else {
             proposer.publish(section, whenDone, this::notLeading);
         }
+    }
+
+    private Optional<Error> clockInDoubt() {
+        if (!clock.awaitsConfirmation()) {
+            return Optional.empty();
+        }
+        String text = "shard " + shard + ": the leader's clock has stepped and is being checked with the other nodes";
+        return Optional.of(Errors.of(Reason.REASON_NO_LEADER, text).toBuilder()
+                .setRetryAfterMs(100)
+                .build());
+    }
+
+    /** The clock that all shards of this node share. */
+    public ClusterClock clock() {
+        return clock;
     }
 
     private Error notLeading() {
@@ -536,7 +553,6 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         }
         batch.finish();
         archive.committed(index, term);
-        proposer.logTimeIs(machine.logTimeMillis());
         return new End(index, term);
     }
 

@@ -1,66 +1,50 @@
 package dev.skein.replication.group;
 
 import dev.skein.core.TimeSource;
+import dev.skein.replication.Mutation;
 
 /**
- * The clock that stamps a shard's entries. It follows the machine's wall clock as long as that behaves; a jump is smoothed, so that
- * one bad clock adjustment on a leader doesn't age every message, dedup window and lease of the shard at once.
+ * The clock that stamps a shard's entries. It is never behind the node's {@link ClusterClock}, which filters out wrong
+ * wall clocks, and it never goes back: while it is ahead, it runs at three quarters of the monotonic clock's rate.
  *
- * <p>Between two stamps log time advances by the monotonic time that passed, corrected towards the wall clock by at most a
- * quarter of it. Never goes back. Owned by its shard's proposer lock.
+ * <p>Owned by its shard's proposer lock.
  */
 final class LogClock {
 
-    /** Differences up to this are taken over at once: they are ordinary drift and scheduling. */
+    /** A lead up to this is ordinary drift: log time waits for the clock instead of slowing down. */
     static final long TOLERANCE_MILLIS = 200;
 
-    /** How far a new leader's wall clock may be ahead of what the log time should be by now. */
-    static final long AHEAD_MILLIS_MAX = 60_000;
-
     private final TimeSource time;
-    private long seenMillis;
-    private long seenNanos;
-    private boolean watched;
+    private final long createdNanos;
+    private boolean led;
     private long lastMillis;
     private long lastNanos;
 
+    // Always 0 without the mutation.
+    private long lagMillis;
+
     LogClock(TimeSource time) {
         this.time = time;
+        this.createdNanos = time.nanoTime();
     }
 
-    /**
-     * Starts a leadership: the first stamp is the wall clock, or what the log has reached if that is later. A wall clock that is far
-     * ahead of the log time this replica has watched is a wrong clock, and isn't believed.
-     */
+    /** Starts a leadership: the first stamp is the present time, or what the log has reached if that is later. */
     void start(long logTimeMillis) {
         lastNanos = time.nanoTime();
-        long believable =
-                watched ? seenMillis + (lastNanos - seenNanos) / 1_000_000 + AHEAD_MILLIS_MAX : Long.MAX_VALUE;
-        lastMillis = Math.max(logTimeMillis, Math.min(time.wallMillis(), believable));
-    }
-
-    /** Log time has reached this, here and now. */
-    void seen(long logTimeMillis) {
-        seenMillis = logTimeMillis;
-        seenNanos = time.nanoTime();
-        watched = true;
+        if (Mutation.REPLAY_AS_PRESENT.isOn() && logTimeMillis > 0 && !led) {
+            lagMillis = Math.max(0, time.wallMillis() - logTimeMillis - (lastNanos - createdNanos) / 1_000_000);
+        }
+        led = true;
+        lastMillis = Math.max(logTimeMillis, time.wallMillis() - lagMillis);
     }
 
     /** The next stamp, in milliseconds since 1970. */
     long stamp() {
-        long nanos = time.nanoTime();
-        long elapsed = Math.max(0, (nanos - lastNanos) / 1_000_000);
-        if (elapsed > 0) {
-            lastNanos += elapsed * 1_000_000;
-        }
-        long expected = lastMillis + elapsed;
-        long error = time.wallMillis() - expected;
-        long correction = Math.abs(error) <= TOLERANCE_MILLIS ? error : clamp(error, elapsed / 4);
-        lastMillis = Math.max(lastMillis, expected + correction);
+        long elapsed = Math.max(0, (time.nanoTime() - lastNanos) / 1_000_000);
+        lastNanos += elapsed * 1_000_000;
+        long now = time.wallMillis() - lagMillis;
+        boolean ahead = lastMillis + elapsed - now > TOLERANCE_MILLIS;
+        lastMillis = Math.max(now, ahead ? lastMillis + elapsed - elapsed / 4 : lastMillis);
         return lastMillis;
-    }
-
-    private static long clamp(long value, long limit) {
-        return Math.max(-limit, Math.min(limit, value));
     }
 }

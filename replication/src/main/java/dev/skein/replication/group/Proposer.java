@@ -111,11 +111,6 @@ final class Proposer {
         }
     }
 
-    /** Log time was seen to reach this, by apply. */
-    synchronized void logTimeIs(long millis) {
-        clock.seen(millis);
-    }
-
     /** Closes it: what waits was never proposed and is refused as such. */
     void close(Error why) {
         close(ANY_TERM, why);

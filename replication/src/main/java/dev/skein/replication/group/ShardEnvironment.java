@@ -12,6 +12,7 @@ import java.util.function.Consumer;
  *
  * @param self this node
  * @param time clocks
+ * @param clock the wall clock as checked against the other nodes
  * @param timer one thread for lingering publishes, and for questions to a leader that are asked again
  * @param unapplied bytes of publishes that this node has taken and not yet answered
  * @param snapshotEntries entries between snapshots. Higher: longer replay at start. Lower: more snapshot writing
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
 public record ShardEnvironment(
         NodeId self,
         TimeSource time,
+        ClusterClock clock,
         ScheduledExecutorService timer,
         ByteBudget unapplied,
         long snapshotEntries,

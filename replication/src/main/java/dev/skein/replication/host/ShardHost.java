@@ -9,6 +9,7 @@ import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.disk.DiskWatch;
+import dev.skein.replication.group.ClusterClock;
 import dev.skein.replication.group.HostedShard;
 import dev.skein.replication.group.ShardDirective;
 import dev.skein.replication.group.ShardEnvironment;
@@ -115,6 +116,7 @@ final class ShardHost {
         this.environment = new ShardEnvironment(
                 self,
                 config.time(),
+                new ClusterClock(config.time()),
                 threads.linger,
                 ByteBudget.ofHeap(),
                 config.snapshotEntries(),
@@ -164,7 +166,7 @@ final class ShardHost {
         NodeLog nodeLog = runtime.nodeLog();
         GroupLog groupLog = nodeLog.group(group);
         NodeLogArchive archive = new NodeLogArchive(groupLog, runtime, () -> sources(shard), threads.fetcher);
-        ShardMachine machine = new ShardMachine(shard, store.of(shard), archive, config.time(), shardMetrics);
+        ShardMachine machine = new ShardMachine(shard, store.of(shard), archive, environment.clock(), shardMetrics);
         HostedShard hosted = new HostedShard(shard, machine, archive, environment);
         JRaftShardLog log = JRaftShardLog.start(runtime, setup(shard, placed, tombstone), hosted);
         archive.attach(log::recentEntry);
@@ -345,6 +347,8 @@ final class ShardHost {
                         config.time(),
                         config.metrics())
                 .start();
+        new ClockPoller(runtime.links(), () -> plan.others(self), environment.clock())
+                .start(threads.host, config.metrics());
     }
 
     /** Reads the last snapshot of every replica again. */

@@ -43,6 +43,9 @@ final class StateCheckService extends StateCheckGrpc.StateCheckImplBase {
                 response.addGroups(states(group, shard.statePoints()));
             }
         }
+        shards.get().stream()
+                .findAny()
+                .ifPresent(shard -> response.setWallClockMs(shard.clock().machineMillis()));
         answer(response.build(), responses);
     }
 

@@ -3,7 +3,6 @@ package dev.skein.replication.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.skein.core.TimeSource;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +10,7 @@ class LogClockTest {
 
     private static final long START = 1_700_000_000_000L;
 
-    private final ManualTime time = new ManualTime();
+    private final SteppedTime time = new SteppedTime(START);
     private final LogClock clock = new LogClock(time);
 
     @Test
@@ -30,25 +29,29 @@ class LogClockTest {
     }
 
     @Test
-    void anHourForwardIsNotTakenOverAtOnce() {
-        clock.start(0);
-        time.jump(3_600_000);
-        time.pass(1_000);
+    void startsAtThePresentHoweverOldTheLastEntryIs() {
+        clock.start(START - TimeUnit.DAYS.toMillis(400));
 
-        long stamp = clock.stamp();
-
-        assertTrue(stamp >= START + 1_000 && stamp <= START + 1_250, "advanced " + (stamp - START) + " ms");
+        assertEquals(START, clock.stamp());
     }
 
     @Test
-    void aNewLeaderWhoseClockIsADayAheadIsNotBelieved() {
-        clock.seen(START);
-        time.pass(5_000);
-        time.jump(24 * 3_600_000);
+    void neverLagsBehindItsSource() {
+        clock.start(0);
+        time.jump(3_600_000);
+        time.pass(1);
 
-        clock.start(START);
+        assertEquals(START + 3_600_001, clock.stamp());
+    }
 
-        assertEquals(START + 5_000 + LogClock.AHEAD_MILLIS_MAX, clock.stamp());
+    @Test
+    void losesALeadAtAQuarterOfTheElapsedTime() {
+        clock.start(START + 10_000);
+        time.pass(20_000);
+        assertEquals(START + 25_000, clock.stamp());
+
+        time.pass(30_000);
+        assertEquals(START + 50_000, clock.stamp());
     }
 
     @Test
@@ -74,33 +77,5 @@ class LogClockTest {
         }
 
         assertEquals(START + 1_500, clock.stamp());
-    }
-
-    private static final class ManualTime implements TimeSource {
-
-        private long nanos;
-        private long offsetMillis;
-
-        void pass(long millis) {
-            passNanos(TimeUnit.MILLISECONDS.toNanos(millis));
-        }
-
-        void passNanos(long passed) {
-            nanos += passed;
-        }
-
-        void jump(long millis) {
-            offsetMillis += millis;
-        }
-
-        @Override
-        public long wallMillis() {
-            return START + offsetMillis + TimeUnit.NANOSECONDS.toMillis(nanos);
-        }
-
-        @Override
-        public long nanoTime() {
-            return nanos;
-        }
     }
 }

@@ -11,6 +11,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.ReplicaRole;
 import dev.skein.replication.disk.DiskFitness;
+import dev.skein.replication.group.ClusterClock;
 import dev.skein.replication.group.GroupMachine.CommittedEntries;
 import dev.skein.replication.group.GroupMachine.SnapshotWrite;
 import dev.skein.replication.group.HostedShard;
@@ -101,6 +102,7 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
         this.environment = new ShardEnvironment(
                 node,
                 time,
+                new ClusterClock(time),
                 new VirtualTimer(time),
                 ByteBudget.ofHeap(),
                 6 + random.nextInt(20),
