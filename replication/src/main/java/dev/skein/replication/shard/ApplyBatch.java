@@ -73,6 +73,7 @@ public final class ApplyBatch {
         if (changed) {
             machine.publish(state);
         }
+        machine.housekeeping().resume();
     }
 
     /** An entry that was applied with another term means that the log lost a committed entry under this state. */

@@ -143,6 +143,16 @@ final class ChannelHead extends RecentRow<ChannelKey> implements ChangingRow {
         return row;
     }
 
+    /** Whether the head has a row. One that has none may be of a channel that was forgotten: all its runs are dead. */
+    boolean exists() {
+        return lastSerial != 0;
+    }
+
+    /** Whether the message with a serial is retained, and with it its run. */
+    boolean retains(long serial) {
+        return firstSerial <= serial && serial <= lastSerial;
+    }
+
     boolean isEmpty() {
         return firstSerial > lastSerial;
     }

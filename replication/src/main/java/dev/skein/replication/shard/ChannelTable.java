@@ -121,8 +121,13 @@ final class ChannelTable {
         return run;
     }
 
-    /** Takes the oldest run away from its channel. */
-    void trim(ChannelHead head) {
+    /** Whether retention has not removed a run yet. */
+    boolean isRetained(EntryRuns.Name run) {
+        return head(run.channel()).retains(run.firstSerial());
+    }
+
+    /** Takes the oldest run away from its channel, and returns it. */
+    Run trim(ChannelHead head) {
         Run run = oldest(head);
         takeOldest(head);
         head.firstSerial = run.lastSerial() + 1;
@@ -135,6 +140,7 @@ final class ChannelTable {
         heads.changed(head);
         progress.digest.add(run.index());
         progress.digest.add(head.firstSerial);
+        return run;
     }
 
     void settle() {

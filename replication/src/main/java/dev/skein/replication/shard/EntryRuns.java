@@ -2,6 +2,7 @@ package dev.skein.replication.shard;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The runs that an entry made, in a row of {@link Keys#ENTRIES}. Written once: a run that retention took alone, by count or bytes, stays
@@ -41,6 +42,18 @@ record EntryRuns(long timeMillis, List<Name> runs) {
     /** Only the time. */
     static long timeMillis(byte[] row) {
         return new RowReader(row).number();
+    }
+
+    /** Whether any run in a row passes a test; reads no further than that run. */
+    static boolean anyRun(byte[] row, Predicate<Name> test) {
+        RowReader reader = new RowReader(row);
+        reader.number();
+        for (int left = reader.count(2); left > 0; left--) {
+            if (test.test(new Name(reader.text(), reader.number()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     static EntryRuns read(byte[] row) {

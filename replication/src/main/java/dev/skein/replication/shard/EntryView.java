@@ -3,6 +3,7 @@ package dev.skein.replication.shard;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
@@ -21,6 +22,7 @@ final class EntryView {
     private long timeMillis;
     private long trimBeforeMillis;
     private @Nullable ShardPolicy policy;
+    private @Nullable Cleanup cleanup;
 
     private EntryView() {}
 
@@ -46,6 +48,11 @@ final class EntryView {
     @Nullable
     ShardPolicy policy() {
         return policy;
+    }
+
+    @Nullable
+    Cleanup cleanup() {
+        return cleanup;
     }
 
     int sections() {
@@ -79,6 +86,8 @@ final class EntryView {
             policy = ShardPolicy.parseFrom(value.toByteString());
         } else if (field == ShardEntry.PRESENCE_FIELD_NUMBER) {
             presence.add(PresenceChange.parseFrom(value.toByteString()));
+        } else if (field == ShardEntry.CLEANUP_FIELD_NUMBER) {
+            cleanup = Cleanup.parseFrom(value.toByteString());
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +15,18 @@ final class Progress {
     long shardSerial;
     ShardPolicy policy = ShardPolicy.getDefaultInstance();
 
-    /** Messages older than this are to go; never beyond the log time, so that no later message falls under it. */
+    /** Messages older than this are to go; never beyond the log time, so that no later message falls under it. 0 from level 2 on. */
     long trimBefore;
     /** No entry below this index has a retained message: where the sweep by age goes on. */
     long trimmedBelow;
     /** No entry below this index has a remembered message id. */
     long idsForgottenBelow;
+    /** The highest serial of any channel that was forgotten. A channel without a head continues above it. */
+    long serialFloor;
+    /** Log time of the newest message of any channel that was forgotten. */
+    long floorTime;
+    /** See {@link DeadEntries#uncheckedFrom}. Like {@link #trimmedBelow} at level 2, it may differ between replicas. */
+    long uncheckedFrom;
 
     static Progress read(byte @Nullable [] row) {
         Progress progress = new Progress();
@@ -34,12 +41,17 @@ final class Progress {
             progress.trimmedBelow = reader.number();
             progress.idsForgottenBelow = reader.number();
             progress.policy = policyOf(reader);
+            if (progress.isBounded()) {
+                progress.serialFloor = reader.number();
+                progress.floorTime = reader.number();
+                progress.uncheckedFrom = reader.number();
+            }
         }
         return progress;
     }
 
     byte[] row() {
-        return new RowWriter()
+        RowWriter row = new RowWriter()
                 .number(index)
                 .number(term)
                 .fixed(digest.value())
@@ -48,8 +60,11 @@ final class Progress {
                 .number(trimBefore)
                 .number(trimmedBelow)
                 .number(idsForgottenBelow)
-                .bytes(policy.toByteString())
-                .done();
+                .bytes(policy.toByteString());
+        if (isBounded()) {
+            row.number(serialFloor).number(floorTime).number(uncheckedFrom);
+        }
+        return row.done();
     }
 
     AppliedPoint point() {
@@ -59,6 +74,11 @@ final class Progress {
     /** Whether the rules of a {@link dev.skein.core.FeatureLevel} are in force. */
     boolean hasLevel(int level) {
         return policy.getFeatureLevel() >= level;
+    }
+
+    /** Whether the rules of {@link FeatureLevel#BOUNDED_STATE} are in force. */
+    boolean isBounded() {
+        return hasLevel(FeatureLevel.BOUNDED_STATE);
     }
 
     long epoch() {

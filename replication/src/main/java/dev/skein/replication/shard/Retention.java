@@ -7,6 +7,9 @@ import java.util.List;
  * Takes messages away, whole runs from the oldest on. By count and bytes: when their channel gets a message, and so that at least
  * what the policy grants stays. By age: in log order, when an entry says before which time. Each entry pays for a bounded
  * amount; what is left over goes with the next ones. Owned by the apply thread.
+ *
+ * <p>At level 1 dead rows of {@link Keys#ENTRIES} count towards that amount ({@link #sweep}, {@link #glean}). From
+ * level 2 on only retained runs count ({@link #trimOlder}), so replicas may differ in the dead rows that they hold.
  */
 final class Retention {
 
@@ -19,14 +22,18 @@ final class Retention {
     private final PendingWrites writes;
     private final Progress progress;
     private final ChannelTable channels;
+    private final DeadEntries dead;
+    private final TrimTotals totals;
 
     /** The oldest entry may have lost its last run, or be too old by now. */
     private boolean dirty = true;
 
-    Retention(PendingWrites writes, Progress progress, ChannelTable channels) {
+    Retention(PendingWrites writes, Progress progress, ChannelTable channels, DeadEntries dead, TrimTotals totals) {
         this.writes = writes;
         this.progress = progress;
         this.channels = channels;
+        this.dead = dead;
+        this.totals = totals;
     }
 
     /** By count and bytes, on the channels that just got messages. */
@@ -41,8 +48,37 @@ final class Retention {
             if (!isSurplus(head, channels.oldest(head))) {
                 return;
             }
-            channels.trim(head);
+            Run run = trim(head);
+            if (progress.isBounded()) {
+                dead.suspect(run.index());
+            }
             dirty = true;
+        }
+    }
+
+    /**
+     * Level 2: removes runs older than a time, in log order and entry by entry. A time in the future means now.
+     *
+     * @param runsMax no further entry is begun once so many retained runs were removed
+     */
+    void trimOlder(long trimBeforeMillis, long runsMax) {
+        long before = Math.min(trimBeforeMillis, progress.logTime);
+        if (before <= 0) {
+            return;
+        }
+        byte[] from = Keys.numbered(Keys.ENTRIES, progress.trimmedBelow);
+        try (Cursor entries = writes.ascending(from, Keys.end(Keys.ENTRIES))) {
+            for (long runs = 0; runs < runsMax && entries.next(); ) {
+                EntryRuns entry = EntryRuns.read(entries.value());
+                if (entry.timeMillis() >= before) {
+                    return;
+                }
+                for (EntryRuns.Name name : entry.runs()) {
+                    runs += trimIfRetained(name) ? 1 : 0;
+                }
+                writes.remove(entries.key());
+                progress.trimmedBelow = Keys.number(entries.key()) + 1;
+            }
         }
     }
 
@@ -86,34 +122,39 @@ final class Retention {
         for (long age = AGE_MIN; progress.index - age >= progress.trimmedBelow; age *= 2) {
             byte[] key = Keys.numbered(Keys.ENTRIES, progress.index - age);
             byte[] row = writes.get(key);
-            if (row != null && EntryRuns.read(row).runs().stream().noneMatch(this::isRetained)) {
+            if (row != null && !EntryRuns.anyRun(row, channels::isRetained)) {
                 writes.remove(key);
             }
         }
     }
 
-    private boolean isRetained(EntryRuns.Name run) {
-        return channels.head(run.channel()).firstSerial <= run.firstSerial();
-    }
-
     /** Whether nothing of the entry is left after this. */
     private boolean sweep(EntryRuns entry) {
-        boolean aged = entry.timeMillis() < progress.trimBefore;
-        for (EntryRuns.Name name : entry.runs()) {
-            ChannelHead head = channels.head(name.channel());
-            boolean left = head.firstSerial <= name.firstSerial();
-            if (left && !aged) {
-                return false;
-            }
-            if (left) {
-                if (head.firstSerial != name.firstSerial()) {
-                    throw new StateBrokenException("channel " + name.channel() + " starts at " + head.firstSerial
-                            + " but the oldest entry with it at " + name.firstSerial());
-                }
-                channels.trim(head);
-            }
+        if (entry.timeMillis() >= progress.trimBefore) {
+            return entry.runs().stream().noneMatch(channels::isRetained);
         }
+        entry.runs().forEach(this::trimIfRetained);
         return true;
+    }
+
+    /** For a run of the oldest entry. */
+    private boolean trimIfRetained(EntryRuns.Name name) {
+        ChannelHead head = channels.head(name.channel());
+        if (!head.retains(name.firstSerial())) {
+            return false;
+        }
+        if (head.firstSerial != name.firstSerial()) {
+            throw new StateBrokenException("channel " + name.channel() + " starts at " + head.firstSerial
+                    + " but the oldest entry with it at " + name.firstSerial());
+        }
+        trim(head);
+        return true;
+    }
+
+    private Run trim(ChannelHead head) {
+        Run run = channels.trim(head);
+        totals.add(run);
+        return run;
     }
 
     private boolean isOverLimit(ChannelHead head) {
@@ -131,7 +172,7 @@ final class Retention {
         return max > 0 && amount > max;
     }
 
-    private boolean limitsChannels() {
+    boolean limitsChannels() {
         return messagesMax() != 0 || bytesMax() != 0;
     }
 

@@ -51,6 +51,8 @@ public final class ShardMachine implements AutoCloseable {
     private final StatePoints points = new StatePoints();
     private final PresenceWatches watches = new PresenceWatches();
     private final PresenceReader presence;
+    private final TrimTotals trimmed = new TrimTotals();
+    private final Housekeeping housekeeping;
 
     private ShardState state;
     private volatile AppliedPoint applied = AppliedPoint.START;
@@ -69,13 +71,14 @@ public final class ShardMachine implements AutoCloseable {
         this.store = store;
         this.metrics = metrics;
         this.reader = new ChannelReader(store, entries, time, guard);
+        this.housekeeping = new Housekeeping(store, guard);
         this.presence = new PresenceReader(store, guard);
         this.snapshots = new SnapshotFile(shard, SnapshotSections.all());
         if (store.get(Keys.meta()) == null) {
             // A load that was cut off leaves rows without progress: they mean nothing.
             store.clear();
         }
-        this.state = new ShardState(store);
+        this.state = new ShardState(store, trimmed);
         show();
     }
 
@@ -162,7 +165,23 @@ public final class ShardMachine implements AutoCloseable {
         if (cause != null) {
             throw new StateBrokenException("shard state is broken", cause);
         }
+        housekeeping.pause();
         return new ApplyBatch(this, state);
+    }
+
+    /** What removes expired state without traffic. */
+    public Housekeeping housekeeping() {
+        return housekeeping;
+    }
+
+    /** Bytes of the message bodies that retention has removed since this machine was opened. */
+    public long trimmedBytes() {
+        return trimmed.bytes();
+    }
+
+    /** Runs (a channel's messages of one entry) that retention has removed since this machine was opened. */
+    public long trimmedRuns() {
+        return trimmed.runs();
     }
 
     /**
@@ -186,6 +205,7 @@ public final class ShardMachine implements AutoCloseable {
         if (found.index() <= applied.index()) {
             return false;
         }
+        housekeeping.pause();
         guard.begin();
         try {
             store.clear();
@@ -349,12 +369,14 @@ public final class ShardMachine implements AutoCloseable {
 
     /** After the state was replaced as a whole. */
     private void restart() {
-        state = new ShardState(store);
+        state = new ShardState(store, trimmed);
         markLevel.accept(state.progress.policy.getFeatureLevel());
+        state.loaded();
         points.clear();
         broken = null;
         show();
         guard.end();
+        housekeeping.resume();
         loseFollowers();
     }
 
@@ -362,5 +384,7 @@ public final class ShardMachine implements AutoCloseable {
         applied = state.progress.point();
         policy = state.progress.policy;
         holders = state.presence.holders();
+        trimmed.show();
+        housekeeping.show(state);
     }
 }

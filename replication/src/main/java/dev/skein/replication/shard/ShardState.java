@@ -1,6 +1,8 @@
 package dev.skein.replication.shard;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.replication.v1.Cleanup;
+import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.store.ShardStore;
@@ -13,6 +15,12 @@ import java.util.List;
  */
 final class ShardState {
 
+    /** Suspected rows of {@link Keys#ENTRIES} that each applied entry pays for; it adds at most one row. */
+    private static final int CHECKS_PER_ENTRY = 8;
+
+    /** Rows that one {@link #tidy} looks at: a few milliseconds. */
+    private static final int TIDY_ROWS_MAX = 1_024;
+
     final Progress progress;
     final TailCollector tails = new TailCollector();
 
@@ -20,6 +28,7 @@ final class ShardState {
     private final ChannelTable channels;
     private final ProducerTable producers;
     private final MessageIdWindow ids;
+    private final DeadEntries dead;
     private final Retention retention;
     private final SectionApplier sections;
     final PresenceTable presence;
@@ -27,13 +36,17 @@ final class ShardState {
     /** What became of the last entry's changes of presence, in order. */
     List<PresenceOutcome> presenceOutcomes = List.of();
 
-    ShardState(ShardStore store) {
+    /** Suspected rows that the entries of this batch have paid for. */
+    private long checksDue;
+
+    ShardState(ShardStore store, TrimTotals totals) {
         progress = Progress.read(store.get(Keys.meta()));
         writes = new PendingWrites(store);
         channels = new ChannelTable(writes, progress);
         producers = new ProducerTable(writes, progress);
         ids = new MessageIdWindow(writes, progress);
-        retention = new Retention(writes, progress, channels);
+        dead = new DeadEntries(writes, progress, channels);
+        retention = new Retention(writes, progress, channels, dead, totals);
         sections = new SectionApplier(progress, channels, producers, ids, tails);
         presence = new PresenceTable(writes, progress, store);
     }
@@ -45,8 +58,7 @@ final class ShardState {
         progress.digest.add(term);
         progress.advanceTime(entry.timeMillis());
         if (entry.policy() != null) {
-            progress.adopt(entry.policy());
-            ids.policyChanged();
+            adopt(entry.policy());
         }
         List<PublishOutcome> outcomes = new ArrayList<>(entry.sections());
         for (int i = 0; i < entry.sections(); i++) {
@@ -54,8 +66,11 @@ final class ShardState {
         }
         ids.endEntry();
         retention.enforce(channels.endEntry());
-        retention.ageOut(entry.trimBeforeMillis());
-        sweep();
+        if (progress.isBounded()) {
+            cleanUp(entry);
+        } else {
+            sweepAtFirstLevel(entry);
+        }
         presenceOutcomes = entry.presence().isEmpty()
                 ? List.of()
                 : entry.presence().stream().map(presence::apply).toList();
@@ -70,6 +85,9 @@ final class ShardState {
 
     /** Writes the batch. */
     void flush(ShardStore store) {
+        dead.check(checksDue);
+        checksDue = 0;
+        progress.uncheckedFrom = dead.uncheckedFrom();
         channels.settle();
         producers.settle();
         writes.put(Keys.meta(), progress.row());
@@ -77,7 +95,44 @@ final class ShardState {
         writes.clear();
     }
 
-    private void sweep() {
+    /** The rows come from a snapshot or from level 1, and may include dead ones. */
+    void loaded() {
+        if (progress.isBounded() && retention.limitsChannels()) {
+            dead.suspectAll();
+        }
+    }
+
+    /** Whether {@link #tidy} has anything to do. */
+    boolean isUntidy() {
+        return dead.isUntidy();
+    }
+
+    /** A bounded step of local housekeeping, which changes no result. It is written by the next {@link #flush}. */
+    void tidy() {
+        dead.tidy(TIDY_ROWS_MAX);
+    }
+
+    private void adopt(ShardPolicy policy) {
+        boolean wasBounded = progress.isBounded();
+        progress.adopt(policy);
+        ids.policyChanged();
+        if (progress.isBounded() && !wasBounded) {
+            progress.trimBefore = 0;
+            loaded();
+        }
+    }
+
+    private void cleanUp(EntryView entry) {
+        Cleanup cleanup = entry.cleanup();
+        long budget = cleanup == null ? 0 : Integer.toUnsignedLong(cleanup.getBudget());
+        retention.trimOlder(entry.trimBeforeMillis(), cleanup == null ? Long.MAX_VALUE : budget);
+        checksDue += CHECKS_PER_ENTRY + budget;
+        ids.sweep();
+        producers.sweep();
+    }
+
+    private void sweepAtFirstLevel(EntryView entry) {
+        retention.ageOut(entry.trimBeforeMillis());
         retention.sweep();
         retention.glean();
         ids.sweep();

@@ -2,16 +2,20 @@ package dev.skein.replication.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.InMemoryShardStore;
 import dev.skein.replication.store.ShardStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -37,6 +41,57 @@ final class DeterminismTest {
     }
 
     @Test
+    void deadRowsAndHousekeepingDoNotMatterAtLevelTwo() {
+        for (long seed = 0; seed < 25; seed++) {
+            TreeMap<Long, ByteString> log = log(new RandomEntries(seed, seed % 2 == 0 ? 1 : 100));
+            TestShard one = new TestShard(new InMemoryShardStore(), log);
+            TestShard other = new TestShard(new InMemoryShardStore(), log);
+            Map<Long, byte[]> written = new TreeMap<>();
+            List<PublishOutcome> outcomes = replay(one, new Random(seed), 1, false, () -> {
+                long index = one.machine.appliedIndex();
+                written.put(index, one.store.get(Keys.numbered(Keys.ENTRIES, index)));
+                one.machine.housekeeping().tidy();
+            });
+            List<PublishOutcome> others = replay(other, new Random(seed), 40, true, () -> reviveRows(other, written));
+
+            assertEquals(outcomes, others, "seed " + seed);
+            assertEquals(one.machine.applied(), other.machine.applied(), "seed " + seed);
+            assertEquals(one.dump(), other.dump(), "seed " + seed);
+            assertEquals(replicatedRows(one.store), replicatedRows(other.store), "seed " + seed);
+        }
+    }
+
+    @Test
+    void housekeepingLeavesNoDeadRowWhateverTheRestarts() {
+        for (long seed = 0; seed < 25; seed++) {
+            TestShard shard = new TestShard(new InMemoryShardStore(), log(new RandomEntries(seed, 1)));
+            replay(shard, new Random(seed), 40, true);
+            shard.machine.housekeeping().tidy();
+
+            for (long index : shard.machine.retainedIndexes(0, ENTRIES)) {
+                assertTrue(shard.machine.holdsMessages(new IndexRange(index, index)), "seed " + seed + " " + index);
+            }
+        }
+    }
+
+    /** Puts every row of ENTRIES back that was ever written, dead or not. */
+    private static void reviveRows(TestShard shard, Map<Long, byte[]> written) {
+        if (shard.machine.featureLevel() >= FeatureLevel.BOUNDED_STATE) {
+            shard.store.write(change -> written.forEach((index, row) -> {
+                if (row != null && index <= shard.machine.appliedIndex()) {
+                    change.accept(Keys.numbered(Keys.ENTRIES, index), row);
+                }
+            }));
+        }
+    }
+
+    private static List<String> replicatedRows(ShardStore store) {
+        return rows(store).stream()
+                .filter(row -> !row.startsWith("[" + Keys.ENTRIES) && !row.startsWith("[" + Keys.META))
+                .toList();
+    }
+
+    @Test
     void digestTellsDifferentEffectsApart() {
         TreeMap<Long, ByteString> log = log(1);
         TestShard one = new TestShard(new InMemoryShardStore(), log);
@@ -53,7 +108,10 @@ final class DeterminismTest {
     }
 
     private static TreeMap<Long, ByteString> log(long seed) {
-        RandomEntries entries = new RandomEntries(seed);
+        return log(new RandomEntries(seed));
+    }
+
+    private static TreeMap<Long, ByteString> log(RandomEntries entries) {
         TreeMap<Long, ByteString> log = new TreeMap<>();
         for (long index = 1; index <= ENTRIES; index++) {
             log.put(index, entries.next().toByteString());
@@ -62,6 +120,11 @@ final class DeterminismTest {
     }
 
     private static List<PublishOutcome> replay(TestShard shard, Random random, int batchMax, boolean restarts) {
+        return replay(shard, random, batchMax, restarts, () -> {});
+    }
+
+    private static List<PublishOutcome> replay(
+            TestShard shard, Random random, int batchMax, boolean restarts, Runnable afterBatch) {
         List<PublishOutcome> outcomes = new ArrayList<>();
         long index = 1;
         while (index <= ENTRIES) {
@@ -71,6 +134,7 @@ final class DeterminismTest {
                 index++;
             }
             batch.finish();
+            afterBatch.run();
             if (restarts && random.nextInt(3) == 0) {
                 shard.restart();
             }

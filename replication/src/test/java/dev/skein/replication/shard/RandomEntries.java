@@ -1,7 +1,9 @@
 package dev.skein.replication.shard;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.PresenceEnter;
 import dev.skein.proto.replication.v1.PresenceLeave;
@@ -28,8 +30,18 @@ final class RandomEntries {
     private int text;
     private int policies = 1;
 
+    private final int boundedFrom;
+    private int entries;
+
+    /** At level 1. */
     RandomEntries(long seed) {
+        this(seed, Integer.MAX_VALUE);
+    }
+
+    /** At level 2 from an entry on, counted from 1. */
+    RandomEntries(long seed, int boundedFrom) {
         random = new Random(seed);
+        this.boundedFrom = boundedFrom;
     }
 
     ShardEntry next() {
@@ -44,13 +56,20 @@ final class RandomEntries {
         if (random.nextInt(15) == 0) {
             entry.setTrimBeforeMs(time - random.nextInt(300));
         }
-        if (policies == 1 || random.nextInt(60) == 0) {
+        if (++entries == boundedFrom || policies == 1 || random.nextInt(60) == 0) {
             entry.setPolicy(policy());
+        }
+        if (entries >= boundedFrom && random.nextInt(4) == 0) {
+            entry.setCleanup(cleanup());
         }
         for (int i = random.nextInt(3) - 1; i > 0; i--) {
             entry.addPresence(presence());
         }
         return entry.build();
+    }
+
+    private Cleanup cleanup() {
+        return Cleanup.newBuilder().setBudget(random.nextInt(8)).build();
     }
 
     /** Of few holders and members, often late, unknown or ending. */
@@ -179,6 +198,9 @@ final class RandomEntries {
         ShardPolicy.Builder policy =
                 ShardPolicy.newBuilder().setVersion(policies).setEpoch(7).setDedupWindowMs(400 / policies);
         policies++;
+        if (entries >= boundedFrom) {
+            policy.setFeatureLevel(FeatureLevel.BOUNDED_STATE);
+        }
         policy.getPresenceBuilder().setEnabled(random.nextInt(5) > 0).setMembersMax(4);
         policy.getRetentionBuilder()
                 .setMessagesPerChannel(random.nextInt(3) * 20)

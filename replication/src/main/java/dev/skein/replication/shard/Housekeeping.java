@@ -1,0 +1,53 @@
+package dev.skein.replication.shard;
+
+import dev.skein.replication.store.ShardStore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a timer work on a shard's state between batches, so that a shard without traffic is cleaned up too. Thread-safe.
+ */
+public final class Housekeeping {
+
+    private final ShardStore store;
+    private final LoadGuard guard;
+
+    // Guarded by `this`. While not paused, whoever holds the lock owns the state in place of the apply thread.
+    private @Nullable ShardState state;
+    private boolean paused;
+    private boolean wanted;
+
+    Housekeeping(ShardStore store, LoadGuard guard) {
+        this.store = store;
+        this.guard = guard;
+    }
+
+    /**
+     * Does a bounded step of local work, which changes no result: on the calling thread if no batch is in progress,
+     * else at the end of that batch. Every replica calls it several times a second.
+     */
+    public synchronized void tidy() {
+        wanted = paused;
+        if (!paused && state != null && state.isUntidy()) {
+            state.tidy();
+            state.flush(store);
+        }
+    }
+
+    /** The apply thread takes the state. If it fails, it never resumes. */
+    synchronized void pause() {
+        paused = true;
+    }
+
+    /** The apply thread has written all its changes. */
+    synchronized void resume() {
+        paused = false;
+        if (wanted) {
+            tidy();
+        }
+    }
+
+    /** The state after a batch, a start or a snapshot load. */
+    synchronized void show(ShardState present) {
+        state = present;
+    }
+}
