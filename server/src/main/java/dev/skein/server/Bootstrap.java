@@ -5,6 +5,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.config.ClusterConfig;
 import dev.skein.server.config.NamespaceConfig;
@@ -29,6 +30,7 @@ final class Bootstrap {
 
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 2_000;
+    private static final int LEVEL_WAITS_MAX = 30;
 
     private final ClusterConfig cluster;
     private final Replication replication;
@@ -37,6 +39,7 @@ final class Bootstrap {
     private final CountDownLatch complete = new CountDownLatch(1);
     private long pauseMillis = PAUSE_MILLIS_MIN;
     private String lastTold = "";
+    private int levelWaits;
 
     Bootstrap(ClusterConfig cluster, Replication replication, ControlPlane control, ScheduledExecutorService house) {
         this.cluster = cluster;
@@ -67,11 +70,16 @@ final class Bootstrap {
         Optional<NamespaceConfig> missing = missingNamespace(replication.control());
         if (missing.isEmpty()) {
             complete.countDown();
-        } else if (control.leads()) {
+        } else if (control.leads() && !awaitsFeatureLevel()) {
             create(missing.get());
         } else {
             again(PAUSE_MILLIS_MIN);
         }
+    }
+
+    /** Lets a new cluster's shards start at the newest level. A founding node that is absent delays them only briefly. */
+    private boolean awaitsFeatureLevel() {
+        return FeatureGate.isAboutToRise(replication.control()) && levelWaits++ < LEVEL_WAITS_MAX;
     }
 
     private void create(NamespaceConfig namespace) {

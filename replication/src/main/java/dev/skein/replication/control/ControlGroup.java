@@ -49,6 +49,9 @@ public final class ControlGroup implements GroupMachine {
 
     private volatile @Nullable ShardLog log;
     private volatile long leadingTerm;
+    /** One for each term as leader, so that no command is planned in one term and appended in another. */
+    private volatile @Nullable CommandPlanner planner;
+
     private volatile Optional<NodeId> leader = Optional.empty();
     private volatile Optional<String> failure = Optional.empty();
     private int commandsSinceSnapshot;
@@ -126,16 +129,16 @@ public final class ControlGroup implements GroupMachine {
      * @return the state's version after it; fails with {@link ReplicationException}
      */
     public CompletableFuture<Long> propose(ControlCommand command) {
+        CommandPlanner present = planner;
+        return present == null
+                ? CompletableFuture.failedFuture(new ReplicationException(notLeader()))
+                : present.propose(command);
+    }
+
+    private CompletableFuture<Long> append(ControlCommand command, long term) {
         ShardLog target = log;
-        long term = leadingTerm;
-        if (target == null || term == 0) {
+        if (target == null || term != leadingTerm) {
             return CompletableFuture.failedFuture(new ReplicationException(notLeader()));
-        }
-        String unknown = ControlMachine.unknownFields(command);
-        if (unknown != null) {
-            // In the log it would stop every node of this release.
-            return CompletableFuture.failedFuture(
-                    new ReplicationException(Errors.of(Reason.REASON_INVALID_ARGUMENT, "command: " + unknown)));
         }
         PendingCommand pending = new PendingCommand();
         target.propose(command.toByteString().asReadOnlyByteBuffer(), term, pending);
@@ -223,11 +226,13 @@ public final class ControlGroup implements GroupMachine {
     @Override
     public void leaderStarted(long term) {
         leadingTerm = term;
+        planner = new CommandPlanner(machine, command -> append(command, term));
     }
 
     @Override
     public void leaderStopped() {
         leadingTerm = 0;
+        planner = null;
     }
 
     @Override
@@ -251,6 +256,7 @@ public final class ControlGroup implements GroupMachine {
     @Override
     public void failed(String reason) {
         leadingTerm = 0;
+        planner = null;
         failure = Optional.of(reason);
         LOG.error("control group stopped on this node: {}", reason);
     }

@@ -48,6 +48,11 @@ public final class ControlMachine {
         return state;
     }
 
+    /** An independent machine in the same state, for trial runs. */
+    ControlMachine copy() {
+        return new ControlMachine(state, regionOrder);
+    }
+
     /** Replaces the state by a snapshot's. */
     public void load(ControlState snapshot) {
         UnsupportedFormatException.checkLevel("the control snapshot", snapshot.getFeatureLevel());
@@ -88,10 +93,10 @@ public final class ControlMachine {
             case REGISTER_NODE ->
                 registerNode(next, index, command.getRegisterNode().getNode());
             case REMOVE_NODE -> removeNode(next, command.getRemoveNode().getNode());
-            case MOVE_REPLICAS -> moveReplicas(next, command.getMoveReplicas().getNode());
+            case MOVE_REPLICAS -> moveReplicas(next, command);
             case SET_DRAINING -> setDraining(next, command);
             case CREATE_NAMESPACE -> createNamespace(next, command);
-            case ALTER_NAMESPACE -> alterNamespace(next, command.getAlterNamespace());
+            case ALTER_NAMESPACE -> alterNamespace(next, command);
             case CREATE_KEY -> AccessRules.createKey(next, command.getCreateKey());
             case REVOKE_KEY -> AccessRules.revokeKey(next, command.getRevokeKey());
             case REVOKE_TOKENS -> AccessRules.revokeTokens(next, command.getRevokeTokens(), command.getTimeMs());
@@ -169,10 +174,17 @@ public final class ControlMachine {
         next.clearDraining().addAllDraining(draining);
     }
 
-    private void moveReplicas(ControlState.Builder next, String node) throws Refusal {
+    private void moveReplicas(ControlState.Builder next, ControlCommand command) throws Refusal {
+        String node = command.getMoveReplicas().getNode();
         int at = indexOfNode(next, node);
         if (at < 0) {
             throw unknownNode(node);
+        }
+        if (command.hasPlacements()) {
+            for (Namespace.Builder namespace : next.getNamespacesBuilderList()) {
+                CarriedPlacements.apply(command.getPlacements(), namespace, next.getNodesList());
+            }
+            return;
         }
         NodeRecord leaving = next.getNodes(at);
         List<NodeRecord> others = new ArrayList<>(next.getNodesList());
@@ -239,11 +251,12 @@ public final class ControlMachine {
                 .setSpec(spec)
                 .setVersion(1)
                 .setEpoch(epoch(command.getCommandId(), command.getTimeMs()));
-        new ShardPlacer(next.getNodesList(), regionOrder).place(created, true);
+        place(next, command, created, true);
         next.addNamespaces(created);
     }
 
-    private void alterNamespace(ControlState.Builder next, AlterNamespaceRequest change) throws Refusal {
+    private void alterNamespace(ControlState.Builder next, ControlCommand command) throws Refusal {
+        AlterNamespaceRequest change = command.getAlterNamespace();
         for (int i = 0; i < next.getNamespacesCount(); i++) {
             Namespace present = next.getNamespaces(i);
             if (present.getSpec().getName().equals(change.getName())) {
@@ -251,7 +264,7 @@ public final class ControlMachine {
                 checkSpec(spec);
                 Namespace.Builder altered = present.toBuilder().setSpec(spec).setVersion(present.getVersion() + 1);
                 if (change.hasSurvivalGoal() || change.hasHomeRegion()) {
-                    new ShardPlacer(next.getNodesList(), regionOrder).place(altered, false);
+                    place(next, command, altered, false);
                 }
                 next.setNamespaces(i, altered);
                 return;
@@ -260,6 +273,15 @@ public final class ControlMachine {
         throw refuse(
                 Reason.REASON_UNKNOWN_NAMESPACE,
                 "namespace: " + change.getName() + " (expected: an existing namespace)");
+    }
+
+    private void place(ControlState.Builder next, ControlCommand command, Namespace.Builder namespace, boolean birth)
+            throws Refusal {
+        if (command.hasPlacements()) {
+            CarriedPlacements.apply(command.getPlacements(), namespace, next.getNodesList());
+        } else {
+            new ShardPlacer(next.getNodesList(), regionOrder).place(namespace, birth);
+        }
     }
 
     private static Optional<Namespace> find(ControlState.Builder state, String name) {

@@ -33,6 +33,13 @@ public final class FeatureGate {
                 .orElse(FeatureLevel.INITIAL));
     }
 
+    /** Whether the level is below this build's and no node that has registered holds it there. */
+    public static boolean isAboutToRise(ControlState state) {
+        return level(state) < FeatureLevel.SUPPORTED
+                && state.getNodesList().stream()
+                        .allMatch(node -> node.getStorageId().isEmpty() || node.getFeatureLevel() > level(state));
+    }
+
     /**
      * Refuses a request that needs a higher level than the committed one. Call it before proposing.
      *

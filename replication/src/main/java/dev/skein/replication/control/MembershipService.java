@@ -80,7 +80,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             return;
         }
         JoinResponse.Builder answer = JoinResponse.newBuilder().setNode(self.node());
-        knownState().ifPresentOrElse(answer::setState, () -> answer.setFresh(vouches.getAsBoolean()));
+        knownState()
+                .map(MembershipService::membership)
+                .ifPresentOrElse(answer::setState, () -> answer.setFresh(vouches.getAsBoolean()));
         linked.apply(request.getNode())
                 .filter(live -> isOther(live, request))
                 .ifPresent(live -> answer.setLiveStorageId(live.getStorageId()));
@@ -96,6 +98,15 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         boolean elsewhere =
                 !request.getPeerAddress().isEmpty() && !request.getPeerAddress().equals(live.getPeerAddress());
         return elsewhere || !live.getStorageId().equals(request.getStorageId());
+    }
+
+    /** A joining node needs only the members. The rest could exceed the message size limit, and comes through Raft. */
+    private static ControlState membership(ControlState state) {
+        return state.toBuilder()
+                .clearNamespaces()
+                .clearKeys()
+                .clearTokenRevocations()
+                .build();
     }
 
     private Optional<ControlState> knownState() {

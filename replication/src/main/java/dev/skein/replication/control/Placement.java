@@ -19,6 +19,9 @@ import java.util.Set;
  * <p>REGION: with five voters two in the home region (two zones), two in the next region, one in a third; with three voters one in
  * each of three regions. ZONE: three voters in three zones of the home region. Every region that has no voter gets a learner, so
  * that subscribers everywhere read from nearby. Neighbouring shards start at different nodes, which spreads leaders.
+ *
+ * <p>This algorithm is frozen: every start replays commands of feature level 1 through it. A new algorithm is a new
+ * class that {@link CommandPlanner} calls.
  */
 public final class Placement {
 

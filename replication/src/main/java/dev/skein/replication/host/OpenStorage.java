@@ -1,6 +1,7 @@
 package dev.skein.replication.host;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.JoinRequest;
 import dev.skein.proto.replication.v1.JoinResponse;
@@ -68,6 +69,12 @@ record OpenStorage(
             }
             // Before any entry or snapshot of that level can arrive.
             storage.raiseFeatureLevel(join.clusterLevel());
+            if (storage.featureLevel() > FeatureLevel.of(config.self().getFeatureLevel())) {
+                LOG.warn(
+                        "node.featureLevelMax: {} has no effect: the data directory is at level {} already",
+                        config.self().getFeatureLevel(),
+                        storage.featureLevel());
+            }
             return opened(config, storage, said);
         } catch (RuntimeException failed) {
             storage.close();

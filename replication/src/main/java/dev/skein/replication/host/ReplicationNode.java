@@ -1,5 +1,6 @@
 package dev.skein.replication.host;
 
+import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Reason;
@@ -21,7 +22,9 @@ import dev.skein.replication.ShardReplica;
 import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.ControlMachine;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.MembershipService;
+import dev.skein.replication.control.ReplicaBudget;
 import dev.skein.replication.group.HostedShard;
 import dev.skein.replication.group.ShardLog;
 import dev.skein.replication.raft.Members;
@@ -49,6 +52,7 @@ public final class ReplicationNode implements Replication {
 
     private static final long REGISTER_PAUSE_MILLIS = 300;
     private static final long UPGRADE_PAUSE_MILLIS = 500;
+    private static final long FIRST_LEADER_PAUSE_MILLIS = 50;
 
     private final ReplicationConfig config;
     private final NodeThreads threads;
@@ -98,9 +102,28 @@ public final class ReplicationNode implements Replication {
         controlRuns = true;
         control.onState(opened.shards()::follow);
         threads.host.scheduleWithFixedDelay(this::registerIfNeeded, 0, REGISTER_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        threads.host.execute(this::registerAtFirstLeader);
+        registerGauges(opened);
         LevelUpgrade upgrade = new LevelUpgrade(config, control, opened, threads.joiner);
         control.onState(state -> upgrade.look());
         threads.host.scheduleWithFixedDelay(upgrade::look, 0, UPGRADE_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** A new cluster's first namespace waits for the feature level, and that waits for every node's report. */
+    private void registerAtFirstLeader() {
+        if (control.state().getVersion() > 0 || control.leader().isPresent()) {
+            registerIfNeeded();
+        } else if (!closed) {
+            threads.host.schedule(this::registerAtFirstLeader, FIRST_LEADER_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void registerGauges(RunningNode node) {
+        MetricRegistry metrics = config.metrics();
+        metrics.registerGauge("feature_level.cluster", () -> FeatureGate.level(control.state()));
+        metrics.registerGauge("feature_level.node", () -> node.record().getFeatureLevel());
+        metrics.registerGauge("control.state_bytes", () -> control.state().getSerializedSize());
+        metrics.registerGauge("control.replicas_max", () -> ReplicaBudget.of(config.self()));
     }
 
     private CompletableFuture<String> prepare(PrepareFeatureLevelRequest request) {

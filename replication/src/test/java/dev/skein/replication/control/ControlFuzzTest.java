@@ -1,6 +1,7 @@
 package dev.skein.replication.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.google.protobuf.ByteString;
@@ -8,6 +9,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.group.CheckedFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +37,10 @@ final class ControlFuzzTest {
         ControlMachine machine = new ControlMachine(BIRTH, REGIONS);
         machine.apply(1, CREATE_DEFAULT);
         var command = ControlMachine.decode(ByteString.copyFrom(bytes)).orElse(null);
-        if (command != null) {
+        if (command != null && ControlMachine.unknownFields(command) != null) {
+            assertThrows(UnsupportedFormatException.class, () -> machine.apply(2, command));
+            assertEquals(1, machine.state().getVersion());
+        } else if (command != null) {
             machine.apply(2, command);
             machine.apply(3, command);
             assertEquals(3, machine.state().getVersion());

@@ -76,6 +76,7 @@ final class TestCluster implements AutoCloseable {
     private final Queue<String> fatal = new ConcurrentLinkedQueue<>();
     private final Queue<WireProxy> wires = new ConcurrentLinkedQueue<>();
     private final Map<String, WireProxy> ways = new ConcurrentHashMap<>();
+    private final Map<String, Integer> levels = new ConcurrentHashMap<>();
     private boolean cuttable;
     private long snapshotEntries = 1_000_000;
     private ScrubConfig scrub = ScrubConfig.standard();
@@ -131,6 +132,12 @@ final class TestCluster implements AutoCloseable {
                 .orElseThrow()
                 .getNode();
         return channel(way(from, to).address());
+    }
+
+    /** The highest feature level that a node reports from its next start on. */
+    TestCluster featureLevelMax(String node, int level) {
+        levels.put(node, level);
+        return this;
     }
 
     TestCluster snapshotEvery(long entries) {
@@ -278,6 +285,7 @@ final class TestCluster implements AutoCloseable {
                             .setConfigHash("hash")
                             .setNode(asking)
                             .setFresh(fresh)
+                            .setFeatureLevel(FeatureLevel.SUPPORTED)
                             .build());
         } finally {
             channel.shutdownNow();
@@ -291,7 +299,7 @@ final class TestCluster implements AutoCloseable {
                 self.getFeatureLevel() > 0
                         ? self
                         : self.toBuilder()
-                                .setFeatureLevel(FeatureLevel.SUPPORTED)
+                                .setFeatureLevel(levels.getOrDefault(self.getNode(), FeatureLevel.SUPPORTED))
                                 .build(),
                 founders,
                 founders.stream().map(NodeRecord::getRegion).distinct().toList(),

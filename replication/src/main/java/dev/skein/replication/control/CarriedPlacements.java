@@ -1,0 +1,114 @@
+package dev.skein.replication.control;
+
+import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.AlterNamespaceRequest;
+import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.ShardPlacement;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.NamespacePlacements;
+import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.proto.replication.v1.Placements;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Placements as data in a command. The leader computes them once and apply only copies them, so a later release can
+ * change the algorithm without changing what a replay of the log yields.
+ */
+final class CarriedPlacements {
+
+    /** A move beyond this size is cut short. Node removal repeats the command until no shard is left. */
+    static final int MOVE_BYTES_MAX = 512 << 10;
+
+    private CarriedPlacements() {}
+
+    /** Whether a command decides where replicas go. */
+    static boolean places(ControlCommand command) {
+        AlterNamespaceRequest change = command.getAlterNamespace();
+        return command.hasCreateNamespace()
+                || command.hasMoveReplicas()
+                || change.hasSurvivalGoal()
+                || change.hasHomeRegion();
+    }
+
+    /** The command with the placements that differ between two states. A creation also gets its defaults filled in. */
+    static ControlCommand attach(ControlCommand command, ControlState before, ControlState after) {
+        ControlCommand.Builder planned = command.toBuilder();
+        Placements.Builder placements = planned.getPlacementsBuilder();
+        if (command.hasCreateNamespace()) {
+            Namespace created = after.getNamespaces(before.getNamespacesCount());
+            planned.setCreateNamespace(created.getSpec());
+            placements
+                    .addNamespacesBuilder()
+                    .setNamespace(created.getSpec().getName())
+                    .addAllShards(created.getPlacementsList());
+            return planned.build();
+        }
+        int bytes = 0;
+        for (int i = 0; i < before.getNamespacesCount() && bytes < MOVE_BYTES_MAX; i++) {
+            NamespacePlacements moved = moved(before.getNamespaces(i), after.getNamespaces(i));
+            if (moved.getShardsCount() > 0) {
+                placements.addNamespaces(moved);
+                bytes += moved.getSerializedSize();
+            }
+        }
+        return planned.build();
+    }
+
+    private static NamespacePlacements moved(Namespace before, Namespace after) {
+        NamespacePlacements.Builder moved =
+                NamespacePlacements.newBuilder().setNamespace(after.getSpec().getName());
+        for (ShardPlacement shard : after.getPlacementsList()) {
+            if (!shard.equals(before.getPlacements(shard.getShard()))) {
+                moved.addShards(shard.toBuilder().clearBirthVoters().clearBirthLearners());
+            }
+        }
+        return moved.build();
+    }
+
+    /** Copies a command's placements into a namespace. One without placements is new and must get all of its shards. */
+    static void apply(Placements carried, Namespace.Builder namespace, List<NodeRecord> nodes)
+            throws ControlMachine.Refusal {
+        Set<String> registered = nodes.stream().map(NodeRecord::getNode).collect(Collectors.toSet());
+        boolean birth = namespace.getPlacementsCount() == 0;
+        for (NamespacePlacements each : carried.getNamespacesList()) {
+            if (each.getNamespace().equals(namespace.getSpec().getName())) {
+                for (ShardPlacement shard : each.getShardsList()) {
+                    copy(shard, namespace, birth, registered);
+                }
+            }
+        }
+        int shards = namespace.getSpec().getShards();
+        check(namespace.getPlacementsCount() == shards, "placements", namespace.getPlacementsCount(), "" + shards);
+    }
+
+    private static void copy(ShardPlacement shard, Namespace.Builder namespace, boolean birth, Set<String> registered)
+            throws ControlMachine.Refusal {
+        int number = shard.getShard();
+        int present = namespace.getPlacementsCount();
+        boolean fits = birth ? number == present : number >= 0 && number < present;
+        check(fits, "placed shard", number, birth ? "" + present : "below " + present);
+        boolean known = shard.getVotersCount() > 0 && registered.containsAll(shard.getVotersList());
+        check(known, "voters", shard.getVotersList(), "registered nodes");
+        check(registered.containsAll(shard.getLearnersList()), "learners", shard.getLearnersList(), "registered nodes");
+        if (birth) {
+            namespace.addPlacements(shard);
+        } else {
+            namespace
+                    .getPlacementsBuilder(number)
+                    .clearVoters()
+                    .addAllVoters(shard.getVotersList())
+                    .clearLearners()
+                    .addAllLearners(shard.getLearnersList());
+        }
+    }
+
+    private static void check(boolean good, String name, Object value, String expected) throws ControlMachine.Refusal {
+        if (!good) {
+            throw ControlMachine.refuse(Reason.REASON_INVALID_ARGUMENT, Checks.text(name, value, expected));
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.skein.replication.control;
+
+import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.ReplicationException;
+import dev.skein.wire.Errors;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+
+/**
+ * What the control leader does with a command before it enters the log: a trial run, the {@link ReplicaBudget}, and
+ * from level 2 on the {@link CarriedPlacements}. Commands that depend on placements or add to the state's size go one
+ * at a time, so that each is planned on the result of the one before. Thread-safe.
+ */
+final class CommandPlanner {
+
+    /** Commands that wait for their turn. Reached: OVERLOADED. */
+    static final int WAITING_MAX = 256;
+
+    private final ControlMachine machine;
+    private final Function<ControlCommand, CompletableFuture<Long>> log;
+    private final Semaphore waiting = new Semaphore(WAITING_MAX);
+    private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+
+    /** @param log appends a command; completes when it is applied or has failed */
+    CommandPlanner(ControlMachine machine, Function<ControlCommand, CompletableFuture<Long>> log) {
+        this.machine = machine;
+        this.log = log;
+    }
+
+    /** Completes with the state's version after the command, or fails with {@link ReplicationException}. */
+    CompletableFuture<Long> propose(ControlCommand wanted) {
+        String unknown = ControlMachine.unknownFields(wanted);
+        if (unknown != null) {
+            // In the log it would stop every node of this release.
+            return refused(Reason.REASON_INVALID_ARGUMENT, "command: " + unknown);
+        }
+        ControlCommand command = wanted.toBuilder().clearPlacements().build();
+        return isBudgeted(command) || command.hasRemoveNode() ? inTurn(command) : log.apply(command);
+    }
+
+    private static boolean isBudgeted(ControlCommand command) {
+        return CarriedPlacements.places(command) || command.hasCreateKey();
+    }
+
+    private synchronized CompletableFuture<Long> inTurn(ControlCommand command) {
+        if (!waiting.tryAcquire()) {
+            return refused(Reason.REASON_OVERLOADED, Checks.text("waiting control commands", WAITING_MAX, "fewer"));
+        }
+        CompletableFuture<Long> version = last.thenComposeAsync(previous -> log.apply(plan(command)));
+        last = version.handle((done, failure) -> {
+            waiting.release();
+            return command;
+        });
+        return version;
+    }
+
+    /** A command that the trial run refuses goes into the log as it is: only a committed refusal is authoritative. */
+    private ControlCommand plan(ControlCommand command) {
+        if (!isBudgeted(command)) {
+            return command;
+        }
+        ControlMachine trial = machine.copy();
+        ControlState before = trial.state();
+        if (trial.apply(before.getVersion() + 1, command) != null) {
+            return command;
+        }
+        ReplicaBudget.check(before, trial.state());
+        return CarriedPlacements.places(command) && FeatureGate.level(before) >= FeatureLevel.BOUNDED_STATE
+                ? CarriedPlacements.attach(command, before, trial.state())
+                : command;
+    }
+
+    private static CompletableFuture<Long> refused(Reason reason, String text) {
+        return CompletableFuture.failedFuture(new ReplicationException(Errors.of(reason, text)));
+    }
+}
