@@ -30,6 +30,7 @@ import java.util.function.Supplier;
  * @param snapshotBytes bytes of entries between snapshots of a shard
  * @param disk when this node takes its disk for sick
  * @param scrub how it looks for rot
+ * @param catchUpBytesPerSecond limit on what this node copies from others to catch up
  * @param channels opens a channel to a node's address
  * @param eventLoop the event loop that runs the caller, when one does, else any of the node's
  * @param metrics where measurements go
@@ -54,6 +55,7 @@ public record ReplicationConfig(
         long snapshotBytes,
         DiskRules disk,
         ScrubConfig scrub,
+        long catchUpBytesPerSecond,
         Function<String, ManagedChannel> channels,
         Supplier<Executor> eventLoop,
         MetricRegistry metrics,

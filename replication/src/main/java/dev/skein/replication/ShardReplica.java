@@ -43,6 +43,11 @@ public interface ShardReplica {
         return true;
     }
 
+    /** How far fetching older messages has come. */
+    default CatchUpReport catchUpReport() {
+        return CatchUpReport.NONE;
+    }
+
     /** Whether this replica leads the shard and may propose. */
     boolean isLeader();
 

@@ -109,6 +109,7 @@ final class StandardParts {
                 node.snapshotBytes(),
                 node.disk(),
                 node.scrub(),
+                node.catchUpBytesPerSecond(),
                 context.channels(),
                 context.loops()::current,
                 context.metrics(),

@@ -5,6 +5,7 @@ import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.CatchUpReport;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
@@ -35,7 +36,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -277,7 +277,14 @@ public final class HostedShard implements ShardReplica, GroupMachine {
 
     @Override
     public ChannelPage read(ChannelQuery query) {
-        return readWhole(() -> machine.read(query));
+        requireRunning();
+        boolean whole = isWhole();
+        try {
+            return machine.read(query);
+        } catch (EntryMissingException missing) {
+            // Another node's snapshot may have been taken in since the first look.
+            throw whole && isWhole() ? missing : stillFetching();
+        }
     }
 
     @Override
@@ -337,16 +344,9 @@ public final class HostedShard implements ShardReplica, GroupMachine {
 
     @Override
     public void dump(Consumer<DumpedMessage> rows) {
-        readWhole(() -> {
-            machine.dump(rows);
-            return rows;
-        });
-    }
-
-    private <T> T readWhole(Supplier<T> read) {
         requireWhole();
         try {
-            return read.get();
+            machine.dump(rows);
         } catch (EntryMissingException missing) {
             // Another node's snapshot may have been taken in since the first look.
             requireWhole();
@@ -357,9 +357,19 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     private void requireWhole() {
         requireRunning();
         if (!isWhole()) {
-            throw new ReplicationException(Errors.of(
-                    Reason.REASON_NO_REPLICA, "shard " + shard + ": older messages are still being fetched here"));
+            throw stillFetching();
         }
+    }
+
+    private ReplicationException stillFetching() {
+        return new ReplicationException(Errors.of(
+                Reason.REASON_NO_REPLICA, "shard " + shard + ": older messages are still being fetched here"));
+    }
+
+    @Override
+    public CatchUpReport catchUpReport() {
+        OptionalLong oldest = stopped() || isWhole() ? OptionalLong.empty() : machine.oldestRetainedIndex();
+        return oldest.isPresent() ? archive.progress(oldest.getAsLong()) : CatchUpReport.NONE;
     }
 
     // Usually nothing at all is missing, which is cheaper to see than what is needed.
@@ -386,8 +396,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
             return;
         }
         if (!isWhole()) {
-            machine.oldestRetainedIndex()
-                    .ifPresent(oldest -> archive.fetchMissing(oldest, machine::holdsMessages, leader));
+            machine.oldestRetainedIndex().ifPresent(oldest -> archive.fetchMissing(oldest, machine::holdsMessages));
         }
         lookBehind(attached);
         snapshots.tick(attached);
@@ -614,6 +623,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     @Override
     public void failed(String reason) {
         fenced = Optional.of(reason);
+        archive.stopFetching();
         leadingTerm = 0;
         leader = Optional.empty();
         proposer.close(notLeading());
@@ -624,6 +634,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     /** Stops the replica; blocks until its apply thread has left. */
     public void close() {
         closed = true;
+        archive.stopFetching();
         proposer.close(notLeading());
         ShardLog attached = log;
         if (attached != null) {

@@ -1,9 +1,8 @@
 package dev.skein.replication.group;
 
-import dev.skein.core.NodeId;
+import dev.skein.replication.CatchUpReport;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.shard.RetainedEntries;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -32,7 +31,14 @@ public interface MessageArchive {
      * Starts fetching what is missing from an index on, unless that is under way or has just failed. Doesn't block.
      *
      * @param needed whether any entry of a stretch holds a retained message
-     * @param from the node to ask first
      */
-    void fetchMissing(long index, Predicate<IndexRange> needed, Optional<NodeId> from);
+    void fetchMissing(long index, Predicate<IndexRange> needed);
+
+    /** How far fetching the entries from an index on has come. */
+    default CatchUpReport progress(long index) {
+        return CatchUpReport.NONE;
+    }
+
+    /** The replica has stopped, so nothing more is fetched. */
+    default void stopFetching() {}
 }

@@ -1,11 +1,14 @@
 package dev.skein.replication.host;
 
+import dev.skein.replication.catchup.Backfiller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -16,7 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   <li>{@code host} (1): control states, starting and stopping replicas, looking after them; may block for storage
  *   <li>{@code linger} (1): proposes what has gathered; never blocks
  *   <li>{@code snapshot} (1): writes snapshots; blocks for the disk
- *   <li>{@code fetch} (1): fetches older entries after a snapshot, and asks whether replicas that moved away can go; blocks for the network
+ *   <li>{@code fetch} (1): asks whether replicas that moved away can go; blocks for the network
+ *   <li>{@code backfill} (up to 4): fetches older entries after a snapshot; blocks for the network and the rate limit
  *   <li>{@code scrub} (1): reads everything again, slowly; blocks for the disk and to rest
  *   <li>{@code mend} (1): mends what readers found damaged; blocks for the network
  *   <li>{@code join} (1): joining and registering; blocks for the network, idle afterwards
@@ -30,6 +34,7 @@ final class NodeThreads implements AutoCloseable {
     final ScheduledExecutorService mend;
     final ExecutorService snapshots;
     final ExecutorService fetcher;
+    final ExecutorService backfill;
     final ExecutorService joiner;
     private final List<ExecutorService> all = new ArrayList<>();
     private volatile boolean closing;
@@ -41,6 +46,7 @@ final class NodeThreads implements AutoCloseable {
         mend = scheduled(node, "mend");
         snapshots = single(node, "snapshot");
         fetcher = single(node, "fetch");
+        backfill = pool(node, "backfill", Backfiller.THREADS);
         joiner = single(node, "join");
     }
 
@@ -50,6 +56,14 @@ final class NodeThreads implements AutoCloseable {
 
     private ExecutorService single(String node, String name) {
         return kept(Executors.newSingleThreadExecutor(named(node, name)));
+    }
+
+    /** The threads end when idle. Each replica queues at most as many tasks as there are threads. */
+    private ExecutorService pool(String node, String name, int threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named(node, name));
+        pool.allowCoreThreadTimeOut(true);
+        return kept(pool);
     }
 
     private <E extends ExecutorService> E kept(E executor) {

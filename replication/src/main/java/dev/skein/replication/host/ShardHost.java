@@ -1,5 +1,6 @@
 package dev.skein.replication.host;
 
+import com.codahale.metrics.Gauge;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -8,6 +9,8 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationConfig;
+import dev.skein.replication.catchup.Backfiller;
+import dev.skein.replication.catchup.CatchUpRate;
 import dev.skein.replication.disk.DiskWatch;
 import dev.skein.replication.group.ClusterClock;
 import dev.skein.replication.group.HostedShard;
@@ -80,6 +83,8 @@ final class ShardHost {
     private final DeletionConsent consent;
     private final ReplicaDeletion deletion;
     private final ShardMetrics shardMetrics;
+    private final CatchUpRate catchUpRate;
+    private final Backfiller backfiller;
     private final AcknowledgementMemory memory = new AcknowledgementMemory();
     private final Map<ShardId, HostedShard> shards = new ConcurrentSkipListMap<>();
 
@@ -113,6 +118,10 @@ final class ShardHost {
         this.consent = new DeletionConsent(runtime.links());
         this.deletion = new ReplicaDeletion(config.dataDirectory().resolve("groups"), runtime.nodeLog(), store);
         this.shardMetrics = new ShardMetrics(config.metrics());
+        this.catchUpRate = new CatchUpRate(config.catchUpBytesPerSecond(), config.time());
+        this.backfiller =
+                new Backfiller(runtime.links(), threads.backfill, catchUpRate, config.time(), config.metrics());
+        config.metrics().gauge("catchup.entriesMissing", () -> (Gauge<Long>) this::entriesMissing);
         this.environment = new ShardEnvironment(
                 self,
                 config.time(),
@@ -165,7 +174,8 @@ final class ShardHost {
         String group = GroupNames.of(shard);
         NodeLog nodeLog = runtime.nodeLog();
         GroupLog groupLog = nodeLog.group(group);
-        NodeLogArchive archive = new NodeLogArchive(groupLog, runtime, () -> sources(shard), threads.fetcher);
+        NodeLogArchive archive =
+                new NodeLogArchive(groupLog, runtime, backfiller.of(groupLog, () -> plan.candidates(config.self())));
         ShardMachine machine = new ShardMachine(shard, store.of(shard), archive, environment.clock(), shardMetrics);
         HostedShard hosted = new HostedShard(shard, machine, archive, environment);
         JRaftShardLog log = JRaftShardLog.start(runtime, setup(shard, placed, tombstone), hosted);
@@ -193,6 +203,12 @@ final class ShardHost {
     private RaftTiming timing(ShardPlan.Placed placed) {
         RaftTiming timing = placed.spansRegions() ? config.regionTiming() : config.zoneTiming();
         return ElectionOrder.timing(timing, self.value(), plan.voters(placed));
+    }
+
+    private long entriesMissing() {
+        return shards.values().stream()
+                .mapToLong(hosted -> hosted.catchUpReport().entriesMissing())
+                .sum();
     }
 
     /** Other nodes that may have a shard's entries. */

@@ -10,6 +10,7 @@ import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.replication.catchup.Candidate;
 import dev.skein.replication.control.Placement;
 import dev.skein.replication.group.ShardDirective;
 import dev.skein.replication.raft.Members;
@@ -74,6 +75,14 @@ final class ShardPlan {
         Placed placed = shards.get(shard);
         return others(self).stream()
                 .sorted(Comparator.comparing(node -> placed == null || !isPlacedOn(placed, node.value())))
+                .toList();
+    }
+
+    /** Every other node with its distance. One that is not placed may still hold the entries of a shard that moved. */
+    List<Candidate> candidates(NodeRecord self) {
+        return nodes.values().stream()
+                .filter(node -> !node.getNode().equals(self.getNode()))
+                .map(node -> Candidate.of(node, self))
                 .toList();
     }
 

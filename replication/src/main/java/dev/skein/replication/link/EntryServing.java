@@ -59,7 +59,12 @@ final class EntryServing {
                 end();
                 stream.onCompleted();
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException absent) {
+            // Replicas ask the nearest nodes first, whether or not those have the group.
+            end();
+            stream.onError(
+                    Status.UNAVAILABLE.withDescription(absent.getMessage()).asRuntimeException());
+        } catch (RuntimeException e) {
             fail(e);
         }
     }

@@ -26,6 +26,7 @@ import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ScrubConfig;
 import dev.skein.replication.ShardReplica;
+import dev.skein.replication.catchup.CatchUpRate;
 import dev.skein.replication.link.WireProxy;
 import dev.skein.replication.raft.GroupNames;
 import dev.skein.replication.raft.RaftTiming;
@@ -80,6 +81,8 @@ final class TestCluster implements AutoCloseable {
     private boolean cuttable;
     private long snapshotEntries = 1_000_000;
     private ScrubConfig scrub = ScrubConfig.standard();
+    private long catchUpBytesPerSecond = CatchUpRate.BYTES_PER_SECOND_DEFAULT;
+    private final Map<String, MetricRegistry> metrics = new ConcurrentHashMap<>();
     private DiskRules disk = DiskRules.STANDARD;
 
     /** A cluster of one node in each place, written region/zone. */
@@ -149,6 +152,17 @@ final class TestCluster implements AutoCloseable {
     TestCluster scrubbing() {
         scrub = new ScrubConfig(1L << 30, Duration.ofMillis(200));
         return this;
+    }
+
+    /** For nodes that start from now on. */
+    TestCluster catchUpRate(long bytesPerSecond) {
+        catchUpBytesPerSecond = bytesPerSecond;
+        return this;
+    }
+
+    /** The metrics of a node since its last start. */
+    MetricRegistry metrics(String node) {
+        return metrics.get(node);
     }
 
     TestCluster diskRules(DiskRules rules) {
@@ -311,9 +325,10 @@ final class TestCluster implements AutoCloseable {
                 1L << 40,
                 disk,
                 scrub,
+                catchUpBytesPerSecond,
                 channels,
                 () -> LOOP,
-                new MetricRegistry(),
+                metrics.compute(self.getNode(), (node, earlier) -> new MetricRegistry()),
                 TimeSource.system(),
                 new Random(),
                 fatal::add,

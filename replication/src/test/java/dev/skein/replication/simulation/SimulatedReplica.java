@@ -425,7 +425,7 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
     public void committed(long index, long term) {}
 
     @Override
-    public void fetchMissing(long index, Predicate<IndexRange> needed, Optional<NodeId> from) {
+    public void fetchMissing(long index, Predicate<IndexRange> needed) {
         if (!installed) {
             throw new AssertionError(node + " lacks entries from " + index + " on, and holds those from " + holdsFrom);
         }

@@ -190,6 +190,11 @@ public final class ConfigPrinter {
         option("  ", "scrubPause", text(node.scrub().pause()), "Rest between one pass over everything and the next.");
         option(
                 "  ",
+                "catchUpBytesPerSecond",
+                Units.text(node.catchUpBytesPerSecond()),
+                "How fast new replicas copy history, all shards together. Higher: whole sooner. Lower: less load.");
+        option(
+                "  ",
                 "eventLoopThreads",
                 node.eventLoopThreads(),
                 "Threads that serve applications and other nodes; browsers have as many of their own. More than cores is of no use.");

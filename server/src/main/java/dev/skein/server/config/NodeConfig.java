@@ -5,6 +5,7 @@ import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.replication.DiskRules;
 import dev.skein.replication.ScrubConfig;
+import dev.skein.replication.catchup.CatchUpRate;
 import dev.skein.replication.control.ReplicaBudget;
 import dev.skein.server.elastic.ShedRules;
 import java.nio.file.InvalidPathException;
@@ -29,6 +30,7 @@ import java.util.function.Predicate;
  * @param logSegmentBytes size of the node log's files
  * @param disk when its disk counts as sick
  * @param scrub how it looks for rot
+ * @param catchUpBytesPerSecond limit on what it copies from other nodes to catch up
  * @param eventLoopThreads threads that serve connections of gRPC, and as many more for those of the edge
  * @param sessionsMax client sessions; more are sent elsewhere
  * @param shedding how it sends sessions away
@@ -48,6 +50,7 @@ public record NodeConfig(
         long logSegmentBytes,
         DiskRules disk,
         ScrubConfig scrub,
+        long catchUpBytesPerSecond,
         int eventLoopThreads,
         int sessionsMax,
         ShedRules shedding,
@@ -78,6 +81,7 @@ public record NodeConfig(
                 section.size("logSegmentBytes", LOG_SEGMENT_BYTES_DEFAULT, 4 << 20, 1L << 30),
                 disk(section),
                 scrub(section),
+                section.size("catchUpBytesPerSecond", CatchUpRate.BYTES_PER_SECOND_DEFAULT, 64 << 10, 1L << 40),
                 (int) section.number("eventLoopThreads", EVENT_LOOP_THREADS_DEFAULT, 1, 64),
                 (int) section.number("sessionsMax", Limits.SESSIONS_MAX, 1, Limits.SESSIONS_MAX),
                 section.optionalSection("shedding").map(NodeConfig::shedding).orElse(ShedRules.DEFAULT),
