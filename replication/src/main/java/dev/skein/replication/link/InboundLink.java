@@ -100,7 +100,7 @@ final class InboundLink implements StreamObserver<LinkFrames> {
 
     private NodeId check(LinkHello hello) {
         String cluster = setup.config().clusterId();
-        Checks.check(hello.getVersion() == RaftLinks.VERSION, "link version", hello.getVersion(), "1");
+        OutgoingStream.checkVersions(hello);
         Checks.check(
                 cluster.equals(hello.getClusterId()), "clusterId of " + hello.getNode(), hello.getClusterId(), cluster);
         NodeId node = new NodeId(hello.getNode());

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
+import dev.skein.core.ProtocolVersions;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.LinkFrames;
@@ -97,6 +98,13 @@ final class OutgoingStream implements ClientResponseObserver<LinkFrames, LinkFra
         }
     }
 
+    /** Throws {@link IllegalArgumentException} unless the other end speaks a version that this one speaks. */
+    static void checkVersions(LinkHello hello) {
+        ProtocolVersions ours = new ProtocolVersions(RaftLinks.VERSION, RaftLinks.VERSION);
+        ProtocolVersions theirs = ProtocolVersions.ofHello(hello.getVersion(), hello.getVersionMax());
+        Checks.check(ours.agreeWith(theirs).isPresent(), "link version", theirs, "a range that includes " + ours);
+    }
+
     static LinkHello hello(LinkConfig config) {
         return LinkHello.newBuilder()
                 .setVersion(RaftLinks.VERSION)
@@ -159,7 +167,7 @@ final class OutgoingStream implements ClientResponseObserver<LinkFrames, LinkFra
     private void open(LinkFrames message) {
         LinkHello hello = message.getHello();
         try {
-            Checks.check(hello.getVersion() == RaftLinks.VERSION, "link version", hello.getVersion(), "1");
+            checkVersions(hello);
             Checks.check(peer.value().equals(hello.getNode()), "node at the other end", hello.getNode(), peer.value());
             Checks.check(
                     config.clusterId().equals(hello.getClusterId()),

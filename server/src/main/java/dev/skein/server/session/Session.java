@@ -1,6 +1,7 @@
 package dev.skein.server.session;
 
 import dev.skein.core.Checks;
+import dev.skein.core.ProtocolVersions;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.GoAway;
 import dev.skein.proto.client.v1.Hello;
@@ -40,7 +41,7 @@ final class Session {
     /** Answers piled up while the transport isn't ready; beyond them the client isn't heard. */
     private static final int ANSWERS_AHEAD_MAX = 8_192;
 
-    private static final int VERSION = 1;
+    private static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 1);
     private static final int CLIENT_ID_BYTES_MAX = 64;
 
     private final int number;
@@ -241,10 +242,11 @@ final class Session {
     }
 
     private @Nullable Error refusal(Hello greeting) {
-        if (greeting.getVersion() != VERSION) {
+        ProtocolVersions offered = ProtocolVersions.ofHello(greeting.getVersion(), greeting.getVersionMax());
+        if (VERSIONS.agreeWith(offered).isEmpty()) {
             return Errors.of(
                     Reason.REASON_PROTOCOL_VIOLATION,
-                    Checks.text("hello.version", greeting.getVersion(), "" + VERSION));
+                    Checks.text("hello.version", offered, "a range that includes " + VERSIONS));
         }
         int idBytes = greeting.getClientIdBytes().size();
         if (idBytes > CLIENT_ID_BYTES_MAX) {
