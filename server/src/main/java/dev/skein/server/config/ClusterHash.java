@@ -6,12 +6,29 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * Hash of a cluster's meaning. The canonical form is one line a fact, defaults filled in, durations in milliseconds, sizes in
  * bytes; nodes and namespaces are sorted by name, because their order means nothing, regions are not, because theirs does.
+ *
+ * <p>The form of the first release is frozen, with its {@link ClusterDefaults}. A later option adds a line only when
+ * the file sets it to something other than its default, so that an unchanged file keeps its hash.
  */
 final class ClusterHash {
+
+    /** The edge options of the first release, which are all written as soon as one is set. */
+    private static final Set<String> FIRST_EDGE_KEYS = Set.of(
+            "subscribe",
+            "publish",
+            "presence",
+            "history",
+            "positioning",
+            "recovery",
+            "differences",
+            "payload",
+            "userLimited");
 
     private ClusterHash() {}
 
@@ -78,7 +95,12 @@ final class ClusterHash {
                     presence.joinLeave());
         }
         if (!namespace.edge().equals(EdgeOptions.getDefaultInstance())) {
-            EdgeRuleWords.print(namespace.edge()).forEach((key, value) -> line(out, "edge", key, value));
+            Map<String, Object> defaults = EdgeRuleWords.print(EdgeOptions.getDefaultInstance());
+            EdgeRuleWords.print(namespace.edge()).forEach((key, value) -> {
+                if (FIRST_EDGE_KEYS.contains(key) || !value.equals(defaults.get(key))) {
+                    line(out, "edge", key, value);
+                }
+            });
         }
     }
 

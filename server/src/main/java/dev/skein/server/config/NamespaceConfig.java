@@ -71,7 +71,7 @@ public record NamespaceConfig(
                         "name",
                         NAME.asMatchPredicate(),
                         "1 to 64 lower-case letters, digits, '-' or '_', starting with a letter, not control"),
-                (int) section.number("shards", Limits.SHARDS_DEFAULT, 1, Limits.SHARDS_MAX),
+                (int) section.number("shards", ClusterDefaults.SHARDS, 1, Limits.SHARDS_MAX),
                 goal,
                 homeRegion(section, regions),
                 voters(section, goal),
@@ -79,8 +79,8 @@ public record NamespaceConfig(
                 kept ? retention.duration("age", Duration.ZERO, Duration.ZERO, TEN_YEARS) : Duration.ZERO,
                 kept ? retention.size("bytes", 0, 0, 1L << 50) : 0,
                 kept ? retention.number("messages", 0, 0, Long.MAX_VALUE) : 0,
-                section.duration("dedupWindow", Duration.ofMinutes(10), DEDUP_WINDOW_MIN, Duration.ofDays(7)),
-                section.size("messageSizeMax", Limits.MESSAGE_BYTES_DEFAULT, 1, Limits.MESSAGE_BYTES_CEILING),
+                section.duration("dedupWindow", ClusterDefaults.DEDUP_WINDOW, DEDUP_WINDOW_MIN, Duration.ofDays(7)),
+                section.size("messageSizeMax", ClusterDefaults.MESSAGE_BYTES, 1, Limits.MESSAGE_BYTES_CEILING),
                 section.optionalSection("presence").map(PresenceConfig::read).orElse(PresenceConfig.OFF),
                 section.optionalSection("edge").map(EdgeRuleWords::read).orElse(EdgeOptions.getDefaultInstance()));
         if (kept) {
@@ -118,7 +118,7 @@ public record NamespaceConfig(
     static NamespaceConfig standard(List<String> regions) {
         return new NamespaceConfig(
                 ChannelName.DEFAULT_NAMESPACE,
-                Limits.SHARDS_DEFAULT,
+                ClusterDefaults.SHARDS,
                 regions.size() >= 3 ? Goal.REGION : Goal.ZONE,
                 regions.get(0),
                 0,
@@ -126,8 +126,8 @@ public record NamespaceConfig(
                 Duration.ZERO,
                 0,
                 0,
-                Duration.ofMinutes(10),
-                Limits.MESSAGE_BYTES_DEFAULT,
+                ClusterDefaults.DEDUP_WINDOW,
+                ClusterDefaults.MESSAGE_BYTES,
                 PresenceConfig.OFF,
                 EdgeOptions.getDefaultInstance());
     }

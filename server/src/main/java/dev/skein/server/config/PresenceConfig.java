@@ -22,8 +22,8 @@ record PresenceConfig(boolean enabled, Duration lease, int membersMax, JoinLeave
         ALL
     }
 
-    static final PresenceConfig OFF = new PresenceConfig(
-            false, Duration.ofMillis(Limits.PRESENCE_LEASE_MS_DEFAULT), Limits.MEMBERS_DEFAULT, JoinLeave.NONE);
+    static final PresenceConfig OFF =
+            new PresenceConfig(false, ClusterDefaults.PRESENCE_LEASE, ClusterDefaults.PRESENCE_MEMBERS, JoinLeave.NONE);
 
     static PresenceConfig read(Section section) {
         PresenceConfig presence = new PresenceConfig(
