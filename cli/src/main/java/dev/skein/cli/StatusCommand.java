@@ -40,6 +40,7 @@ final class StatusCommand implements Callable<Integer> {
     private static void print(Output output, ClusterStatus status) {
         output.line("cluster " + status.clusterName() + " (" + status.clusterId() + "), as " + status.answeredBy()
                 + " knows it");
+        output.line(featureLevel(status));
         output.line("");
         nodes(status).lines().forEach(output::line);
         output.line("");
@@ -58,9 +59,31 @@ final class StatusCommand implements Callable<Integer> {
         }
     }
 
+    private static String featureLevel(ClusterStatus status) {
+        int level = status.featureLevel();
+        boolean wanted = status.nodes().stream().anyMatch(node -> node.featureLevel() > level);
+        String behind = status.nodes().stream()
+                .filter(node -> node.featureLevel() == level)
+                .map(ClusterStatus.Node::node)
+                .collect(Collectors.joining(", "));
+        String why = behind.isEmpty() ? "; rises once every node is reachable" : "; held back by " + behind;
+        return "feature level " + level + (wanted ? why : "");
+    }
+
     private static Output.Table nodes(ClusterStatus status) {
         var table = new Output.Table(
-                "NODE", "REGION", "ZONE", "STATE", "ENDPOINT", "LEADS", "REPLICAS", "SESSIONS", "RSS MiB", "NOTE");
+                "NODE",
+                "REGION",
+                "ZONE",
+                "STATE",
+                "ENDPOINT",
+                "LEADS",
+                "REPLICAS",
+                "SESSIONS",
+                "RSS MiB",
+                "VERSION",
+                "LEVEL",
+                "NOTE");
         for (ClusterStatus.Node node : status.nodes()) {
             String note = !node.quarantined().isEmpty()
                     ? "quarantined: " + node.quarantined()
@@ -75,6 +98,8 @@ final class StatusCommand implements Callable<Integer> {
                     node.replicas(),
                     node.sessions(),
                     node.rssBytes() / MIB,
+                    node.version().isEmpty() ? "-" : node.version(),
+                    node.featureLevel() == 0 ? "-" : node.featureLevel(),
                     note);
         }
         return table;
@@ -138,33 +163,56 @@ final class StatusCommand implements Callable<Integer> {
 
     private static Map<String, Object> json(ClusterStatus status) {
         return Json.of(
-                "clusterId", status.clusterId(),
-                "clusterName", status.clusterName(),
-                "answeredBy", status.answeredBy(),
-                "nodes", status.nodes().stream().map(StatusCommand::node).toList(),
+                "clusterId",
+                status.clusterId(),
+                "clusterName",
+                status.clusterName(),
+                "answeredBy",
+                status.answeredBy(),
+                "nodes",
+                status.nodes().stream().map(StatusCommand::node).toList(),
                 "namespaces",
-                        status.namespaces().stream()
-                                .map(StatusCommand::namespace)
-                                .toList(),
-                "control", shard(status.control()));
+                status.namespaces().stream().map(StatusCommand::namespace).toList(),
+                "control",
+                shard(status.control()),
+                "featureLevel",
+                status.featureLevel());
     }
 
     private static Map<String, Object> node(ClusterStatus.Node node) {
         return Json.of(
-                "node", node.node(),
-                "region", node.region(),
-                "zone", node.zone(),
-                "endpoint", node.endpoint(),
-                "state", node.state(),
-                "draining", node.draining(),
-                "quarantined", node.quarantined(),
-                "shardsLed", node.shardsLed(),
-                "replicas", node.replicas(),
-                "sessions", node.sessions(),
-                "incarnation", node.incarnation(),
-                "rssBytes", node.rssBytes(),
-                "disk", node.disk(),
-                "scrub", node.scrub());
+                "node",
+                node.node(),
+                "region",
+                node.region(),
+                "zone",
+                node.zone(),
+                "endpoint",
+                node.endpoint(),
+                "state",
+                node.state(),
+                "draining",
+                node.draining(),
+                "quarantined",
+                node.quarantined(),
+                "shardsLed",
+                node.shardsLed(),
+                "replicas",
+                node.replicas(),
+                "sessions",
+                node.sessions(),
+                "incarnation",
+                node.incarnation(),
+                "rssBytes",
+                node.rssBytes(),
+                "disk",
+                node.disk(),
+                "scrub",
+                node.scrub(),
+                "version",
+                node.version(),
+                "featureLevel",
+                node.featureLevel());
     }
 
     private static Map<String, Object> namespace(ClusterStatus.NamespaceHealth namespace) {

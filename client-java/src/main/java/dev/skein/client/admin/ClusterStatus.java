@@ -11,6 +11,7 @@ import java.util.List;
  * @param nodes all known nodes
  * @param namespaces all namespaces
  * @param control the control group, as a shard
+ * @param featureLevel the committed feature level of the cluster
  */
 public record ClusterStatus(
         String clusterId,
@@ -18,11 +19,23 @@ public record ClusterStatus(
         String answeredBy,
         List<Node> nodes,
         List<NamespaceHealth> namespaces,
-        Shard control) {
+        Shard control,
+        int featureLevel) {
 
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         namespaces = List.copyOf(namespaces);
+    }
+
+    /** A cluster at feature level 1. */
+    public ClusterStatus(
+            String clusterId,
+            String clusterName,
+            String answeredBy,
+            List<Node> nodes,
+            List<NamespaceHealth> namespaces,
+            Shard control) {
+        this(clusterId, clusterName, answeredBy, nodes, namespaces, control, 1);
     }
 
     /**
@@ -42,6 +55,8 @@ public record ClusterStatus(
      * @param rssBytes resident memory
      * @param disk empty, or what is wrong with its disk
      * @param scrub empty, or what the node's search for rot has found and mended since it started
+     * @param version the release that it last registered with; empty: the first release, or unknown
+     * @param featureLevel the highest feature level that it last reported; 0: unknown to the node that answered
      */
     public record Node(
             String node,
@@ -57,7 +72,45 @@ public record ClusterStatus(
             long incarnation,
             long rssBytes,
             String disk,
-            String scrub) {}
+            String scrub,
+            String version,
+            int featureLevel) {
+
+        /** A node of unknown version and feature level. */
+        public Node(
+                String node,
+                String region,
+                String zone,
+                String endpoint,
+                String state,
+                boolean draining,
+                String quarantined,
+                int shardsLed,
+                int replicas,
+                int sessions,
+                long incarnation,
+                long rssBytes,
+                String disk,
+                String scrub) {
+            this(
+                    node,
+                    region,
+                    zone,
+                    endpoint,
+                    state,
+                    draining,
+                    quarantined,
+                    shardsLed,
+                    replicas,
+                    sessions,
+                    incarnation,
+                    rssBytes,
+                    disk,
+                    scrub,
+                    "",
+                    0);
+        }
+    }
 
     /**
      * One namespace.

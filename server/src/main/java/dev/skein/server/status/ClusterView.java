@@ -12,6 +12,7 @@ import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.Placement;
 import dev.skein.router.RouterNode;
 import dev.skein.router.RouterNode.MemberState;
@@ -65,6 +66,7 @@ public final class ClusterView {
                 .addAllNodes(report.nodes())
                 .addAllNamespaces(report.namespaces(everyShard))
                 .setControl(report.control(voters))
+                .setFeatureLevel(FeatureGate.level(snapshot.control()))
                 .build();
     }
 

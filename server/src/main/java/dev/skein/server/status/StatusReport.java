@@ -1,5 +1,6 @@
 package dev.skein.server.status;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -61,7 +62,9 @@ final class StatusReport {
                 .setZone(snapshot.zoneOf(name))
                 .setState("unknown")
                 .setDraining(snapshot.control().getDrainingList().contains(name));
-        snapshot.node(name).ifPresent(node -> status.setEndpoint(node.getClientAddress()));
+        snapshot.node(name).ifPresent(node -> status.setEndpoint(node.getClientAddress())
+                .setVersion(node.getSoftwareVersion())
+                .setFeatureLevel(FeatureLevel.of(node.getFeatureLevel())));
         snapshot.member(name).ifPresent(member -> describe(member, status));
         return status.build();
     }

@@ -91,7 +91,8 @@ final class AdminValues {
                 status.getAnsweredBy(),
                 status.getNodesList().stream().map(AdminValues::node).toList(),
                 status.getNamespacesList().stream().map(AdminValues::health).toList(),
-                shard(status.getControl()));
+                shard(status.getControl()),
+                Math.max(1, status.getFeatureLevel()));
     }
 
     static ReplicaRow row(ReplicaDump row) {
@@ -124,7 +125,9 @@ final class AdminValues {
                 node.getIncarnation(),
                 node.getRssBytes(),
                 node.getDisk(),
-                node.getScrub());
+                node.getScrub(),
+                node.getVersion(),
+                node.getFeatureLevel());
     }
 
     private static ClusterStatus.NamespaceHealth health(NamespaceStatus namespace) {
