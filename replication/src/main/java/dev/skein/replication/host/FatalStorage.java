@@ -27,7 +27,8 @@ record FatalStorage(NodeStorage storage, ReplicationConfig config) {
         LOG.error("the storage of this node failed; the node stops", failure);
         try {
             for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-                if (cause instanceof NodeLogDamagedException || cause instanceof SnapshotDamagedException) {
+                if (cause instanceof NodeLogDamagedException damaged && !damaged.isInIndex()
+                        || cause instanceof SnapshotDamagedException) {
                     storage.quarantine(String.valueOf(cause.getMessage()));
                     break;
                 }

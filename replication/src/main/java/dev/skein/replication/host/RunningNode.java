@@ -2,6 +2,7 @@ package dev.skein.replication.host;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Reason;
@@ -27,6 +28,7 @@ import dev.skein.replication.link.RaftLinks;
 import dev.skein.replication.nodelog.DiskProbe;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.NodeStorage;
+import dev.skein.replication.nodelog.ReclaimConditions;
 import dev.skein.replication.nodelog.SegmentedNodeLog;
 import dev.skein.replication.raft.GroupNames;
 import dev.skein.replication.raft.GroupSetup;
@@ -185,6 +187,8 @@ final class RunningNode {
                 config.time(),
                 config.metrics());
         disk = watch;
+        log.reclaimUnder(new ReclaimConditions(
+                () -> storage.featureLevel() >= FeatureLevel.BOUNDED_STATE, () -> !watch.hasRoom()));
         return watch;
     }
 

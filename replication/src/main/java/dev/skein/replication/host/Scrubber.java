@@ -12,6 +12,9 @@ import dev.skein.replication.nodelog.SegmentedNodeLog;
 import dev.skein.replication.nodelog.SlotFile;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -120,7 +123,11 @@ final class Scrubber implements ReadRepair {
                 config.time());
         try {
             LogScrub scrub = log.scrub();
-            for (int segment : scrub.sealed()) {
+            take("log index", scrub.scrubIndex(pace));
+            // A node that restarts more often than a pass takes still gets to every segment.
+            List<Integer> sealed = new ArrayList<>(scrub.sealed());
+            Collections.rotate(sealed, config.random().nextInt(sealed.size() + 1));
+            for (int segment : sealed) {
                 ScrubResult result = scrub.scrub(segment, copies, pace);
                 take("segment " + segment, result);
                 if (result.waiting().isPresent()) {
@@ -169,6 +176,9 @@ final class Scrubber implements ReadRepair {
 
     @Override
     public boolean mend(NodeLogDamagedException damaged, Duration patience) {
+        if (damaged.isInIndex()) {
+            return awaitIndex(patience);
+        }
         if (!log.scrub().sealed().contains(damaged.segment())) {
             onDamage.accept(damaged);
             return false;
@@ -182,6 +192,15 @@ final class Scrubber implements ReadRepair {
             leftNanos = endNanos - config.time().nanoTime();
         } while (last == Attempt.IN_VAIN && leftNanos > 0);
         return last == Attempt.MENDED;
+    }
+
+    private boolean awaitIndex(Duration patience) {
+        try {
+            return log.awaitIndex(patience);
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("interrupted while the log index is rebuilt");
+        }
     }
 
     private Attempt await(CompletableFuture<Attempt> attempt, long nanos) {

@@ -69,16 +69,19 @@ record Frame(FrameType type, LogRecord.Kind kind, int group, int synced, long in
 
     /** Whether bytes at {@code start} could begin a frame of at most {@code available} bytes; the length is then plausible. */
     static boolean plausible(ByteBuffer source, int start, long available) {
+        return fits(source, start, available)
+                && FrameType.isKnown(source.get(start + 8))
+                && source.get(start + 9) >= 0
+                && source.get(start + 9) < KINDS.length;
+    }
+
+    /** Whether the length at {@code start} could be that of a frame of at most {@code available} bytes. */
+    static boolean fits(ByteBuffer source, int start, long available) {
         if (available < HEADER_BYTES) {
             return false;
         }
         int length = source.getInt(start);
-        return length >= HEADER_BYTES
-                && length <= BYTES_MAX
-                && ((length + 7) & ~7) <= available
-                && FrameType.isKnown(source.get(start + 8))
-                && source.get(start + 9) >= 0
-                && source.get(start + 9) < KINDS.length;
+        return length >= HEADER_BYTES && length <= BYTES_MAX && ((length + 7) & ~7) <= available;
     }
 
     /** What the frame at {@code start} says was synced, if it is one. The buffer must hold its header. */

@@ -23,7 +23,9 @@ enum FrameType {
     /** A committed record fetched after a snapshot, below the Raft first index. */
     BACKFILL,
     /** The group and all its records are forgotten. */
-    DROP_GROUP;
+    DROP_GROUP,
+    /** The only frame of a {@link SegmentStub}. */
+    FREED;
 
     private static final FrameType[] ALL = values();
 

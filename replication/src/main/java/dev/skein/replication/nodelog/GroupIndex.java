@@ -4,9 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -14,7 +12,7 @@ import java.util.TreeSet;
  * in the same order, so that a replay ends in the same state; read from anywhere. Every method holds the object's monitor.
  *
  * <p>Invariants: the Raft log is {@code first..last}, empty when {@code first == last + 1}. {@code retained <= first}. Each index
- * of {@code retained..last} is in {@code positions}, in {@code holes} or in {@code gaps}; both are below {@code first}. Of a gap one record is left,
+ * of {@code retained..last} is in {@code positions}, in {@code holes} or in a gap; both are below {@code first}. Of a gap one record is left,
  * at its last index, so that a replay finds it; it moves as others do.
  */
 final class GroupIndex {
@@ -25,21 +23,21 @@ final class GroupIndex {
     /** Bytes of records that make room for a gap; it takes a tenth of that itself, in memory and on disk. */
     static final int GAP_BYTES_MIN = 1 << 10;
 
+    private static final int PAGES_PER_STEP = IndexStore.CACHED_PAGES / 4;
+
     private final int number;
     private final String name;
     private final Segments segments;
-    private final PositionTable positions = new PositionTable();
+    private final PositionTable positions;
     private final TermRuns terms = new TermRuns();
     private final IndexRanges holes = new IndexRanges();
-    /** Last index to first. */
-    private final TreeMap<Long, Long> gaps = new TreeMap<>();
-
     private final TreeSet<Long> configurations = new TreeSet<>();
     private long first = 1;
     private long last;
     private long retained = 1;
 
-    GroupIndex(int number, String name, Segments segments) {
+    GroupIndex(int number, String name, Segments segments, IndexStore store) {
+        this.positions = new PositionTable(number, store);
         this.number = number;
         this.name = name;
         this.segments = segments;
@@ -87,7 +85,7 @@ final class GroupIndex {
 
     /** Where the record is now; a gap's own is none to read. */
     synchronized Optional<Place> place(long index) {
-        long position = gaps.containsKey(index) ? 0 : positions.position(index);
+        long position = positions.gapLength(index) != 0 ? 0 : positions.position(index);
         return position == 0 ? Optional.empty() : Optional.of(new Place(position, positions.length(index)));
     }
 
@@ -99,16 +97,26 @@ final class GroupIndex {
      */
     record Place(long position, int frameBytes) {}
 
-    /** Records whose frames begin between two positions, the second one excluded; looks at every record. */
-    synchronized List<IndexedRecord> recordsBetween(long from, long to) {
+    /** Records of a page whose frames begin between two positions, the second one excluded. */
+    synchronized List<IndexedRecord> recordsBetween(long page, long from, long to) {
         List<IndexedRecord> found = new ArrayList<>();
-        for (long index = positions.next(retained); index <= last; index = positions.next(index + 1)) {
+        for (long index = page * PositionPage.SLOTS; index < (page + 1) * PositionPage.SLOTS; index++) {
             long position = positions.position(index);
             if (position >= from && position < to) {
                 found.add(new IndexedRecord(index, position, positions.length(index)));
             }
         }
         return found;
+    }
+
+    /** The pages that changed since the log index was saved. */
+    synchronized List<Long> unsavedPages() {
+        return positions.unsavedPages();
+    }
+
+    /** The end of a stretch from {@code from} towards {@code to} that the writer can clear without holding up others. */
+    synchronized long step(long from, long to) {
+        return positions.reach(from, to, PAGES_PER_STEP);
     }
 
     /** A record and its place. */
@@ -149,10 +157,9 @@ final class GroupIndex {
 
     /** The gap that an index is in. */
     synchronized Optional<IndexRange> gapAt(long index) {
-        Map.Entry<Long, Long> gap = gaps.ceilingEntry(index);
-        return gap == null || gap.getValue() > index
-                ? Optional.empty()
-                : Optional.of(new IndexRange(gap.getValue(), gap.getKey()));
+        long end = index < retained || index >= first ? Long.MAX_VALUE : positions.next(index);
+        long length = end == Long.MAX_VALUE ? 0 : positions.gapLength(end);
+        return end - length < index ? Optional.of(new IndexRange(end - length + 1, end)) : Optional.empty();
     }
 
     /** The gap that letting go of these records would leave, as far as Raft allows; empty when it would free hardly anything. */
@@ -179,9 +186,8 @@ final class GroupIndex {
         long begin = Math.max(from, retained);
         positions.clear(begin, to, segments::release);
         holes.remove(begin, to);
-        gaps.subMap(begin, true, to, true).clear();
-        gaps.put(to, begin);
-        put(LogRecord.Kind.GAP, to, position, frameBytes);
+        positions.put(to, position, frameBytes, to - begin + 1);
+        segments.keep(position, frameBytes);
     }
 
     synchronized void reset(long next, long lastReadable) {
@@ -192,7 +198,6 @@ final class GroupIndex {
         // Of a gap that is cut in two nothing is left.
         long kept = gapAt(readable + 1).map(gap -> gap.from() - 1).orElse(readable);
         positions.clear(kept + 1, last, segments::release);
-        gaps.tailMap(kept, false).clear();
         holes.remove(kept + 1, Long.MAX_VALUE);
         holes.addLast(Math.max(kept + 1, retained), next - 1);
         configurations.clear();
@@ -208,9 +213,51 @@ final class GroupIndex {
         }
         positions.clear(retained, from - 1, segments::release);
         holes.remove(Long.MIN_VALUE, from - 1);
-        gaps.headMap(from).clear();
-        gapAt(from).ifPresent(cut -> gaps.put(cut.to(), from));
         retained = from;
+        cutGapAtRetained();
+    }
+
+    private void cutGapAtRetained() {
+        gapAt(retained)
+                .filter(gap -> gap.from() < retained)
+                .map(IndexRange::to)
+                .ifPresent(
+                        end -> positions.put(end, positions.position(end), positions.length(end), end - retained + 1));
+    }
+
+    /**
+     * Takes over the state that a later checkpoint has of this group. The segments in between were freed: each record
+     * that they had and that is still needed follows as a relocation or a gap.
+     */
+    synchronized void skipTo(GroupIndex later) {
+        first = later.first;
+        last = later.last;
+        retained = later.retained;
+        ByteBuffer state = ByteBuffer.allocate(later.terms.encodedBytes() + later.holes.encodedBytes());
+        later.terms.encode(state);
+        later.holes.encode(state);
+        terms.decode(state.flip());
+        holes.decode(state);
+        positions.clear(0, retained - 1, segments::release);
+        positions.clear(last + 1, Long.MAX_VALUE, segments::release);
+        holes.list().forEach(hole -> positions.clear(hole.from(), hole.to(), segments::release));
+        configurations.removeIf(index -> index < first || index > last);
+        cutGapAtRetained();
+    }
+
+    /** Adds the changed pages to a save of the log index. */
+    synchronized void save(IndexStore.Batch batch) {
+        positions.save(batch);
+    }
+
+    synchronized void saved() {
+        positions.saved();
+    }
+
+    /** This state came from the log index, which has the positions. */
+    synchronized void loaded(List<Long> configurationIndexes) {
+        configurations.addAll(configurationIndexes);
+        positions.storedUpTo(last);
     }
 
     /** Whether a record of this index would fill a hole. */
@@ -230,7 +277,8 @@ final class GroupIndex {
     synchronized void relocate(long index, long expected, long position, int frameBytes) {
         if (positions.position(index) == expected) {
             segments.release(expected, positions.length(index));
-            put(LogRecord.Kind.DATA, index, position, frameBytes);
+            positions.put(index, position, frameBytes, positions.gapLength(index));
+            segments.keep(position, frameBytes);
         }
     }
 
@@ -240,6 +288,7 @@ final class GroupIndex {
             throw new IllegalStateException(name + ": relocation of index " + index + " of " + retained + ".." + last);
         }
         segments.release(positions.position(index), positions.length(index));
+        configurations.remove(index);
         put(kind, index, position, frameBytes);
     }
 
@@ -253,18 +302,19 @@ final class GroupIndex {
         while (next <= last) {
             long index = next;
             // A hole or a gap may be as long as a shard's life.
-            long end =
-                    holes.at(index).or(() -> gapAt(index)).map(IndexRange::to).orElse(0L);
-            if (end == 0 && positions.position(index) == 0) {
+            Optional<Long> end = positions.position(index) != 0
+                    ? Optional.of(index)
+                    : holes.at(index).or(() -> gapAt(index)).map(IndexRange::to);
+            if (end.isEmpty()) {
                 return index;
             }
-            next = Math.max(index, end) + 1;
+            next = end.get() + 1;
         }
         return 0;
     }
 
     private void put(LogRecord.Kind kind, long index, long position, int frameBytes) {
-        positions.put(index, position, frameBytes);
+        positions.put(index, position, frameBytes, 0);
         segments.keep(position, frameBytes);
         if (kind == LogRecord.Kind.CONFIGURATION && index >= first) {
             configurations.add(index);
@@ -283,11 +333,11 @@ final class GroupIndex {
         holes.encode(target);
     }
 
-    static GroupIndex decode(ByteBuffer source, Segments segments) {
+    static GroupIndex decode(ByteBuffer source, Segments segments, IndexStore store) {
         int number = source.getInt();
         byte[] text = new byte[Short.toUnsignedInt(source.getShort())];
         source.get(text);
-        GroupIndex group = new GroupIndex(number, new String(text, StandardCharsets.UTF_8), segments);
+        GroupIndex group = new GroupIndex(number, new String(text, StandardCharsets.UTF_8), segments, store);
         group.first = source.getLong();
         group.last = source.getLong();
         group.retained = source.getLong();

@@ -1,5 +1,7 @@
 package dev.skein.replication.nodelog;
 
+import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.io.ByteStreams;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +26,18 @@ final class Groups {
 
     private int nextNumber = 1;
 
+    private final IndexStore store;
+
+    /** Dropped groups whose pages the log index still has. */
+    private final List<GroupIndex> dropped = new ArrayList<>();
+
+    /** Groups whose positions all stay on the heap. */
     Groups(Segments segments) {
+        this(segments, IndexStore.none());
+    }
+
+    Groups(Segments segments, IndexStore store) {
+        this.store = store;
         this.segments = segments;
     }
 
@@ -40,6 +53,10 @@ final class Groups {
         return Optional.ofNullable(byNumber.get(number));
     }
 
+    int size() {
+        return byName.size();
+    }
+
     synchronized int nextNumber() {
         return nextNumber;
     }
@@ -49,7 +66,7 @@ final class Groups {
             throw new IllegalStateException("group " + number + " named " + name + " does not come next");
         }
         nextNumber = number + 1;
-        GroupIndex group = new GroupIndex(number, name, segments);
+        GroupIndex group = new GroupIndex(number, name, segments, store);
         put(group);
         return group;
     }
@@ -58,6 +75,7 @@ final class Groups {
         GroupIndex group = require(number);
         byName.remove(group.name());
         group.forget();
+        dropped.add(group);
         byNumber.remove(number);
     }
 
@@ -77,29 +95,70 @@ final class Groups {
         return target.array();
     }
 
-    /** Takes the state over from the oldest segment's checkpoint. */
+    /** Takes the state over from the checkpoint of the oldest segment, or of one that follows a {@link SegmentStub}. */
     synchronized void restore(ByteBuffer checkpoint) {
         ByteBuffer source = checkpoint.duplicate();
+        Groups later = new Groups(segments, store);
         try {
-            nextNumber = source.getInt();
-            for (int left = source.getInt(); left > 0; left--) {
-                restoreGroup(source);
-            }
+            later.decode(source);
         } catch (BufferUnderflowException early) {
             throw new IllegalStateException("a checkpoint that ends early", early);
         }
         if (source.hasRemaining()) {
             throw new IllegalStateException("a checkpoint with " + source.remaining() + " bytes too many");
         }
+        nextNumber = later.nextNumber;
+        all().stream().filter(group -> later.find(group.number()).isEmpty()).forEach(group -> drop(group.number()));
+        for (GroupIndex group : later.all()) {
+            find(group.number()).ifPresentOrElse(known -> known.skipTo(group), () -> put(group));
+        }
+    }
+
+    private void decode(ByteBuffer source) {
+        nextNumber = source.getInt();
+        for (int left = source.getInt(); left > 0; left--) {
+            restoreGroup(source);
+        }
     }
 
     private void restoreGroup(ByteBuffer source) {
-        GroupIndex group = GroupIndex.decode(source, segments);
+        GroupIndex group = GroupIndex.decode(source, segments, store);
         boolean known = group.number() < 1 || group.number() >= nextNumber || byNumber.containsKey(group.number());
         if (known || find(group.name()).isPresent()) {
             throw new IllegalStateException("a checkpoint with group " + group.number() + " named " + group.name());
         }
         put(group);
+    }
+
+    /** Adds the changed pages to a save of the log index. Returns the checkpoint and each group's configurations. */
+    synchronized byte[] save(IndexStore.Batch batch) {
+        dropped.forEach(group -> group.save(batch));
+        ByteArrayDataOutput state = ByteStreams.newDataOutput();
+        state.write(checkpoint());
+        for (GroupIndex group : byNumber.values()) {
+            group.save(batch);
+            List<Long> configurations = group.configurations();
+            state.writeInt(configurations.size());
+            configurations.forEach(state::writeLong);
+        }
+        return state.toByteArray();
+    }
+
+    synchronized void saved() {
+        dropped.clear();
+        byNumber.values().forEach(GroupIndex::saved);
+    }
+
+    /** Takes over what {@link #save} returned. */
+    synchronized void load(ByteBuffer state) {
+        decode(state);
+        for (GroupIndex group : byNumber.values()) {
+            List<Long> configurations = new ArrayList<>();
+            for (int left = state.getInt(); left > 0; left--) {
+                configurations.add(state.getLong());
+            }
+            group.loaded(configurations);
+        }
     }
 
     private void put(GroupIndex group) {
@@ -126,6 +185,7 @@ final class Groups {
                 }
             }
             case BACKFILL -> require(frame.group()).backfill(frame.kind(), frame.index(), position, bytes);
+            case FREED -> throw new IllegalStateException("a stub inside a segment");
             case CHECKPOINT, NONE -> throw new IllegalStateException("a checkpoint that does not begin its segment");
         }
     }

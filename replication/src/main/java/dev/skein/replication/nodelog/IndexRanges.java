@@ -56,6 +56,12 @@ final class IndexRanges {
         ranges.put(joins ? last.getKey() : from, to);
     }
 
+    /** Adds one index that is not in the set. */
+    void add(long index) {
+        Long above = ranges.remove(index + 1);
+        ranges.put(at(index - 1).map(IndexRange::from).orElse(index), above == null ? index : above);
+    }
+
     void remove(long from, long to) {
         Map.Entry<Long, Long> before = ranges.lowerEntry(from);
         Map.Entry<Long, Long> last = ranges.floorEntry(to);

@@ -7,20 +7,31 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The log's slow chores, on one thread: retention is written down, segments are reclaimed. It
+ * The log's slow chores, on one thread: the index is made durable or rebuilt, retention is written down,
+ * segments are reclaimed. It
  * stops by itself when the log has failed.
  */
 final class LogMaintenance {
 
     private final NodeLogConfig config;
     private final LogWriter writer;
+    private final LogIndex index;
+    private final IndexRebuild rebuild;
     private final Reclaimer reclaimer;
     private final Collection<SegmentedGroupLog> groups;
     private final ScheduledExecutorService thread;
 
-    LogMaintenance(NodeLogConfig config, LogWriter writer, Reclaimer reclaimer, Collection<SegmentedGroupLog> groups) {
+    LogMaintenance(
+            NodeLogConfig config,
+            LogWriter writer,
+            LogIndex index,
+            IndexRebuild rebuild,
+            Reclaimer reclaimer,
+            Collection<SegmentedGroupLog> groups) {
         this.config = config;
         this.writer = writer;
+        this.index = index;
+        this.rebuild = rebuild;
         this.reclaimer = reclaimer;
         this.groups = groups;
         this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -48,9 +59,19 @@ final class LogMaintenance {
 
     /** Writes retention down and takes one turn of reclaiming. */
     synchronized void reclaim() {
-        groups.forEach(SegmentedGroupLog::writeRetention);
         try {
+            if (index.database.isCorrupt()) {
+                rebuild.run(thread::isShutdown);
+                return;
+            }
+            index.persist();
+            groups.forEach(group -> group.writeRetention(thread::isShutdown));
             reclaimer.run();
+        } catch (NodeLogDamagedException damaged) {
+            // The next turn rebuilds a corrupt index.
+            if (!damaged.isInIndex()) {
+                throw damaged;
+            }
         } catch (IOException failure) {
             writer.abort(failure);
         }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -27,17 +28,17 @@ public final class LogScrub {
 
     private final StorageId storage;
     private final Segments segments;
-    private final Groups groups;
+    private final LogIndex index;
     private final DurableFloor floor;
 
     /**
      * The scrub of one log.
      *
      */
-    LogScrub(StorageId storage, Segments segments, Groups groups, DurableFloor floor) {
+    LogScrub(StorageId storage, LogIndex index, DurableFloor floor) {
         this.storage = storage;
-        this.segments = segments;
-        this.groups = groups;
+        this.segments = index.segments;
+        this.index = index;
         this.floor = floor;
     }
 
@@ -46,11 +47,7 @@ public final class LogScrub {
 
     /** Sealed segments, oldest first. */
     public List<Integer> sealed() {
-        int newest = segments.newest().map(Segment::number).orElse(0);
-        return segments.all().stream()
-                .map(Segment::number)
-                .filter(number -> number < newest)
-                .toList();
+        return segments.sealed().stream().map(Segment::number).toList();
     }
 
     /** Deletes what an unfinished repair of an earlier process left behind. */
@@ -76,11 +73,54 @@ public final class LogScrub {
         if (segment == null || segment.bytes() == 0 || !sealed().contains(number)) {
             return ScrubResult.NOTHING;
         }
+        if (segment.stub().isPresent()) {
+            return scrubStub(segment);
+        }
         try {
             return find(segment, pace).isEmpty() ? ScrubResult.clean(segment.bytes()) : mend(segment, copies);
         } catch (ClosedChannelException | NoSuchFileException reclaimed) {
             return ScrubResult.NOTHING;
+        } catch (IOException | NodeLogDamagedException failed) {
+            if (isReclaimed(segment)) {
+                return ScrubResult.NOTHING;
+            }
+            throw failed;
         }
+    }
+
+    private boolean isReclaimed(Segment segment) {
+        synchronized (segments) {
+            return segments.get(segment.number()) != segment || segment.stub().isPresent();
+        }
+    }
+
+    private ScrubResult scrubStub(Segment segment) throws IOException {
+        synchronized (segments) {
+            if (segments.get(segment.number()) != segment || isIntactStub(segment)) {
+                return ScrubResult.clean(SegmentStub.BYTES);
+            }
+            LOG.warn("node log: the stub of segment {} is corrupt and is written again", segment.number());
+            segment.stub().orElseThrow().write(segment, storage);
+            return new ScrubResult(SegmentStub.BYTES, 1, 1, Optional.empty());
+        }
+    }
+
+    private boolean isIntactStub(Segment segment) throws IOException {
+        segment.reopen();
+        return segment.path().toFile().length() == SegmentStub.BYTES
+                && SegmentStub.read(segment, storage).equals(segment.stub());
+    }
+
+    /** Reads the log index again. The maintenance thread rebuilds a corrupt one. */
+    public ScrubResult scrubIndex(LongConsumer pace) {
+        boolean known = index.database.isCorrupt();
+        AtomicLong bytes = new AtomicLong();
+        index.database.verify(read -> {
+            bytes.addAndGet(read);
+            pace.accept(read);
+        });
+        int found = !known && index.database.isCorrupt() ? 1 : 0;
+        return new ScrubResult(bytes.get(), found, found, Optional.empty());
     }
 
     // Looked at again: somebody else may have mended it meanwhile.
@@ -95,14 +135,20 @@ public final class LogScrub {
             String why = "segment " + segment.number() + ": damaged, and the one after it is only being begun";
             return new ScrubResult(segment.bytes(), damage.size(), 0, Optional.of(why));
         }
-        SegmentRepair repair = new SegmentRepair(storage, groups, segment, next, copies);
-        Optional<String> missing = repair.rebuild(damage);
+        SegmentRepair repair = new SegmentRepair(storage, index, segment, next, copies);
+        Optional<String> missing;
+        try {
+            missing = repair.rebuild(damage);
+        } catch (IOException | RuntimeException failed) {
+            repair.discard();
+            throw failed;
+        }
         if (missing.isPresent()) {
             repair.discard();
             return new ScrubResult(segment.bytes(), damage.size(), 0, missing);
         }
         synchronized (segments) {
-            if (segments.get(segment.number()) == segment) {
+            if (!isReclaimed(segment)) {
                 repair.install();
                 LOG.info("node log: segment {} is whole again", segment.number());
             } else {

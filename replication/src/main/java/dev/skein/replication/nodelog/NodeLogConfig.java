@@ -11,8 +11,10 @@ import java.time.Duration;
  * @param segmentBytes size of a segment. Higher: fewer files and rolls; lower: disk is given back sooner
  * @param syncInterval how long appends of {@link FsyncMode#INTERVAL} may stay unsynced. Higher: fewer syncs; lower: less to lose
  * @param reclaimInterval how often reclaiming takes a turn. Lower: space comes back sooner
+ * @param indexFromBytes size of the log from which its index is kept on disk; a smaller log is read whole at start
  */
-public record NodeLogConfig(Path directory, int segmentBytes, Duration syncInterval, Duration reclaimInterval) {
+public record NodeLogConfig(
+        Path directory, int segmentBytes, Duration syncInterval, Duration reclaimInterval, long indexFromBytes) {
 
     public NodeLogConfig {
         Checks.check(
@@ -23,22 +25,27 @@ public record NodeLogConfig(Path directory, int segmentBytes, Duration syncInter
 
     /** Segments of 64 MiB, interval syncs each 100 ms, reclaiming each second. */
     public static NodeLogConfig in(Path directory) {
-        return new NodeLogConfig(directory, 64 << 20, Duration.ofMillis(100), Duration.ofSeconds(1));
+        return new NodeLogConfig(directory, 64 << 20, Duration.ofMillis(100), Duration.ofSeconds(1), 1 << 20);
     }
 
     /** The same with another segment size. */
     public NodeLogConfig withSegmentBytes(int bytes) {
-        return new NodeLogConfig(directory, bytes, syncInterval, reclaimInterval);
+        return new NodeLogConfig(directory, bytes, syncInterval, reclaimInterval, indexFromBytes);
     }
 
     /** The same with another sync interval. */
     public NodeLogConfig withSyncInterval(Duration interval) {
-        return new NodeLogConfig(directory, segmentBytes, interval, reclaimInterval);
+        return new NodeLogConfig(directory, segmentBytes, interval, reclaimInterval, indexFromBytes);
     }
 
     /** The same with other turns of the maintenance thread. */
     public NodeLogConfig withReclaimInterval(Duration reclaim) {
-        return new NodeLogConfig(directory, segmentBytes, syncInterval, reclaim);
+        return new NodeLogConfig(directory, segmentBytes, syncInterval, reclaim, indexFromBytes);
+    }
+
+    /** The same with another size from which the index is kept on disk. */
+    public NodeLogConfig withIndexFromBytes(long bytes) {
+        return new NodeLogConfig(directory, segmentBytes, syncInterval, reclaimInterval, bytes);
     }
 
     private static void checkPositive(String name, Duration value) {

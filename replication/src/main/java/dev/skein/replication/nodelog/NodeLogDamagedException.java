@@ -9,6 +9,8 @@ public final class NodeLogDamagedException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
+    private static final int INDEX = -1;
+
     /** 0: not one segment. */
     private final int segment;
 
@@ -34,5 +36,15 @@ public final class NodeLogDamagedException extends RuntimeException {
     /** Damage at a place in a segment. */
     static NodeLogDamagedException at(int segment, long offset, String what) {
         return new NodeLogDamagedException("segment " + segment + " offset " + offset + ": " + what, segment);
+    }
+
+    /** Corruption of the log index, which is rebuilt from the segments: no reason for a quarantine. */
+    static NodeLogDamagedException inIndex(String what) {
+        return new NodeLogDamagedException("log index: " + what, INDEX);
+    }
+
+    /** Whether only the log index is corrupt. */
+    public boolean isInIndex() {
+        return segment == INDEX;
     }
 }

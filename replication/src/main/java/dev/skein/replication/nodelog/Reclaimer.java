@@ -1,129 +1,151 @@
 package dev.skein.replication.nodelog;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.nio.file.Files;
 import java.util.Optional;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Gives disk space back, oldest segment first, a bounded piece of work each turn. Runs on the maintenance thread.
+ * Gives disk space back, a bounded piece of work each turn. Runs on the maintenance thread.
  *
- * <p>Segments go in order only, because a truncation must outlive the records that it took back. An oldest segment that is mostly
- * dead, or that holds back a log that is mostly dead, is emptied by copying its live records forward.
+ * <p>A segment without live records is deleted when it is the oldest. Elsewhere a {@link SegmentStub} takes its place,
+ * if the feature level allows that. A segment that the {@link ReclaimPolicy} chooses is emptied by copying its live
+ * records forward.
  */
 final class Reclaimer {
 
-    /** Live share in percent under which the oldest segment is copied forward. Higher: less waste, more copying. */
-    private static final int SEGMENT_LIVE_PERCENT = 25;
+    /** Bytes copied in a turn under load, or as many as were appended: copying must keep up and not crowd out. */
+    private static final long TURN_BYTES = 4 << 20;
 
-    /** Live share in percent of the whole log under which the oldest segment is copied forward however live it is. */
-    private static final int LOG_LIVE_PERCENT = 50;
+    /** Bytes copied in a turn of an eager log. */
+    private static final long EAGER_TURN_BYTES = 64 << 20;
 
-    /** Bytes copied in a turn: copying must not crowd out what clients wait for. */
-    private static final int TURN_BYTES = 4 << 20;
+    /** A turn in which less is appended counts as quiet. */
+    private static final long QUIET_BYTES = 256 << 10;
 
-    /** Bytes copied in one request to the writer. */
-    private static final int REQUEST_BYTES = 256 << 10;
+    /** Turns in a row that make the log quiet, and turns between two segments that are ended early. */
+    private static final int QUIET_TURNS = 5;
+
+    /** Free space that copying leaves for the indexes. */
+    private static final long SPARE_BYTES = 8 << 20;
 
     private final StorageId storage;
+    private final LogIndex index;
     private final Segments segments;
-    private final Groups groups;
     private final LogWriter writer;
-    private final IntConsumer onRot;
+    private final SegmentTail tail;
+    private final SegmentCopier copier;
 
-    Reclaimer(StorageId storage, Segments segments, Groups groups, LogWriter writer, IntConsumer onRot) {
+    private volatile ReclaimConditions conditions = ReclaimConditions.NONE;
+    private long writtenBytes;
+    private int quietTurns;
+    private int turnsSinceRoll;
+
+    Reclaimer(StorageId storage, LogIndex index, LogWriter writer, SegmentTail tail, IntConsumer onRot) {
         this.storage = storage;
-        this.segments = segments;
-        this.groups = groups;
+        this.index = index;
+        this.segments = index.segments;
         this.writer = writer;
-        this.onRot = onRot;
+        this.tail = tail;
+        this.copier = new SegmentCopier(storage, index, writer, onRot);
+    }
+
+    void follow(ReclaimConditions present) {
+        conditions = present;
     }
 
     /** One turn. */
     void run() throws IOException {
-        deleteDead();
-        Optional<Segment> oldest = sealedOldest();
-        if (oldest.isPresent() && worthCopying(oldest.get())) {
-            copyForward(oldest.get());
-            deleteDead();
+        long appended = Math.max(0, tail.writtenBytes() - writtenBytes);
+        quietTurns = appended < QUIET_BYTES ? Math.min(quietTurns + 1, QUIET_TURNS) : 0;
+        ReclaimPolicy policy = new ReclaimPolicy(
+                quietTurns == QUIET_TURNS || conditions.shortOfSpace().getAsBoolean(),
+                conditions.anyOrder().getAsBoolean());
+        sealIfWasteful(policy);
+        removeDead(policy);
+        long copied = copy(policy, Math.max(appended, policy.eager() ? EAGER_TURN_BYTES : TURN_BYTES));
+        writtenBytes += appended + copied;
+    }
+
+    /** A quiet log would keep dead records in the segment being written for ever. */
+    private void sealIfWasteful(ReclaimPolicy policy) {
+        turnsSinceRoll = Math.min(turnsSinceRoll + 1, QUIET_TURNS);
+        Segment newest = segments.newest().orElseThrow();
+        boolean canGo = policy.anyOrder() || segments.sealed().isEmpty();
+        if (policy.eager() && canGo && turnsSinceRoll == QUIET_TURNS && policy.isWorthCopying(newest)) {
+            roll();
         }
     }
 
-    private Optional<Segment> sealedOldest() {
-        return segments.oldest().filter(segment -> segment != segments.newest().orElse(segment));
+    private void roll() {
+        turnsSinceRoll = 0;
+        writer.write(true, SegmentTail::roll);
+        index.persist();
     }
 
-    private void deleteDead() throws IOException {
-        Optional<Segment> oldest = sealedOldest();
-        while (oldest.isPresent() && oldest.get().liveBytes() == 0) {
-            // What made the records dead must be durable before they go.
+    private long copy(ReclaimPolicy policy, long bytesMax) throws IOException {
+        long copied = 0;
+        Optional<Segment> next = policy.choose(segments.sealed());
+        while (next.isPresent() && copied < bytesMax && hasSpaceFor(next.get())) {
+            copied += copier.copy(next.get(), bytesMax - copied);
+            removeDead(policy);
+            Segment emptied = next.get();
+            next = policy.choose(segments.sealed()).filter(segment -> segment != emptied);
+        }
+        return copied;
+    }
+
+    private boolean hasSpaceFor(Segment segment) throws IOException {
+        return Files.getFileStore(segments.directory()).getUsableSpace() > segment.liveBytes() + SPARE_BYTES;
+    }
+
+    private void removeDead(ReclaimPolicy policy) throws IOException {
+        boolean oldest = true;
+        for (Segment segment : segments.sealed()) {
+            boolean removable = oldest || policy.anyOrder() && segment.stub().isEmpty();
+            if (segment.liveBytes() > 0 || !removable) {
+                oldest = false;
+                continue;
+            }
+            // What made the records dead must be durable before they go, and a start must not need the segment.
             writer.sync();
+            index.persist();
+            if (!index.covers(segment.number())) {
+                roll();
+                return;
+            }
             synchronized (segments) {
-                segments.delete(oldest.get());
-            }
-            oldest = sealedOldest();
-        }
-    }
-
-    private boolean worthCopying(Segment oldest) {
-        return oldest.liveBytes() * 100 < oldest.bytes() * SEGMENT_LIVE_PERCENT
-                || segments.liveBytes() * 100 < segments.bytes() * LOG_LIVE_PERCENT;
-    }
-
-    private void copyForward(Segment oldest) throws IOException {
-        SegmentScan scan = new SegmentScan(oldest, storage, oldest.bytes());
-        List<LiveRecord> pending = new ArrayList<>();
-        int pendingBytes = 0;
-        int copied = 0;
-        long offset = SegmentHeader.BYTES;
-        while (offset < oldest.bytes() && copied < TURN_BYTES) {
-            Frame frame = frameOf(scan, offset);
-            if (frame == null) {
-                // It can be mended, and then this goes on.
-                onRot.accept(oldest.number());
-                break;
-            }
-            if (isLive(frame, Positions.of(oldest.number(), offset))) {
-                pending.add(LiveRecord.copyOf(frame, Positions.of(oldest.number(), offset)));
-                pendingBytes += frame.paddedBytes();
-                copied += frame.paddedBytes();
-            }
-            if (pendingBytes >= REQUEST_BYTES) {
-                relocate(pending);
-                pending = new ArrayList<>();
-                pendingBytes = 0;
-            }
-            offset += frame.paddedBytes();
-        }
-        relocate(pending);
-    }
-
-    /** A repair may put another file in the segment's place. It must not have to wait for the writer, which may wait for whoever needs the repair. */
-    private @Nullable Frame frameOf(SegmentScan scan, long offset) throws IOException {
-        synchronized (segments) {
-            return scan.frame(offset).orElse(null);
-        }
-    }
-
-    private boolean isLive(Frame frame, long position) {
-        return frame.index() > 0
-                && groups.find(frame.group())
-                        .map(group -> group.position(frame.index()) == position)
-                        .orElse(false);
-    }
-
-    private void relocate(List<LiveRecord> records) {
-        writer.write(false, tail -> {
-            for (LiveRecord live : records) {
-                Optional<GroupIndex> group = groups.find(live.group());
-                if (group.isPresent() && group.get().position(live.record().index()) == live.position()) {
-                    long copy = tail.write(FrameType.RELOCATED, live.group(), live.record());
-                    tail.afterFlush(() ->
-                            group.get().relocate(live.record().index(), live.position(), copy, live.frameBytes()));
+                if (oldest) {
+                    segments.delete(segment);
+                } else {
+                    free(segment);
                 }
             }
-        });
+        }
+    }
+
+    /** Adjacent stubs are merged, so there are never more stubs than segments. */
+    private void free(Segment segment) throws IOException {
+        Segment before = segments.before(segment).orElseThrow();
+        Segment after = segments.after(segment).orElseThrow();
+        int last = after.stub().map(SegmentStub::last).orElse(segment.number());
+        Optional<SegmentStub> earlier = before.stub();
+        if (earlier.isPresent()) {
+            new SegmentStub(Math.max(last, earlier.get().last()), earlier.get().checkpointHash())
+                    .write(before, storage);
+            segments.delete(segment);
+        } else {
+            new SegmentStub(last, checkpointHash(segment)).write(segment, storage);
+        }
+        if (after.stub().isPresent()) {
+            segments.delete(after);
+        }
+    }
+
+    private long checkpointHash(Segment segment) throws IOException {
+        return new SegmentScan(segment, storage, segment.bytes())
+                .frame(SegmentHeader.BYTES)
+                .map(checkpoint -> SegmentStub.hash(checkpoint.payload()))
+                .orElse(0L);
     }
 }

@@ -1,19 +1,25 @@
 package dev.skein.replication.nodelog;
 
+import dev.skein.core.FileTree;
 import dev.skein.replication.Mutation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds the state of all groups from the segments, and refuses what cannot be proved whole.
+ * Brings the log back after a stop or a crash, and refuses what cannot be proved whole. It starts from the saved
+ * {@link LogIndex} and replays the segments after it. Without an index, or when anything contradicts it, all segments
+ * are replayed, and that result stands.
  *
- * <p>The rules: segments are numbered without a gap; each begins with a checkpoint that equals the state reached so far; every
- * segment but the last is valid to its end. In the last one a tail that was never said to be synced is cut: it is an unfinished write.
- * The log must reach the durable floor, and each group must have every record that it should have. Anything else is damage.
+ * <p>The rules: segments are numbered without a gap, except where a {@link SegmentStub} stands for some; each that is
+ * replayed begins with a checkpoint that equals the state reached so far, and is valid to its end unless it is the
+ * last. In the last one a tail that was never said to be synced is cut: it is an unfinished write. The log must reach
+ * the durable floor, and each group must have every record that it should have. Anything else is damage. The content
+ * of segments that are not replayed is checked by each read and by the scrubber.
  */
 final class Recovery {
 
@@ -23,7 +29,7 @@ final class Recovery {
     private final Segments segments;
     private final Groups groups;
     private final long floor;
-    private boolean started;
+    private final LogIndex index;
     private long end;
 
     private static final int AGAIN_BYTES = 1 << 20;
@@ -31,77 +37,73 @@ final class Recovery {
     /** Of the page cache, or a multiple. */
     private static final long PAGE_BYTES = 64 << 10;
 
-    Recovery(StorageId storage, Segments segments, Groups groups, long floor) {
+    /** An open log's index and floor. */
+    record Recovered(LogIndex index, DurableFloor floor) {}
+
+    private Recovery(StorageId storage, LogIndex index, long floor) {
         this.storage = storage;
-        this.segments = segments;
-        this.groups = groups;
+        this.index = index;
+        this.segments = index.segments;
+        this.groups = index.groups;
         this.floor = floor;
     }
 
-    /** Replays all segments; the log's files end with their last valid frame afterwards. */
-    void run() throws IOException {
-        int previous = 0;
-        for (Segment segment : segments.all()) {
-            if (previous != 0 && segment.number() != previous + 1) {
-                throw new NodeLogDamagedException("segment " + (previous + 1) + ": missing");
-            }
-            previous = segment.number();
-            try {
-                replay(segment, segment == segments.newest().orElseThrow());
-            } catch (IllegalStateException impossible) {
-                throw new NodeLogDamagedException("segment " + previous + ": " + impossible.getMessage(), impossible);
-            }
+    /** Replays what the index lacks; the log's files end with their last valid frame afterwards. */
+    private void run() throws IOException {
+        int saved = index.firstUnsaved();
+        if (saved != 0 && segments.get(saved) == null) {
+            throw NodeLogDamagedException.inIndex("segment " + saved + " is missing");
+        }
+        checkNumbers();
+        Segment newest = segments.newest().orElse(null);
+        if (newest != null) {
+            Replay replay = new Replay(storage, index);
+            replay.sealed(newest.number(), () -> false);
+            replayNewest(replay, newest);
         }
         checkFloor();
         checkWhole();
     }
 
-    private void replay(Segment segment, boolean newest) throws IOException {
-        SegmentScan scan = new SegmentScan(segment, storage, Files.size(segment.path()));
-        long offset = scan.hasHeader() ? replayCheckpoint(segment, scan) : 0;
-        if (offset > 0) {
-            offset = replayFrames(segment, scan, offset);
+    private void checkNumbers() throws IOException {
+        int covered = 0;
+        for (Segment segment : segments.all()) {
+            if (covered != 0 && segment.number() > covered + 1) {
+                throw new NodeLogDamagedException("segment " + (covered + 1) + ": missing");
+            }
+            readStub(segment);
+            covered = Math.max(covered, segment.stub().map(SegmentStub::last).orElse(segment.number()));
+        }
+    }
+
+    /** A corrupt stub is written again if the index covers it: the index shows whether a live record was lost. */
+    private void readStub(Segment segment) throws IOException {
+        Optional<SegmentStub> stub = SegmentStub.read(segment, storage);
+        if (stub.isPresent()) {
+            segment.replacedBy(stub.get());
+        } else if (segment.bytes() == SegmentStub.BYTES && segment.isSavedAsStub()) {
+            LOG.warn("node log: the stub of segment {} is corrupt and is written again", segment.number());
+            new SegmentStub(segments.after(segment).orElseThrow().number() - 1, 0).write(segment, storage);
+        }
+    }
+
+    private void replayNewest(Replay replay, Segment segment) throws IOException {
+        SegmentScan scan = new SegmentScan(segment, storage, segment.bytes());
+        long offset = replay.segment(segment, scan);
+        if (offset == 0 && segment.number() == index.firstUnsaved()) {
+            throw NodeLogDamagedException.inIndex("segment " + segment.number() + " has no checkpoint");
         }
         // A file of no size was created by a process that got no further.
-        if (offset < scan.size() || newest && offset == 0) {
-            if (!newest) {
-                throw NodeLogDamagedException.at(segment.number(), offset, "invalid record");
-            }
+        if (offset < scan.size() || offset == 0) {
             cut(segment, scan, offset);
         }
         if (offset > 0) {
-            if (newest) {
-                writeAgain(segment, offset);
-            }
+            writeAgain(segment, offset);
             segment.bytes(offset);
-            end = Positions.of(segment.number(), offset);
         }
-    }
-
-    private long replayCheckpoint(Segment segment, SegmentScan scan) throws IOException {
-        Frame frame = scan.frame(SegmentHeader.BYTES).orElse(null);
-        if (frame == null || frame.type() != FrameType.CHECKPOINT) {
-            return 0;
-        }
-        if (!started) {
-            groups.restore(frame.payload());
-            started = true;
-        } else if (!ByteBuffer.wrap(groups.checkpoint()).equals(frame.payload())) {
-            throw NodeLogDamagedException.at(
-                    segment.number(), SegmentHeader.BYTES, "checkpoint differs from the segments before it");
-        }
-        return (long) SegmentHeader.BYTES + frame.paddedBytes();
-    }
-
-    private long replayFrames(Segment segment, SegmentScan scan, long start) throws IOException {
-        long offset = start;
-        Frame frame = scan.frame(offset).orElse(null);
-        while (frame != null) {
-            groups.replay(frame, Positions.of(segment.number(), offset));
-            offset += frame.paddedBytes();
-            frame = scan.frame(offset).orElse(null);
-        }
-        return offset;
+        end = segments.newest()
+                .map(last -> Positions.of(last.number(), last.bytes()))
+                .orElse(0L);
     }
 
     private void cut(Segment segment, SegmentScan scan, long offset) throws IOException {
@@ -149,31 +151,61 @@ final class Recovery {
     }
 
     private void checkWhole() {
+        Optional<Segment> gone = segments.takeLost();
+        if (gone.isPresent()) {
+            throw NodeLogDamagedException.inIndex("segment " + gone.get().number() + " is missing or has another size");
+        }
+        if (index.isComplete()) {
+            return;
+        }
         for (GroupIndex group : groups.all()) {
             long lost = group.firstLost();
             if (lost != 0) {
                 throw new NodeLogDamagedException("group " + group.name() + " index " + lost + ": missing");
             }
         }
+        index.markComplete();
     }
 
-    /** Opens or makes the floor, replays, and returns the floor for further use. */
-    static DurableFloor recover(StorageId storage, Segments segments, Groups groups) {
+    /** Opens or makes the floor, and replays. */
+    static Recovered recover(NodeLogConfig config, StorageId storage) {
         try {
-            Files.createDirectories(segments.directory());
-            segments.list();
-            DurableFloor floor = floor(storage, segments);
+            Files.createDirectories(config.directory());
+            FileTree.delete(config.directory().resolve(IndexRebuild.DIRECTORY));
+            Segments found = new Segments(config.directory());
+            found.list();
+            DurableFloor floor = floor(storage, found);
             try {
-                LyingDisk.crashed(segments, floor.position());
-                new Recovery(storage, segments, groups, floor.position()).run();
-                return floor;
+                LyingDisk.crashed(found, floor.position());
+                return new Recovered(replay(config, storage, floor.position()), floor);
             } catch (RuntimeException | IOException refused) {
                 floor.close();
-                segments.close();
                 throw refused;
             }
         } catch (IOException failure) {
-            throw new UncheckedIOException("node log: cannot read " + segments.directory(), failure);
+            throw new UncheckedIOException("node log: cannot read " + config.directory(), failure);
+        }
+    }
+
+    private static LogIndex replay(NodeLogConfig config, StorageId storage, long floor) throws IOException {
+        LogIndex index = new LogIndex(config, storage, LogIndex.DIRECTORY);
+        boolean indexed = Files.exists(config.directory().resolve(LogIndex.DIRECTORY));
+        try {
+            index.segments.list();
+            index.load();
+            new Recovery(storage, index, floor).run();
+            return index;
+        } catch (NodeLogDamagedException damaged) {
+            index.close();
+            index.database.delete();
+            if (!indexed) {
+                throw damaged;
+            }
+            LOG.warn("node log: {}; reading all segments", damaged.getMessage());
+            return replay(config, storage, floor);
+        } catch (RuntimeException | IOException failed) {
+            index.close();
+            throw failed;
         }
     }
 

@@ -6,7 +6,9 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One segment file as readers see it. Thread-safe; the channel is opened by the first read. */
@@ -16,11 +18,24 @@ final class Segment {
     private final Path path;
     private final DiskFault fault;
     private final AtomicLong live = new AtomicLong();
+    private final AtomicLong dead = new AtomicLong();
+    private final Consumer<Segment> onOpen;
+    private volatile @Nullable SegmentStub stub;
+    private volatile @Nullable Usage saved;
     private volatile long bytes;
     private boolean closed;
     private @Nullable FileChannel channel;
 
+    /** Size of a segment, and the bytes of its records that are still needed and that no longer are. */
+    record Usage(long bytes, long live, long dead) {}
+
     Segment(int number, Path path, long bytes) {
+        this(number, path, bytes, opened -> {});
+    }
+
+    /** A segment that reports each time it has opened its file. */
+    Segment(int number, Path path, long bytes, Consumer<Segment> onOpen) {
+        this.onOpen = onOpen;
         this.number = number;
         this.path = path;
         this.fault = DiskFault.below(path);
@@ -48,8 +63,54 @@ final class Segment {
         return live.get();
     }
 
-    void addLive(int delta) {
-        live.addAndGet(delta);
+    long deadBytes() {
+        return dead.get();
+    }
+
+    void keep(int frameBytes) {
+        live.addAndGet(frameBytes);
+    }
+
+    void release(int frameBytes) {
+        live.addAndGet(-frameBytes);
+        dead.addAndGet(frameBytes);
+    }
+
+    Usage usage() {
+        return new Usage(bytes, live.get(), dead.get());
+    }
+
+    /** Whether the log index has this usage. */
+    boolean isSavedAs(Usage usage) {
+        return usage.equals(saved);
+    }
+
+    boolean isSavedAsStub() {
+        Usage usage = saved;
+        return usage != null && usage.bytes() == SegmentStub.BYTES;
+    }
+
+    void savedAs(Usage usage) {
+        saved = usage;
+    }
+
+    /** Takes over what the log index has; the size stays that of the file. */
+    void restore(Usage usage) {
+        live.set(usage.live());
+        dead.set(usage.dead());
+        saved = usage;
+    }
+
+    Optional<SegmentStub> stub() {
+        return Optional.ofNullable(stub);
+    }
+
+    /** The file is a stub now. */
+    void replacedBy(SegmentStub present) {
+        stub = present;
+        bytes = SegmentStub.BYTES;
+        dead.set(0);
+        reopen();
     }
 
     /**
@@ -88,17 +149,24 @@ final class Segment {
         }
     }
 
-    private synchronized FileChannel open() throws IOException {
-        if (closed) {
-            throw new ClosedChannelException();
+    private FileChannel open() throws IOException {
+        FileChannel opened;
+        synchronized (this) {
+            if (closed) {
+                throw new ClosedChannelException();
+            }
+            if (channel != null && channel.isOpen()) {
+                return channel;
+            }
+            opened = FileChannel.open(path, StandardOpenOption.READ);
+            channel = opened;
         }
-        if (channel == null || !channel.isOpen()) {
-            channel = FileChannel.open(path, StandardOpenOption.READ);
-        }
-        return channel;
+        // Outside the monitor: it may close another segment's file.
+        onOpen.accept(this);
+        return opened;
     }
 
-    /** The file was replaced by another one of its name: reads go on in that. */
+    /** Closes the file; the next read opens whatever has its name then. */
     synchronized void reopen() {
         closeChannel();
         channel = null;

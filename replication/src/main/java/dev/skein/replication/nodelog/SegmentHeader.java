@@ -1,6 +1,7 @@
 package dev.skein.replication.nodelog;
 
 import java.nio.ByteBuffer;
+import java.util.OptionalInt;
 import java.util.zip.CRC32C;
 
 /** The first 64 bytes of a segment: magic, format version, segment number, storage id, CRC32C; zeros to the end. */
@@ -30,6 +31,15 @@ final class SegmentHeader {
         ByteBuffer expected = ByteBuffer.allocate(BYTES);
         encode(expected, segment, storage);
         return found.equals(expected.flip());
+    }
+
+    /** The version of a header that is intact and of a later release. */
+    static OptionalInt laterVersion(ByteBuffer found) {
+        boolean intact =
+                found.getLong(0) == MAGIC && found.getInt(CHECKED_BYTES) == checksum(found.slice(0, CHECKED_BYTES));
+        return intact && found.getInt(Long.BYTES) > VERSION
+                ? OptionalInt.of(found.getInt(Long.BYTES))
+                : OptionalInt.empty();
     }
 
     private static int checksum(ByteBuffer bytes) {

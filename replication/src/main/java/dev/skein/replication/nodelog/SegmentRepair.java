@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -32,7 +34,7 @@ final class SegmentRepair {
     private static final List<FrameType> RECORDS = List.of(FrameType.ENTRY, FrameType.RELOCATED, FrameType.BACKFILL);
 
     private final StorageId storage;
-    private final Groups groups;
+    private final LogIndex logIndex;
     private final Segment segment;
     private final Segment next;
     private final RecordCopies copies;
@@ -43,9 +45,9 @@ final class SegmentRepair {
      *
      * @param next the segment after it
      */
-    SegmentRepair(StorageId storage, Groups groups, Segment segment, Segment next, RecordCopies copies) {
+    SegmentRepair(StorageId storage, LogIndex logIndex, Segment segment, Segment next, RecordCopies copies) {
         this.storage = storage;
-        this.groups = groups;
+        this.logIndex = logIndex;
         this.segment = segment;
         this.next = next;
         this.copies = copies;
@@ -129,10 +131,18 @@ final class SegmentRepair {
         TreeMap<Long, Live> live = new TreeMap<>();
         long from = Positions.of(segment.number(), range.from());
         long to = Positions.of(segment.number(), range.to());
-        for (GroupIndex group : groups.all()) {
-            for (IndexedRecord record : group.recordsBetween(from, to)) {
-                live.put(Positions.offset(record.position()), new Live(group, record));
-            }
+        // Unsaved pages first: a save in between moves them to the store's list.
+        Set<IndexStore.PageId> pages = new HashSet<>();
+        for (GroupIndex group : logIndex.groups.all()) {
+            group.unsavedPages().forEach(page -> pages.add(new IndexStore.PageId(group.number(), page)));
+        }
+        pages.addAll(logIndex.store.pagesOf(segment.number()));
+        for (IndexStore.PageId page : pages) {
+            logIndex.groups.find(page.group()).ifPresent(group -> {
+                for (IndexedRecord record : group.recordsBetween(page.number(), from, to)) {
+                    live.put(Positions.offset(record.position()), new Live(group, record));
+                }
+            });
         }
         return live;
     }
@@ -239,12 +249,7 @@ final class SegmentRepair {
         Segment copy = new Segment(segment.number(), unfinished, segment.bytes());
         try {
             Groups reached = replay(copy);
-            Frame expected = new SegmentScan(next, storage, next.bytes())
-                    .frame(SegmentHeader.BYTES)
-                    .filter(frame -> frame.type() == FrameType.CHECKPOINT)
-                    .orElseThrow(() -> lost(segment.bytes()));
-            boolean same = ByteBuffer.wrap(reached.checkpoint()).equals(expected.payload());
-            if (!same || !hasAllLive(reached)) {
+            if (!isFollowedByNext(reached.checkpoint()) || !hasAllLive(reached)) {
                 throw lost(SegmentHeader.BYTES);
             }
         } catch (IllegalStateException impossible) {
@@ -252,6 +257,20 @@ final class SegmentRepair {
                     "segment " + segment.number() + ": " + impossible.getMessage(), impossible);
         } finally {
             copy.close();
+        }
+    }
+
+    private boolean isFollowedByNext(byte[] state) throws IOException {
+        synchronized (logIndex.segments) {
+            Optional<SegmentStub> stub = next.stub();
+            return stub.isPresent()
+                    ? stub.get().follows(state)
+                    : new SegmentScan(next, storage, next.bytes())
+                            .frame(SegmentHeader.BYTES)
+                            .filter(frame -> frame.type() == FrameType.CHECKPOINT)
+                            .orElseThrow(() -> lost(segment.bytes()))
+                            .payload()
+                            .equals(ByteBuffer.wrap(state));
         }
     }
 

@@ -14,7 +14,7 @@ final class SegmentScan {
     private final StorageId storage;
     private final long size;
     private final Source source;
-    private ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES).limit(0);
+    private ByteBuffer window;
     private long windowStart;
 
     /** Where the bytes come from. */
@@ -33,6 +33,7 @@ final class SegmentScan {
         this.segment = segment;
         this.storage = storage;
         this.size = size;
+        this.window = ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, size)).limit(0);
     }
 
     long size() {
@@ -61,6 +62,30 @@ final class SegmentScan {
         at = load(offset, bytes);
         boolean valid = Frame.valid(window, at, storage, Positions.of(segment.number(), offset));
         return valid ? Optional.of(Frame.decode(window, at)) : Optional.empty();
+    }
+
+    /** What a later release wrote at an offset that holds no valid header or frame, if its checksum is right. */
+    Optional<String> laterFormatAt(long offset) throws IOException {
+        if (offset == 0 && size >= SegmentHeader.BYTES) {
+            int at = load(0, SegmentHeader.BYTES);
+            return SegmentHeader.laterVersion(window.slice(at, SegmentHeader.BYTES)).stream()
+                    .mapToObj(version -> "format version " + version + " (expected: 1)")
+                    .findAny();
+        }
+        if (offset == 0 || size - offset < Frame.HEADER_BYTES) {
+            return Optional.empty();
+        }
+        int at = load(offset, Frame.HEADER_BYTES);
+        if (!Frame.fits(window, at, size - offset)) {
+            return Optional.empty();
+        }
+        at = load(offset, (window.getInt(at) + 7) & ~7);
+        return Frame.valid(window, at, storage, Positions.of(segment.number(), offset))
+                ? Optional.of("frame of type " + window.get(at + 8) + " and kind " + window.get(at + 9) + " at offset "
+                        + offset
+                        + " (expected: a type up to " + (FrameType.values().length - 1) + " and a kind up to "
+                        + (LogRecord.Kind.values().length - 1) + ")")
+                : Optional.empty();
     }
 
     /** Whether there are only zeros from an offset on. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ final class SegmentTail {
     private final NodeLogConfig config;
     private final StorageId storage;
     private final Segments segments;
-    private final Groups groups;
+    private final LogIndex index;
     private final AppendFile.Opener opener;
     private final NodeLogMetrics metrics;
     private final List<Runnable> afterFlush = new ArrayList<>();
@@ -32,21 +33,17 @@ final class SegmentTail {
     private long synced;
     private long capacity;
     private long checkpointEnd;
+    private final AtomicLong writtenBytes = new AtomicLong();
     private volatile long writtenTo;
     private volatile long syncedTo;
     private volatile boolean broken;
 
     SegmentTail(
-            NodeLogConfig config,
-            StorageId storage,
-            Segments segments,
-            Groups groups,
-            AppendFile.Opener opener,
-            NodeLogMetrics metrics) {
+            NodeLogConfig config, StorageId storage, LogIndex index, AppendFile.Opener opener, NodeLogMetrics metrics) {
         this.config = config;
         this.storage = storage;
-        this.segments = segments;
-        this.groups = groups;
+        this.segments = index.segments;
+        this.index = index;
         this.opener = opener;
         this.metrics = metrics;
         this.number = segments.newest().map(Segment::number).orElse(0);
@@ -55,7 +52,7 @@ final class SegmentTail {
     /** Gathers a frame; it is written by {@link #flush} at the latest. */
     long write(FrameType type, int group, LogRecord record) throws IOException {
         int bytes = Frame.paddedBytes(record.payload().remaining());
-        if (offset + bytes > capacity && offset > checkpointEnd) {
+        if ((offset + bytes > capacity || index.isFull()) && offset > checkpointEnd) {
             roll();
         }
         return gather(type, group, record, bytes);
@@ -85,6 +82,7 @@ final class SegmentTail {
         if (gathered.position() > 0) {
             gathered.flip();
             metrics.written(gathered.remaining());
+            writtenBytes.addAndGet(gathered.remaining());
             openFile().write(gathered, flushed);
             gathered.clear();
             flushed = offset;
@@ -116,7 +114,7 @@ final class SegmentTail {
             seal();
         }
         number++;
-        ByteBuffer checkpoint = ByteBuffer.wrap(groups.checkpoint());
+        ByteBuffer checkpoint = ByteBuffer.wrap(index.groups.checkpoint());
         int checkpointBytes = Frame.paddedBytes(checkpoint.remaining());
         checkpointEnd = (long) SegmentHeader.BYTES + checkpointBytes;
         capacity = Math.max(config.segmentBytes(), checkpointEnd);
@@ -130,6 +128,7 @@ final class SegmentTail {
         flush();
         force();
         Segments.sync(segments.directory());
+        index.save(number);
     }
 
     private void seal() throws IOException {
@@ -151,6 +150,11 @@ final class SegmentTail {
     synchronized void breakOff() {
         broken = true;
         notifyAll();
+    }
+
+    /** Bytes given to files since the log was opened; any thread. */
+    long writtenBytes() {
+        return writtenBytes.get();
     }
 
     /** End of what is on stable storage. */

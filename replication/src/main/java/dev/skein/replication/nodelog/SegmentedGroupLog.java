@@ -1,15 +1,17 @@
 package dev.skein.replication.nodelog;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 /** A group's handle on the segmented log. Thread-safe; writes go through the writer, reads to the group's index. */
 final class SegmentedGroupLog implements GroupLog {
 
     /** Gaps written in one request: others wait meanwhile. */
-    private static final int GAPS_AT_ONCE = 1_000;
+    private static final int GAPS_AT_ONCE = 100;
 
     private final SegmentedNodeLog log;
     private final GroupIndex index;
@@ -138,40 +140,54 @@ final class SegmentedGroupLog implements GroupLog {
     }
 
     /** Makes {@link #retainFrom} and {@link #letGo} effective as far as Raft allows. */
-    void writeRetention() {
-        writeRetained();
-        writeGaps();
+    void writeRetention(BooleanSupplier stopping) {
+        writeRetained(stopping);
+        writeGaps(stopping);
     }
 
-    private void writeRetained() {
-        long wanted = retainFrom;
-        if (dropped || Math.min(wanted, index.first()) <= index.retained()) {
-            return;
-        }
-        writer.write(false, tail -> {
-            long from = Math.min(wanted, index.first());
-            if (!dropped && from > index.retained()) {
-                tail.write(FrameType.RETAIN, index.number(), from, 0);
-                index.retain(from);
-            }
-        });
-    }
-
-    private void writeGaps() {
-        List<IndexRange> wanted = unneeded.get();
-        long first = index.first();
-        List<IndexRange> now =
-                wanted.stream().filter(range -> index.gapFor(range).isPresent()).toList();
-        for (int done = 0; done < now.size(); done += GAPS_AT_ONCE) {
-            List<IndexRange> some = now.subList(done, Math.min(now.size(), done + GAPS_AT_ONCE));
+    private void writeRetained(BooleanSupplier stopping) {
+        long wanted = Math.min(retainFrom, index.first());
+        while (!dropped && index.retained() < Math.min(wanted, index.first()) && !stopping.getAsBoolean()) {
+            long step = index.step(index.retained(), wanted - 1) + 1;
             writer.write(false, tail -> {
-                for (IndexRange range : some) {
-                    writeGap(tail, range);
+                long from = Math.min(step, index.first());
+                if (!dropped && from > index.retained()) {
+                    tail.write(FrameType.RETAIN, index.number(), from, 0);
+                    index.retain(from);
                 }
             });
         }
+    }
+
+    private void writeGaps(BooleanSupplier stopping) {
+        List<IndexRange> wanted = unneeded.get();
+        long first = index.first();
+        List<IndexRange> pending = new ArrayList<>();
+        for (IndexRange range : wanted) {
+            long end = Math.min(range.to(), first - 1);
+            for (long from = Math.max(range.from(), index.retained()); from <= end && !stopping.getAsBoolean(); ) {
+                IndexRange step = new IndexRange(from, index.step(from, end));
+                index.gapFor(step).ifPresent(gap -> pending.add(step));
+                if (pending.size() == GAPS_AT_ONCE || step.to() - step.from() > PositionPage.SLOTS) {
+                    writeGaps(pending);
+                }
+                from = step.to() + 1;
+            }
+        }
+        writeGaps(pending);
         unneeded.compareAndSet(
                 wanted, wanted.stream().filter(range -> range.to() >= first).toList());
+    }
+
+    private void writeGaps(List<IndexRange> pending) {
+        if (!pending.isEmpty()) {
+            writer.write(false, tail -> {
+                for (IndexRange range : pending) {
+                    writeGap(tail, range);
+                }
+            });
+            pending.clear();
+        }
     }
 
     private void writeGap(SegmentTail tail, IndexRange range) throws IOException {
@@ -219,6 +235,12 @@ final class SegmentedGroupLog implements GroupLog {
 
     @Override
     public void drop() {
+        if (!dropped && index.step(0, index.last()) < index.last()) {
+            // In steps: clearing a long history at once would stall the writer.
+            truncatePrefix(index.last() + 1);
+            retainFrom(Long.MAX_VALUE);
+            writeRetained(() -> false);
+        }
         dropped = true;
         log.drop(index);
     }

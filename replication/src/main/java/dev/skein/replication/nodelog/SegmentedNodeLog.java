@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/** The node's log on disk: preallocated segments, one writer, an index in memory. See the package for how it is put together. */
+/** The node's log on disk: preallocated segments, one writer, an index of positions. See the package for how it is put together. */
 public final class SegmentedNodeLog implements NodeLog {
 
     /** Reads of one record that may find its segment just deleted; each retry sees the record's newer place. */
@@ -25,6 +26,9 @@ public final class SegmentedNodeLog implements NodeLog {
     private final StorageId storage;
     private final Segments segments;
     private final Groups groups;
+    private final LogIndex logIndex;
+    private final IndexRebuild rebuild;
+    private final Reclaimer reclaimer;
     private final SegmentTail tail;
     private final FloorFollower floor;
     private final LogWriter writer;
@@ -34,24 +38,21 @@ public final class SegmentedNodeLog implements NodeLog {
     private final Map<String, SegmentedGroupLog> handles = new ConcurrentHashMap<>();
 
     private SegmentedNodeLog(
-            Segments segments,
-            Groups groups,
-            DurableFloor floor,
-            NodeLogConfig config,
-            Parts parts,
-            NodeLogMetrics metrics)
+            LogIndex index, DurableFloor floor, NodeLogConfig config, Parts parts, NodeLogMetrics metrics)
             throws IOException {
         this.storage = parts.storage();
-        this.segments = segments;
-        this.groups = groups;
-        this.tail = new SegmentTail(config, storage, segments, groups, parts.opener(), metrics);
+        this.logIndex = index;
+        this.segments = index.segments;
+        this.groups = index.groups;
+        this.tail = new SegmentTail(config, storage, index, parts.opener(), metrics);
         tail.roll();
         this.floor = new FloorFollower(floor, parts.time());
         this.writer = new LogWriter(
                 tail, this.floor, parts.time(), config.syncInterval().toNanos(), metrics, parts.onFailure());
-        Reclaimer reclaimer = new Reclaimer(storage, segments, groups, writer, number -> onRot.accept(number));
-        this.maintenance = new LogMaintenance(config, writer, reclaimer, handles.values());
-        this.scrub = new LogScrub(storage, segments, groups, floor);
+        this.reclaimer = new Reclaimer(storage, index, writer, tail, number -> onRot.accept(number));
+        this.rebuild = new IndexRebuild(config, storage, index, number -> onRot.accept(number));
+        this.maintenance = new LogMaintenance(config, writer, index, rebuild, reclaimer, handles.values());
+        this.scrub = new LogScrub(storage, index, floor);
         scrub.sweep();
     }
 
@@ -60,7 +61,7 @@ public final class SegmentedNodeLog implements NodeLog {
             StorageId storage, TimeSource time, Consumer<NodeLogFailedException> onFailure, AppendFile.Opener opener) {}
 
     /**
-     * Opens or makes the log of a storage; reads all of it.
+     * Opens or makes the log of a storage; reads the segments that its index does not cover.
      *
      * @param onFailure told once, on one of the log's threads, when the log stops; it must not block. Damage that was found while
      *     reclaiming is a {@link NodeLogDamagedException} among the causes
@@ -76,25 +77,26 @@ public final class SegmentedNodeLog implements NodeLog {
     }
 
     static SegmentedNodeLog open(NodeLogConfig config, Parts parts, MetricRegistry registry) {
-        Segments segments = new Segments(config.directory());
-        Groups groups = new Groups(segments);
-        DurableFloor floor = Recovery.recover(parts.storage(), segments, groups);
+        Recovery.Recovered recovered = Recovery.recover(config, parts.storage());
+        LogIndex index = recovered.index();
+        Segments segments = index.segments;
+        DurableFloor floor = recovered.floor();
         NodeLogMetrics metrics = new NodeLogMetrics(registry);
         metrics.size(segments::bytes, () -> segments.all().size());
         try {
-            SegmentedNodeLog log = new SegmentedNodeLog(segments, groups, floor, config, parts, metrics);
+            SegmentedNodeLog log = new SegmentedNodeLog(index, floor, config, parts, metrics);
             log.floor.start();
             log.writer.start();
             log.maintenance.start();
             return log;
         } catch (IOException failure) {
-            closeAfter(failure, floor, segments);
+            closeAfter(failure, floor, index);
             throw new UncheckedIOException("node log: cannot begin a segment in " + config.directory(), failure);
         }
     }
 
-    private static void closeAfter(IOException failure, DurableFloor floor, Segments segments) {
-        segments.close();
+    private static void closeAfter(IOException failure, DurableFloor floor, LogIndex index) {
+        index.close();
         try {
             floor.close();
         } catch (IOException second) {
@@ -147,6 +149,21 @@ public final class SegmentedNodeLog implements NodeLog {
     /** Who is told of a sealed segment that reclaiming found damaged; must not block. */
     public void onRot(IntConsumer listener) {
         onRot = listener;
+    }
+
+    /** From now on reclaiming asks this how far it may go. */
+    public void reclaimUnder(ReclaimConditions conditions) {
+        reclaimer.follow(conditions);
+    }
+
+    /** Bytes that the log index takes on disk. */
+    public long indexBytesOnDisk() {
+        return logIndex.database.bytesOnDisk();
+    }
+
+    /** Waits for the rebuild of a corrupt log index; returns whether the index can be used. */
+    public boolean awaitIndex(Duration patience) throws InterruptedException {
+        return rebuild.await(patience);
     }
 
     /** The log's own search for rot; good while the log is open. */
@@ -207,7 +224,9 @@ public final class SegmentedNodeLog implements NodeLog {
         } catch (IOException failure) {
             throw new UncheckedIOException(group.name() + ": cannot read index " + index, failure);
         }
-        return Optional.of(checked(group, index, place, bytes));
+        // A stub may have replaced the segment since the place was looked up.
+        boolean freed = bytes.hasRemaining() && group.position(index) != place.position();
+        return freed ? Optional.empty() : Optional.of(checked(group, index, place, bytes));
     }
 
     private LogRecord checked(GroupIndex group, long index, GroupIndex.Place place, ByteBuffer bytes) {
@@ -241,6 +260,6 @@ public final class SegmentedNodeLog implements NodeLog {
         maintenance.stop();
         writer.close();
         floor.close();
-        segments.close();
+        logIndex.close();
     }
 }

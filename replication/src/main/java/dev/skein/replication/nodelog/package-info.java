@@ -5,6 +5,8 @@
  *
  * <p>Start at {@link dev.skein.replication.nodelog.NodeLog} and {@link dev.skein.replication.nodelog.GroupLog}; the format is in
  * {@link dev.skein.replication.nodelog.Frame}, what a restart believes in {@link dev.skein.replication.nodelog.Recovery}.
+ * {@link dev.skein.replication.nodelog.LogIndex} keeps the positions of records on disk, and
+ * {@link dev.skein.replication.nodelog.Reclaimer} frees space.
  *
  * <p>Threads: {@code nodelog-writer} alone writes segments and changes every {@link dev.skein.replication.nodelog.GroupIndex}, and takes the turns
  * of the groups' log queues;

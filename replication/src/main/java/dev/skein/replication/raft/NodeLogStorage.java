@@ -81,7 +81,7 @@ final class NodeLogStorage implements LogStorage {
 
     private void loadConfigurations(ConfigurationManager configurations) {
         for (long index : log.configurationIndexes()) {
-            LogEntry entry = toEntry(log.read(index).orElseThrow(() -> missing(index)));
+            LogEntry entry = toEntry(read(index).orElseThrow(() -> missing(index)));
             ConfigurationEntry configuration = new ConfigurationEntry();
             configuration.setId(entry.getId().copy());
             configuration.setConf(new Configuration(entry.getPeers(), entry.getLearners()));

@@ -28,8 +28,10 @@ final class RocksOptions implements AutoCloseable {
     private static final long WRITE_BUFFER_BYTES = 8L << 20;
 
     /** More saves disk reads for history, dedup of old ids and cold channels. Outside the heap, but sized by it, as all else of a node is. */
-    private static final long BLOCK_CACHE_BYTES =
+    static final long BLOCK_CACHE_BYTES =
             Math.max(8L << 20, Runtime.getRuntime().maxMemory() / 24);
+
+    static final long SMALL_BLOCK_CACHE_BYTES = 4L << 20;
 
     /** Of the block cache: what rows can't take from indexes and filters, which every read needs. */
     private static final double INDEX_SHARE = 0.8;
@@ -67,10 +69,10 @@ final class RocksOptions implements AutoCloseable {
     /** Native objects, last made first: RocksDB wants them to outlive what uses them. */
     private final Deque<AutoCloseable> natives = new ArrayDeque<>();
 
-    RocksOptions() {
+    RocksOptions(long blockCacheBytes) {
         bloom = keep(new BloomFilter(BLOOM_BITS, false));
         BlockBasedTableConfig table =
-                tables().setBlockCache(keep(new LRUCache(BLOCK_CACHE_BYTES, CACHE_SHARD_BITS, false, INDEX_SHARE)));
+                tables().setBlockCache(keep(new LRUCache(blockCacheBytes, CACHE_SHARD_BITS, false, INDEX_SHARE)));
         options = keep(new Options());
         options.setCreateIfMissing(true)
                 .setParanoidChecks(true)

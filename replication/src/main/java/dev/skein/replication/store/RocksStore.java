@@ -70,8 +70,17 @@ public final class RocksStore implements AutoCloseable {
      * @throws StoreException when it can't be opened; {@link StoreException#damaged()} tells whether it would help to delete the directory
      */
     public static RocksStore open(Path directory) {
+        return open(directory, RocksOptions.BLOCK_CACHE_BYTES);
+    }
+
+    /** The same with a small block cache, for one table that is reached through {@link #rows}. */
+    public static RocksStore openSmall(Path directory) {
+        return open(directory, RocksOptions.SMALL_BLOCK_CACHE_BYTES);
+    }
+
+    private static RocksStore open(Path directory, long blockCacheBytes) {
         loadLibrary();
-        RocksOptions options = new RocksOptions();
+        RocksOptions options = new RocksOptions(blockCacheBytes);
         try {
             Files.createDirectories(directory);
             return new RocksStore(options, RocksDB.open(options.options, directory.toString()));
@@ -103,6 +112,16 @@ public final class RocksStore implements AutoCloseable {
                             this::gatheredBytesMax,
                             System::nanoTime));
         });
+    }
+
+    /** The rows of a store that has no shards. Writes are not gathered. */
+    public ShardStore rows() {
+        return new RocksShardStore(new RocksCursor.Source(db, gate, failures), options, batches, 1);
+    }
+
+    /** Bytes of the table files. A compaction may need as many again. */
+    public long bytesOnDisk() {
+        return inside(() -> db.getLongProperty("rocksdb.live-sst-files-size"));
     }
 
     /** Of one shard; fewer shards gather more each. */

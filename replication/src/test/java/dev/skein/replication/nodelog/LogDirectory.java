@@ -1,10 +1,12 @@
 package dev.skein.replication.nodelog;
 
 import com.codahale.metrics.MetricRegistry;
+import dev.skein.core.FileTree;
 import dev.skein.core.TimeSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +23,9 @@ final class LogDirectory {
     final MetricRegistry metrics = new MetricRegistry();
     NodeLogConfig config;
 
+    /** As at feature level 2. */
+    boolean anyOrder;
+
     LogDirectory(Path path) {
         this.path = path;
         this.config = NodeLogConfig.in(path).withSegmentBytes(4 << 10).withReclaimInterval(Duration.ofHours(1));
@@ -32,30 +37,36 @@ final class LogDirectory {
 
     SegmentedNodeLog open(StorageId storage, AppendFile.Opener opener, Consumer<NodeLogFailedException> onFailure) {
         var parts = new SegmentedNodeLog.Parts(storage, TimeSource.system(), onFailure, opener);
-        return SegmentedNodeLog.open(config, parts, metrics);
+        SegmentedNodeLog log = SegmentedNodeLog.open(config, parts, metrics);
+        log.reclaimUnder(new ReclaimConditions(() -> anyOrder, () -> false));
+        return log;
     }
 
     /** The files as they are now, as after a kill of the process. */
     LogDirectory crashed(Path copy) {
-        try (Stream<Path> files = Files.list(path)) {
-            deleteAll(copy);
-            Files.createDirectories(copy);
-            for (Path file : files.toList()) {
-                Files.copy(file, copy.resolve(file.getFileName()));
-            }
+        try {
+            FileTree.delete(copy);
+            copy(path, copy);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
         LogDirectory directory = new LogDirectory(copy);
-        directory.config = directory.config.withSegmentBytes(config.segmentBytes());
+        directory.config =
+                directory.config.withSegmentBytes(config.segmentBytes()).withIndexFromBytes(config.indexFromBytes());
+        directory.anyOrder = anyOrder;
         return directory;
     }
 
-    private static void deleteAll(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            try (Stream<Path> files = Files.list(directory)) {
+    private static void copy(Path from, Path to) throws IOException {
+        try {
+            Files.copy(from, to);
+        } catch (NoSuchFileException compactedAway) {
+            return;
+        }
+        if (Files.isDirectory(from)) {
+            try (Stream<Path> files = Files.list(from)) {
                 for (Path file : files.toList()) {
-                    Files.delete(file);
+                    copy(file, to.resolve(file.getFileName()));
                 }
             }
         }

@@ -3,6 +3,7 @@ package dev.skein.replication.nodelog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import dev.skein.replication.UnsupportedFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -51,13 +52,12 @@ final class LogFilesFuzzTest {
             DurableFloor.create(directory, STORAGE).close();
         }
         Files.write(directory.resolve("00000001.log"), segment(bytes));
-        Segments segments = new Segments(directory);
-        Groups groups = new Groups(segments);
         try {
-            Recovery.recover(STORAGE, segments, groups).close();
-            segments.close();
-            groups.all().forEach(group -> assertEquals(0, group.firstLost()));
-        } catch (NodeLogDamagedException refused) {
+            Recovery.Recovered log = Recovery.recover(NodeLogConfig.in(directory), STORAGE);
+            log.floor().close();
+            log.index().close();
+            log.index().groups.all().forEach(group -> assertEquals(0, group.firstLost()));
+        } catch (NodeLogDamagedException | UnsupportedFormatException refused) {
             return;
         }
     }

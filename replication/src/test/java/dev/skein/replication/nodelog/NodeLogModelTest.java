@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Random operations on the log and on its twin, with restarts, crashes and reclaiming between them: both must always agree. */
 class NodeLogModelTest {
@@ -32,11 +32,20 @@ class NodeLogModelTest {
     private int crashes;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
-    void theLogAgreesWithItsTwin(long seed) {
+    @CsvSource({
+        "1,false,false",
+        "2,false,false",
+        "3,false,true",
+        "4,false,true",
+        "5,true,false",
+        "6,true,true",
+        "7,true,true"
+    })
+    void theLogAgreesWithItsTwin(long seed, boolean indexed, boolean anyOrder) {
         random = new Random(seed);
         files = new LogDirectory(temporary.resolve("log"));
-        files.config = files.config.withSegmentBytes(1 << 10);
+        files.config = files.config.withSegmentBytes(1 << 10).withIndexFromBytes(indexed ? 0 : Long.MAX_VALUE);
+        files.anyOrder = anyOrder;
         log = files.open();
         for (int step = 0; step < 240; step++) {
             String name = GROUPS.get(random.nextInt(GROUPS.size()));
