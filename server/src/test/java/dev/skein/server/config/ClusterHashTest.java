@@ -93,6 +93,25 @@ class ClusterHashTest {
         assertTrue(canonical.contains("namespace chat 24 REGION us 0 INTERVAL 604800000 67108864 1000 120000 65536\n"));
     }
 
+    /** Release 9a387c4 computed these. Another hash would lock every node out of its data directory. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "'' | 688ff37fdeb4",
+                "timing: close | 688ff37fdeb4",
+                "timing: atlantic | d2fe7caecd50",
+                "timing: global | 8c77e49b5c98",
+                "namespaces: [{name: a}] | 12033c2ee140",
+                "namespaces: [{name: a, survivalGoal: zone, retention: {age: 1d}, presence: {enabled: true}}] | 5c685e2aa7de",
+                "namespaces: [{name: a, edge: {publish: users}}] | 156e9ffdb014",
+            })
+    void defaultsKeepTheHashOfTheFirstRelease(String line, String released) {
+        String bare = ConfigText.with("  timing: global\n", "").replaceAll("(?s)  namespaces:.*\nnode:", "node:");
+
+        assertEquals(released, hash(bare.replace("\nnode:", "\n  " + line + "\nnode:")).substring(0, 12));
+    }
+
     private static String hash(String text) {
         return SkeinConfig.parse(text, "test.yaml").cluster().hash();
     }
