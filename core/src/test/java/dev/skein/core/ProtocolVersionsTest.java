@@ -1,8 +1,9 @@
 package dev.skein.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.junit.jupiter.api.Test;
+
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
 
 final class ProtocolVersionsTest {
 

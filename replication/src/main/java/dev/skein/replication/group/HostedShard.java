@@ -16,6 +16,7 @@ import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicaRole;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.presence.ShardPresence;
@@ -75,6 +76,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     private volatile boolean behind;
     private volatile Optional<String> fenced = Optional.empty();
     private volatile boolean closed;
+    private volatile boolean unsupported;
     // Why publishes are refused here although this replica leads; told by the host's thread.
     private volatile Optional<Error> refusal = Optional.empty();
     // The term in which this replica leads; 0 when it doesn't. Written by the apply thread.
@@ -509,7 +511,12 @@ public final class HostedShard implements ShardReplica, GroupMachine {
 
     @Override
     public void verifySnapshot(Path directory) throws IOException {
-        machine.verifySnapshot(directory);
+        try {
+            machine.verifySnapshot(directory);
+        } catch (RuntimeException failed) {
+            stopIfUnsupported(failed);
+            throw failed;
+        }
     }
 
     // -------------------------------------------------------------------------------------------------- on the apply
@@ -525,6 +532,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
             if (broken instanceof StoreException failed && !failed.damaged() && !closed) {
                 onStorageFailure.accept(failed);
             }
+            stopIfUnsupported(broken);
             Error unknown = Errors.of(Reason.REASON_OUTCOME_UNKNOWN, "shard " + shard + " stopped while applying");
             mine.forEach(applied -> applied.entry().failed(unknown));
             throw broken;
@@ -617,7 +625,20 @@ public final class HostedShard implements ShardReplica, GroupMachine {
 
     @Override
     public void loadSnapshot(Path directory, long index, long term) throws IOException {
-        snapshots.load(directory, index, term, log == null);
+        try {
+            snapshots.load(directory, index, term, log == null);
+        } catch (RuntimeException failed) {
+            stopIfUnsupported(failed);
+            throw failed;
+        }
+    }
+
+    /** A format of a later release stops the whole node. It says nothing about the health of this replica. */
+    private void stopIfUnsupported(Throwable failure) {
+        UnsupportedFormatException.in(failure).ifPresent(found -> {
+            unsupported = true;
+            onStorageFailure.accept(new UnsupportedFormatException("shard " + shard + ": " + found.getMessage()));
+        });
     }
 
     @Override
@@ -628,7 +649,9 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         leader = Optional.empty();
         proposer.close(notLeading());
         machine.close();
-        LOG.error("shard {} is fenced on this node: {}", shard, reason);
+        if (!unsupported) {
+            LOG.error("shard {} is fenced on this node: {}", shard, reason);
+        }
     }
 
     /** Stops the replica; blocks until its apply thread has left. */

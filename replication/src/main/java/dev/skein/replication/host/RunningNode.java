@@ -214,7 +214,7 @@ final class RunningNode {
         // Nobody reads old control entries back.
         entries.retainFrom(Long.MAX_VALUE);
         DiskWatch watch = required(disk, "disk watch");
-        ShardHost host = new ShardHost(config, present, required(store, "store"), threads, member(), watch);
+        ShardHost host = new ShardHost(config, present, required(store, "store"), threads, storage, watch);
         shards = host;
         ControlTicker ticker = new ControlTicker(group, birth, self(), present.links(), config.time());
         ticker.start(threads.host);

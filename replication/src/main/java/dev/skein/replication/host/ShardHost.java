@@ -9,6 +9,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationConfig;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.catchup.Backfiller;
 import dev.skein.replication.catchup.CatchUpRate;
 import dev.skein.replication.disk.DiskWatch;
@@ -20,11 +21,13 @@ import dev.skein.replication.group.ShardLog;
 import dev.skein.replication.nodelog.FsyncMode;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.NodeLog;
+import dev.skein.replication.nodelog.NodeStorage;
 import dev.skein.replication.nodelog.ScrubResult;
 import dev.skein.replication.raft.GroupNames;
 import dev.skein.replication.raft.GroupSetup;
 import dev.skein.replication.raft.JRaftRuntime;
 import dev.skein.replication.raft.JRaftShardLog;
+import dev.skein.replication.raft.Members;
 import dev.skein.replication.raft.NodeLogArchive;
 import dev.skein.replication.raft.RaftTiming;
 import dev.skein.replication.raft.Tombstone;
@@ -73,6 +76,7 @@ final class ShardHost {
     private final ReplicationConfig config;
     private final NodeId self;
     private final String member;
+    private final NodeStorage storage;
     private final JRaftRuntime runtime;
     private final NodeStore store;
     private final NodeThreads threads;
@@ -104,11 +108,12 @@ final class ShardHost {
             JRaftRuntime runtime,
             NodeStore store,
             NodeThreads threads,
-            String member,
+            NodeStorage storage,
             DiskWatch disk) {
         this.config = config;
         this.self = new NodeId(config.self().getNode());
-        this.member = member;
+        this.member = Members.text(self, storage.incarnation());
+        this.storage = storage;
         this.runtime = runtime;
         this.store = store;
         this.threads = threads;
@@ -163,6 +168,7 @@ final class ShardHost {
                 shards.put(shard, open(shard, placed));
             }
         } catch (RuntimeException failed) {
+            UnsupportedFormatException.in(failed).ifPresent(runtime.onStorageFailure());
             LOG.error("shard {}: replica not started", shard, failed);
             notStarted.add(shard);
         }
@@ -177,6 +183,7 @@ final class ShardHost {
         NodeLogArchive archive =
                 new NodeLogArchive(groupLog, runtime, backfiller.of(groupLog, () -> plan.candidates(config.self())));
         ShardMachine machine = new ShardMachine(shard, store.of(shard), archive, environment.clock(), shardMetrics);
+        machine.beforeFeatureLevel(storage::raiseFeatureLevel);
         HostedShard hosted = new HostedShard(shard, machine, archive, environment);
         JRaftShardLog log = JRaftShardLog.start(runtime, setup(shard, placed, tombstone), hosted);
         archive.attach(log::recentEntry);

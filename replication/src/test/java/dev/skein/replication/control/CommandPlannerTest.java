@@ -3,7 +3,7 @@ package dev.skein.replication.control;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.Test;
+
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.error.v1.Error;
@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 final class CommandPlannerTest {
 
@@ -58,7 +59,11 @@ final class CommandPlannerTest {
     @Test
     void placementsOnUnknownNodesAreRefused() {
         ControlCommand.Builder command = create("chat", 1).toBuilder();
-        command.getPlacementsBuilder().addNamespacesBuilder().setNamespace("chat").addShardsBuilder().addVoters("gone");
+        command.getPlacementsBuilder()
+                .addNamespacesBuilder()
+                .setNamespace("chat")
+                .addShardsBuilder()
+                .addVoters("gone");
 
         assertEquals(
                 "voters: [gone] (expected: registered nodes)",
@@ -67,7 +72,8 @@ final class CommandPlannerTest {
 
     @Test
     void concurrentCreationsCannotExceedANodesBudgetTogether() {
-        ControlMachine machine = machine(node -> node.setReplicasMax(node.getNode().equals("ap-a") ? 10 : 0));
+        ControlMachine machine =
+                machine(node -> node.setReplicasMax(node.getNode().equals("ap-a") ? 10 : 0));
         CommandPlanner planner = planner(machine);
 
         List<CompletableFuture<Long>> all = IntStream.range(0, 8)
@@ -82,7 +88,8 @@ final class CommandPlannerTest {
 
     @Test
     void aMoveOntoAFullNodeIsRefused() {
-        ControlMachine machine = machine(node -> node.setReplicasMax(node.getNode().equals("us-b") ? 2 : 0));
+        ControlMachine machine =
+                machine(node -> node.setReplicasMax(node.getNode().equals("us-b") ? 2 : 0));
         CommandPlanner planner = planner(machine);
         assertEquals("", refusal(planner, create("chat", 4)));
 

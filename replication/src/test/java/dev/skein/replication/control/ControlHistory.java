@@ -28,17 +28,19 @@ final class ControlHistory {
     }
 
     ControlCommand next() {
-        ControlCommand.Builder command = ControlCommand.newBuilder().setCommandId(random.nextLong()).setTimeMs(1_000);
+        ControlCommand.Builder command =
+                ControlCommand.newBuilder().setCommandId(random.nextLong()).setTimeMs(1_000);
         String namespace = "n" + random.nextInt(6);
         String node = "node-" + random.nextInt(nodes);
         switch (random.nextInt(8)) {
             case 0 -> command.getCreateNamespaceBuilder().setName(namespace);
-            case 1 -> command.getCreateNamespaceBuilder()
-                    .setName(namespace)
-                    .setShards(1 + random.nextInt(12))
-                    .setSurvivalGoalValue(1 + random.nextInt(2))
-                    .setHomeRegion(region())
-                    .setVoters(List.of(0, 3, 5).get(random.nextInt(3)));
+            case 1 ->
+                command.getCreateNamespaceBuilder()
+                        .setName(namespace)
+                        .setShards(1 + random.nextInt(12))
+                        .setSurvivalGoalValue(1 + random.nextInt(2))
+                        .setHomeRegion(region())
+                        .setVoters(List.of(0, 3, 5).get(random.nextInt(3)));
             case 2 -> command.getAlterNamespaceBuilder().setName(namespace).setHomeRegion(region());
             case 3 -> command.getAlterNamespaceBuilder().setName(namespace).setSurvivalGoalValue(1 + random.nextInt(2));
             case 4 -> command.getSetDrainingBuilder().setNode(node).setDraining(random.nextBoolean());

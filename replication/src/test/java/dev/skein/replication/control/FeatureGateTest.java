@@ -1,20 +1,21 @@
 package dev.skein.replication.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import org.junit.jupiter.api.Test;
-import dev.skein.core.FeatureLevel;
-import dev.skein.replication.UnsupportedFormatException;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.UnsupportedFormatException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 final class FeatureGateTest {
 
@@ -22,7 +23,9 @@ final class FeatureGateTest {
     private static final List<String> FOUNDERS = List.of("us-a:1", "eu-a:1", "ap-a:1");
 
     private final ControlMachine machine = new ControlMachine(
-            ControlBirth.of("test", PlacementTest.nodes("us/a", "eu/a", "ap/a"), REGIONS).state(), REGIONS);
+            ControlBirth.of("test", PlacementTest.nodes("us/a", "eu/a", "ap/a"), REGIONS)
+                    .state(),
+            REGIONS);
 
     @Test
     void aNodeThatReportsLevelOneAgainHoldsTheLevelBack() {
@@ -55,7 +58,9 @@ final class FeatureGateTest {
         assertNull(raise(1, FOUNDERS));
 
         FeatureGate.require(machine.state(), 2, "idle");
-        assertEquals(Reason.REASON_CLUSTER_MISMATCH, register("eu/a", 0, "another disk").getReason());
+        assertEquals(
+                Reason.REASON_CLUSTER_MISMATCH,
+                register("eu/a", 0, "another disk").getReason());
     }
 
     @Test
@@ -81,7 +86,9 @@ final class FeatureGateTest {
     static ControlCommand unknownCommand() {
         return ControlCommand.newBuilder()
                 .setUnknownFields(UnknownFieldSet.newBuilder()
-                        .addField(99, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+                        .addField(
+                                99,
+                                UnknownFieldSet.Field.newBuilder().addVarint(1).build())
                         .build())
                 .build();
     }

@@ -1,10 +1,11 @@
 package dev.skein.replication.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.junit.jupiter.api.Test;
+
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
 
 /** Every start replays the control log, so commands of level 1 must yield for ever what release 9a387c4 yields. */
 final class LevelOneReplayTest {

@@ -109,7 +109,9 @@ class ClusterHashTest {
     void defaultsKeepTheHashOfTheFirstRelease(String line, String released) {
         String bare = ConfigText.with("  timing: global\n", "").replaceAll("(?s)  namespaces:.*\nnode:", "node:");
 
-        assertEquals(released, hash(bare.replace("\nnode:", "\n  " + line + "\nnode:")).substring(0, 12));
+        assertEquals(
+                released,
+                hash(bare.replace("\nnode:", "\n  " + line + "\nnode:")).substring(0, 12));
     }
 
     private static String hash(String text) {
