@@ -4,6 +4,7 @@ import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.ClusterStatus;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -43,6 +44,10 @@ final class StatusCommand implements Callable<Integer> {
         output.line(featureLevel(status));
         output.line("");
         nodes(status).lines().forEach(output::line);
+        status.nodes().stream()
+                .filter(node -> node.catchUp().shards() > 0)
+                .map(StatusCommand::catchUpLine)
+                .forEach(output::line);
         output.line("");
         namespaces(status).lines().forEach(output::line);
         for (ClusterStatus.NamespaceHealth namespace : status.namespaces()) {
@@ -103,6 +108,18 @@ final class StatusCommand implements Callable<Integer> {
                     note);
         }
         return table;
+    }
+
+    private static String catchUpLine(ClusterStatus.Node node) {
+        ClusterStatus.CatchUp catchUp = node.catchUp();
+        return String.format(
+                Locale.ROOT,
+                "%s is catching up: %,d entries missing in %d shards, %.1f MiB/s from %s",
+                node.node(),
+                catchUp.entriesMissing(),
+                catchUp.shards(),
+                (double) catchUp.bytesPerSecond() / MIB,
+                catchUp.sources().isEmpty() ? "no node yet" : String.join(", ", catchUp.sources()));
     }
 
     private static Output.Table namespaces(ClusterStatus status) {
@@ -209,10 +226,20 @@ final class StatusCommand implements Callable<Integer> {
                 node.disk(),
                 "scrub",
                 node.scrub(),
+                "catchUp",
+                catchUp(node.catchUp()),
                 "version",
                 node.version(),
                 "featureLevel",
                 node.featureLevel());
+    }
+
+    private static Map<String, Object> catchUp(ClusterStatus.CatchUp catchUp) {
+        return Json.of(
+                "shards", catchUp.shards(),
+                "entriesMissing", catchUp.entriesMissing(),
+                "bytesPerSecond", catchUp.bytesPerSecond(),
+                "sources", catchUp.sources());
     }
 
     private static Map<String, Object> namespace(ClusterStatus.NamespaceHealth namespace) {

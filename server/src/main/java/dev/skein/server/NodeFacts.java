@@ -4,6 +4,7 @@ import dev.skein.core.NodeId;
 import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.proto.gossip.v1.ReplicaSummary;
 import dev.skein.proto.gossip.v1.ShardLed;
+import dev.skein.replication.CatchUpReport;
 import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicaRole;
 import dev.skein.replication.Replication;
@@ -73,12 +74,14 @@ final class NodeFacts implements Supplier<MemberRecord> {
                 .setTakesPerSecond(takesPerSecond)
                 .setShedding(shedding)
                 .setRssBytes(load.rssBytes());
-        add(replication.controlReport(), true, record);
-        replication.replicas().forEach(replica -> add(replica.report(), replica.isWhole(), record));
+        add(replication.controlReport(), true, CatchUpReport.NONE, record);
+        replication
+                .replicas()
+                .forEach(replica -> add(replica.report(), replica.isWhole(), replica.catchUpReport(), record));
         return record.build();
     }
 
-    private static void add(ReplicaReport report, boolean whole, MemberRecord.Builder record) {
+    private static void add(ReplicaReport report, boolean whole, CatchUpReport catchUp, MemberRecord.Builder record) {
         String group = report.shard().group();
         boolean leads = report.role() == ReplicaRole.LEADER;
         if (leads) {
@@ -93,7 +96,10 @@ final class NodeFacts implements Supplier<MemberRecord> {
                 .setDigest(report.digest())
                 .setFenced(report.fenced().orElse(""))
                 .setTerm(report.term())
-                .setIncomplete(!whole);
+                .setIncomplete(!whole)
+                .setEntriesMissing(catchUp.entriesMissing())
+                .setFetchBytesPerSecond(catchUp.bytesPerSecond())
+                .setFetchSource(catchUp.source().map(NodeId::value).orElse(""));
         if (leads) {
             replica.setFirstIndex(report.firstIndex())
                     .addAllVoters(report.voters().stream().map(NodeId::value).toList());

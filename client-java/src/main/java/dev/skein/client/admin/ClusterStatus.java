@@ -57,6 +57,7 @@ public record ClusterStatus(
      * @param scrub empty, or what the node's search for rot has found and mended since it started
      * @param version the release that it last registered with; empty: the first release, or unknown
      * @param featureLevel the highest feature level that it last reported; 0: unknown to the node that answered
+     * @param catchUp progress of its replicas that are fetching older entries
      */
     public record Node(
             String node,
@@ -74,7 +75,8 @@ public record ClusterStatus(
             String disk,
             String scrub,
             String version,
-            int featureLevel) {
+            int featureLevel,
+            CatchUp catchUp) {
 
         /** A node of unknown version and feature level. */
         public Node(
@@ -108,7 +110,26 @@ public record ClusterStatus(
                     disk,
                     scrub,
                     "",
-                    0);
+                    0,
+                    CatchUp.NONE);
+        }
+    }
+
+    /**
+     * Progress of a node whose new replicas fetch older entries from other nodes.
+     *
+     * @param shards replicas that are missing entries
+     * @param entriesMissing entries still to be fetched, all shards together
+     * @param bytesPerSecond fetched during the last few seconds
+     * @param sources nodes that deliver the entries
+     */
+    public record CatchUp(int shards, long entriesMissing, long bytesPerSecond, List<String> sources) {
+
+        /** No replica is missing entries. */
+        public static final CatchUp NONE = new CatchUp(0, 0, 0, List.of());
+
+        public CatchUp {
+            sources = List.copyOf(sources);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.skein.server.status;
 
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.CatchUpStatus;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.NamespaceStatus;
@@ -90,6 +91,30 @@ final class StatusReport {
                 .setRssBytes(record.getRssBytes())
                 .setScrub(record.getScrub())
                 .setEdge(record.getEdgeAddress());
+        List<ReplicaSummary> fetching = record.getReplicasList().stream()
+                .filter(ReplicaSummary::getIncomplete)
+                .toList();
+        if (!fetching.isEmpty()) {
+            status.setCatchUp(catchUp(fetching));
+        }
+    }
+
+    private static CatchUpStatus catchUp(List<ReplicaSummary> fetching) {
+        return CatchUpStatus.newBuilder()
+                .setShards(fetching.size())
+                .setEntriesMissing(fetching.stream()
+                        .mapToLong(ReplicaSummary::getEntriesMissing)
+                        .sum())
+                .setBytesPerSecond(fetching.stream()
+                        .mapToLong(ReplicaSummary::getFetchBytesPerSecond)
+                        .sum())
+                .addAllSources(fetching.stream()
+                        .map(ReplicaSummary::getFetchSource)
+                        .filter(source -> !source.isEmpty())
+                        .distinct()
+                        .sorted()
+                        .toList())
+                .build();
     }
 
     private NamespaceStatus namespace(Namespace namespace, boolean everyShard) {

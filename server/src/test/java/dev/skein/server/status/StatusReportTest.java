@@ -139,6 +139,20 @@ class StatusReportTest {
     }
 
     @Test
+    void aNodeThatFetchesOlderEntriesShowsItsProgress() {
+        assertFalse(node("ap-a").hasCatchUp());
+        records.get("ap-a").getReplicasBuilderList().forEach(replica -> replica.setIncomplete(true)
+                .setEntriesMissing(70)
+                .setFetchBytesPerSecond(900)
+                .setFetchSource("eu-a"));
+
+        int shards = records.get("ap-a").getReplicasCount();
+        assertEquals(70L * shards, node("ap-a").getCatchUp().getEntriesMissing());
+        assertEquals(900L * shards, node("ap-a").getCatchUp().getBytesPerSecond());
+        assertEquals(List.of("eu-a"), node("ap-a").getCatchUp().getSourcesList());
+    }
+
+    @Test
     void aReplicaFarBehindDoesNotCount() {
         replica("us-a", "leader", 7, 100 + Snapshot.CAUGHT_UP_ENTRIES);
         assertTrue(namespace(false).getGoalMet());

@@ -12,6 +12,7 @@ import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.SurvivalGoal;
 import dev.skein.client.internal.core.Wire;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
+import dev.skein.proto.admin.v1.CatchUpStatus;
 import dev.skein.proto.admin.v1.LossForecast;
 import dev.skein.proto.admin.v1.NamespaceStatus;
 import dev.skein.proto.admin.v1.NodeStatus;
@@ -127,7 +128,13 @@ final class AdminValues {
                 node.getDisk(),
                 node.getScrub(),
                 node.getVersion(),
-                node.getFeatureLevel());
+                node.getFeatureLevel(),
+                catchUp(node.getCatchUp()));
+    }
+
+    private static ClusterStatus.CatchUp catchUp(CatchUpStatus status) {
+        return new ClusterStatus.CatchUp(
+                status.getShards(), status.getEntriesMissing(), status.getBytesPerSecond(), status.getSourcesList());
     }
 
     private static ClusterStatus.NamespaceHealth health(NamespaceStatus namespace) {
