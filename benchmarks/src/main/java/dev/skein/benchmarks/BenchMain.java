@@ -2,6 +2,10 @@ package dev.skein.benchmarks;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import dev.skein.benchmarks.age.AgeBench;
+import dev.skein.benchmarks.age.AgePlan;
+import dev.skein.benchmarks.age.AgeReport;
+import dev.skein.benchmarks.age.Part;
 import dev.skein.benchmarks.report.BarChart;
 import dev.skein.benchmarks.report.BenchReport;
 import dev.skein.benchmarks.report.Ratio;
@@ -23,6 +27,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -135,6 +140,16 @@ public final class BenchMain implements Callable<Integer> {
     @Option(names = "--failures", paramLabel = "N", description = "Failures in one run of failover (${DEFAULT-VALUE}).")
     private int failures = 3;
 
+    @Option(
+            names = "--parts",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Parts of age: heap, storage, crash, snapshot, files, wipe, expiry, full-disk, apply (all).")
+    private List<String> parts = List.of();
+
+    @Option(names = "--scale", paramLabel = "X", description = "Multiplies the sizes of age (1; 0.02 with --quick).")
+    private @Nullable Double scale;
+
     @Option(names = "--json", paramLabel = "FILE", description = "Results for programs.")
     private @Nullable Path json;
 
@@ -177,6 +192,7 @@ public final class BenchMain implements Callable<Integer> {
     private static String[] workloadLines() {
         List<String> lines = new ArrayList<>(List.of("", "Workloads:"));
         Workloads.all().forEach(each -> lines.add(String.format(Locale.ROOT, "  %-15s %s", each.name(), each.about())));
+        lines.add(String.format(Locale.ROOT, "  %-15s %s", AgeBench.NAME, AgeBench.ABOUT));
         return lines.toArray(String[]::new);
     }
 
@@ -184,6 +200,9 @@ public final class BenchMain implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (workloads.contains(AgeBench.NAME)) {
+            return age();
+        }
         BenchPlan plan = plan();
         quieten();
         Progress progress = timed();
@@ -203,6 +222,30 @@ public final class BenchMain implements Callable<Integer> {
             System.out.println("chart: " + chart);
         }
         return bench.anyFailed() ? FAILED : 0;
+    }
+
+    private int age() throws IOException {
+        Checks.check(workloads.size() == 1, "workload", String.join(",", workloads), "age alone");
+        Checks.check(peers.isEmpty(), "peers", String.join(",", peers), "none with the workload age");
+        Checks.check(chart == null, "chart", String.valueOf(chart), "none with the workload age");
+        AgePlan plan = new AgePlan(
+                parts.isEmpty()
+                        ? Set.of(Part.values())
+                        : Set.copyOf(parts.stream().map(Part::named).toList()),
+                scale == null ? (quick ? 0.02 : 1) : scale,
+                data == null ? freshDirectory() : data,
+                keep,
+                skeinJavaOptions);
+        quieten();
+        Progress progress = timed();
+        progress.say(Machine.describe());
+        AgeReport report = AgeBench.run(plan, progress);
+        System.out.print(report.text());
+        if (json != null) {
+            report.writeJson(json, Machine.describe(), command);
+            System.out.println("json: " + json);
+        }
+        return report.anyFailed() ? FAILED : 0;
     }
 
     private BenchPlan plan() {

@@ -59,6 +59,26 @@ class BenchSystemTest {
     }
 
     @Test
+    void theWorkloadAgeWritesCrashesAndReadsBack() throws IOException {
+        Path json = folder.resolve("age.json");
+        Path data = folder.resolve("data");
+
+        int exit = BenchMain.commandLine()
+                .execute("--workload=age", "--parts=storage", "--scale=0.0001", "--data=" + data, "--json=" + json);
+
+        assertEquals(0, exit);
+        JsonNode row = new ObjectMapper().readTree(json.toFile()).get("rows").get(0);
+        assertEquals("met", row.get("verdict").asText(), row::toString);
+        assertEquals(10_000, row.get("values").get("written").asLong());
+        assertNothingIsLeftIn(data);
+    }
+
+    @Test
+    void refusesAnUnknownPartOfAge() {
+        assertEquals(2, BenchMain.commandLine().execute("--workload", "age", "--parts", "magic"));
+    }
+
+    @Test
     void refusesAnUnknownWorkloadWithTheKnownOnes() {
         assertEquals(2, BenchMain.commandLine().execute("--workload", "magic"));
     }

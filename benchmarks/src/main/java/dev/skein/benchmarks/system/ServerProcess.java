@@ -48,6 +48,19 @@ public final class ServerProcess {
         return new ServerProcess(name, List.copyOf(command), Map.copyOf(environment), log);
     }
 
+    /** Starts a main class of this class path with the JVM flags of {@code scripts/server}, and more after them. */
+    public static ServerProcess startMain(Class<?> main, List<String> moreJvmFlags, List<String> arguments, Path log)
+            throws IOException {
+        List<String> flags = new ArrayList<>(SkeinTarget.JVM_FLAGS);
+        flags.removeIf(flag -> flag.startsWith("-XX:TieredStopAtLevel"));
+        flags.addAll(moreJvmFlags);
+        return start(
+                main.getSimpleName(),
+                java(flags, SkeinTarget.classPath(), main.getName(), arguments),
+                Map.of("MALLOC_ARENA_MAX", "2"),
+                log);
+    }
+
     /** A Java command line with this process's runtime. */
     static List<String> java(List<String> jvmFlags, String classPath, String main, List<String> arguments) {
         List<String> command = new ArrayList<>();
@@ -88,6 +101,10 @@ public final class ServerProcess {
 
     public long pid() {
         return process.pid();
+    }
+
+    public boolean isAlive() {
+        return process.isAlive();
     }
 
     /** Ends it with SIGKILL and waits until it is gone. */

@@ -33,7 +33,7 @@ record SkeinRegionsTarget(List<String> moreJvmFlags) implements Target {
     /** Chooses how patient the nodes are: the nearest that is known. The distances are our own. */
     private static final String TIMING = "atlantic";
 
-    private static final List<String> WAN_FLAGS = List.of(
+    static final List<String> WAN_FLAGS = List.of(
             "-Xms32m", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MaxDirectMemorySize=128m");
 
     @Override
@@ -74,7 +74,7 @@ record SkeinRegionsTarget(List<String> moreJvmFlags) implements Target {
                 cluster, wan, state.nodes(), directory.root().resolve("logs"));
         try {
             for (NodeRecord node : state.nodes()) {
-                servers.add(SkeinTarget.launch(node, directory, flags(node)));
+                servers.add(SkeinTarget.launch(node, directory, flags(node, moreJvmFlags)));
             }
             running.awaitHome();
             return running;
@@ -114,7 +114,7 @@ record SkeinRegionsTarget(List<String> moreJvmFlags) implements Target {
     }
 
     /** Everything that the node dials goes through its door of the emulator. */
-    private List<String> flags(NodeRecord node) {
+    static List<String> flags(NodeRecord node, List<String> moreJvmFlags) {
         List<String> flags = new ArrayList<>(moreJvmFlags);
         flags.add("-Dhttps.proxyHost=127.0.0.1");
         flags.add("-Dhttps.proxyPort=" + node.proxyPort());

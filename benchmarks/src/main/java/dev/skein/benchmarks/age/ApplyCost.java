@@ -1,0 +1,97 @@
+package dev.skein.benchmarks.age;
+
+import static dev.skein.benchmarks.age.Finding.secondsSince;
+import static dev.skein.benchmarks.age.Finding.text;
+
+import com.codahale.metrics.MetricRegistry;
+import com.google.protobuf.ByteString;
+import dev.skein.benchmarks.age.Finding.Verdict;
+import dev.skein.core.ShardId;
+import dev.skein.core.TimeSource;
+import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.shard.ApplyBatch;
+import dev.skein.replication.shard.ShardMachine;
+import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.store.RocksStore;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Applies 30 simulated days to one shard on RocksDB, with a new producer every 10 s. Producers are forgotten after
+ * seven days, so day 7 is the last without removals. The scale does not apply.
+ */
+final class ApplyCost {
+
+    private static final int DAYS = 30;
+    private static final int BASELINE_DAY = 7;
+    private static final long PRODUCER_MILLIS = 10_000;
+    private static final int ENTRIES_PER_DAY = 8_640;
+
+    /** From day 8 on each entry also removes a producer. */
+    private static final double FACTOR_MAX = 3;
+
+    /** A cost that explodes ends the simulation early. */
+    private static final double SECONDS_MAX = 60;
+
+    private final ShardMachine machine;
+    private long index;
+
+    private ApplyCost(ShardMachine machine) {
+        this.machine = machine;
+    }
+
+    static void measure(Run run) {
+        ShardId shard = new ShardId("bench", 0);
+        try (RocksStore store = RocksStore.open(run.directory());
+                ShardMachine machine = new ShardMachine(
+                        shard,
+                        store.shardStore(shard),
+                        any -> Optional.empty(),
+                        TimeSource.system(),
+                        new ShardMetrics(new MetricRegistry()))) {
+            new ApplyCost(machine).simulate(run);
+        }
+    }
+
+    private void simulate(Run run) {
+        apply(Entries.policy());
+        long started = System.nanoTime();
+        double baseline = 0;
+        double last = 0;
+        int day = 0;
+        while (day < DAYS && (day <= BASELINE_DAY || secondsSince(started) < SECONDS_MAX)) {
+            last = microsPerEntryOfNextDay();
+            day++;
+            baseline = day == BASELINE_DAY ? last : baseline;
+        }
+        run.found(new Finding(
+                Part.APPLY,
+                "processor time to apply an entry, with a new producer every 10 s",
+                text("%.0f us on day 7, %.0f us on day %d: %.2f times", baseline, last, day, last / baseline),
+                text("flat: day 30 at most %.0f times day 7", FACTOR_MAX),
+                Verdict.of(day == DAYS && last <= FACTOR_MAX * baseline),
+                Map.of("day7Micros", baseline, "lastDayMicros", last, "lastDay", day)));
+    }
+
+    private double microsPerEntryOfNextDay() {
+        long before = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        for (int entry = 0; entry < ENTRIES_PER_DAY; entry++) {
+            ByteString token = Entries.token(index);
+            List<PublishOutcome> outcomes =
+                    apply(Entries.message(index * PRODUCER_MILLIS, token, 1, "bench:c" + index % 100, token));
+            if (!(outcomes.get(0) instanceof PublishOutcome.Accepted)) {
+                throw new IllegalStateException("entry " + index + ": " + outcomes + " (expected: accepted)");
+            }
+        }
+        return (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - before) / 1e3 / ENTRIES_PER_DAY;
+    }
+
+    private List<PublishOutcome> apply(ByteString entry) {
+        ApplyBatch batch = machine.begin();
+        List<PublishOutcome> outcomes = batch.apply(++index, 1, entry);
+        batch.finish();
+        return outcomes;
+    }
+}

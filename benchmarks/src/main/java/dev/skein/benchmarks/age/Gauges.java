@@ -1,0 +1,95 @@
+package dev.skein.benchmarks.age;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Measures processes and directories from outside, on Linux. */
+final class Gauges {
+
+    private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
+    private static final Pattern READ_CHARACTERS = Pattern.compile("rchar: (\\d+)");
+    private static final Pattern DU_TOTAL = Pattern.compile("(?m)^(\\d+)\\s+total$");
+
+    private Gauges() {}
+
+    /** Bytes of reachable objects. The class histogram begins with a full collection. */
+    static long liveHeapBytes(long pid) throws IOException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        return number(HISTOGRAM_TOTAL, output(List.of(jcmd, Long.toString(pid), "GC.class_histogram")));
+    }
+
+    /** Bytes that the process has read since it started, from files and sockets, cached or not. */
+    static long bytesRead(long pid) throws IOException {
+        return number(READ_CHARACTERS, Files.readString(Path.of("/proc", Long.toString(pid), "io")));
+    }
+
+    static long openFiles(long pid) throws IOException {
+        try (Stream<Path> descriptors = Files.list(Path.of("/proc", Long.toString(pid), "fd"))) {
+            return descriptors.count();
+        }
+    }
+
+    /** Allocated blocks, which Java cannot see. Sparse files and hard links count as what they occupy. */
+    static long diskBytes(Path directory) throws IOException {
+        return number(
+                DU_TOTAL, output(List.of("du", "--summarize", "--total", "--block-size=1", directory.toString())));
+    }
+
+    /** Bytes of the files of each shard's newest snapshot. */
+    static long snapshotBytes(Path dataDirectory) throws IOException {
+        long bytes = 0;
+        for (Path group : list(dataDirectory.resolve("groups"))) {
+            Path newest = list(group.resolve("snapshot")).stream()
+                    .filter(each -> each.getFileName().toString().matches("snapshot_\\d+"))
+                    .reduce((one, other) -> index(one) > index(other) ? one : other)
+                    .orElse(group.resolve("none"));
+            for (Path file : list(newest)) {
+                bytes += file.toFile().length();
+            }
+        }
+        return bytes;
+    }
+
+    private static long index(Path snapshot) {
+        return Long.parseLong(snapshot.getFileName().toString().substring("snapshot_".length()));
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+
+    /** The exit code is ignored: du reports files that were deleted while it ran. */
+    private static String output(List<String> command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("LC_ALL", "C");
+        Process process = builder.start();
+        try (var output = process.getInputStream()) {
+            String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
+            process.waitFor();
+            return text;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for " + command.get(0));
+        }
+    }
+
+    private static long number(Pattern pattern, String text) throws IOException {
+        Matcher found = pattern.matcher(text);
+        if (!found.find()) {
+            throw new IOException("output: " + text.lines().limit(3).toList() + " (expected: " + pattern + ")");
+        }
+        return Long.parseLong(found.group(1));
+    }
+}

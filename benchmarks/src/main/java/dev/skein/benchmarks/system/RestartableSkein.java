@@ -1,0 +1,117 @@
+package dev.skein.benchmarks.system;
+
+import dev.skein.client.SkeinClient;
+import dev.skein.systemtests.launch.ClusterDirectory;
+import dev.skein.systemtests.launch.ClusterPlan;
+import dev.skein.systemtests.launch.ClusterState;
+import dev.skein.systemtests.launch.Layout;
+import dev.skein.systemtests.launch.NodeRecord;
+import dev.skein.systemtests.wan.WanEmulatorMain;
+import dev.skein.systemtests.wan.WanRemote;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Three Skein nodes that can be stopped and started again on the same data, with or without the WAN emulator between
+ * them. Clients always connect directly. Used by one thread.
+ */
+public final class RestartableSkein implements AutoCloseable {
+
+    /** The namespace that the plan must have. */
+    public static final String NAMESPACE = SkeinTarget.NAMESPACE;
+
+    private final ClusterDirectory directory;
+    private final ClusterState state;
+    private final List<ServerProcess> servers = new ArrayList<>();
+    private final RunningSkein running;
+    private @Nullable ServerProcess wan;
+
+    /** Writes the configuration and starts nothing. */
+    public RestartableSkein(ClusterPlan plan, Path root) throws IOException {
+        directory = new ClusterDirectory(root);
+        directory.create();
+        state = Layout.assign(plan, new Random());
+        Layout.write(state, directory);
+        running = new RunningSkein(
+                servers, state.nodes(), plan.namespaces().get(0).shards());
+    }
+
+    /** Launches the nodes without delay between them. Does not wait for them. */
+    public void start(List<String> jvmFlags) throws IOException {
+        for (NodeRecord node : state.nodes()) {
+            servers.add(SkeinTarget.launch(node, directory, jvmFlags));
+        }
+    }
+
+    /** Launches the emulator with the plan's profile, and the nodes behind it. */
+    public WanRemote startOverWan(List<String> jvmFlags) throws IOException {
+        String plan = directory.root().resolve("config").resolve("wan.json").toString();
+        List<String> command = ServerProcess.java(
+                SkeinRegionsTarget.WAN_FLAGS,
+                SkeinTarget.classPath(),
+                WanEmulatorMain.class.getName(),
+                List.of("--plan", plan, "--control-port", Integer.toString(state.controlPort())));
+        wan = ServerProcess.start(
+                "wan", command, Map.of(), directory.root().resolve("logs").resolve("wan.log"));
+        wan.awaitLogged("ready");
+        for (NodeRecord node : state.nodes()) {
+            servers.add(SkeinTarget.launch(node, directory, SkeinRegionsTarget.flags(node, jvmFlags)));
+        }
+        return new WanRemote(state.controlPort());
+    }
+
+    /** In the order of {@link #nodes}. */
+    public List<ServerProcess> servers() {
+        return running.servers();
+    }
+
+    public List<NodeRecord> nodes() {
+        return state.nodes();
+    }
+
+    public Path data(NodeRecord node) {
+        return directory.root().resolve("data").resolve(node.id());
+    }
+
+    /** Waits until every shard has all its replicas and is led in the first region. */
+    public void awaitLedAtHome() throws IOException {
+        String home = state.nodes().get(0).region();
+        running.awaitLeaders(node -> node.startsWith(home + "-"));
+    }
+
+    /** A client of the first node. */
+    public TargetClient connect(int inFlightMax) {
+        return running.connectTo(state.nodes().get(0).client(), inFlightMax);
+    }
+
+    /** A client of one node, for administration and single publishes. */
+    public SkeinClient client(NodeRecord node) {
+        return SkeinClient.builder()
+                .endpoints(node.client())
+                .followRoutes(false)
+                .agent("skein-bench")
+                .build();
+    }
+
+    /** Ends every process with SIGKILL. */
+    public void kill() throws IOException {
+        for (ServerProcess server : servers) {
+            server.kill();
+        }
+        servers.clear();
+        if (wan != null) {
+            wan.kill();
+            wan = null;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        kill();
+    }
+}
