@@ -21,6 +21,7 @@ public final class SectionView {
     private final ByteRange range;
     private ByteString producer = ByteString.EMPTY;
     private long firstSequence;
+    private long confirmedSequence;
     private boolean conditional;
     private long expectedLastSerial;
     private boolean atomic;
@@ -74,6 +75,11 @@ public final class SectionView {
 
     public long firstSequence() {
         return firstSequence;
+    }
+
+    /** Unsigned; 0 when the producer confirms nothing. */
+    public long confirmedSequence() {
+        return confirmedSequence;
     }
 
     public boolean hasExpectedLastSerial() {
@@ -181,6 +187,7 @@ public final class SectionView {
     private void number(int field, long value) {
         switch (field) {
             case PublishSection.FIRST_SEQUENCE_FIELD_NUMBER -> firstSequence = value;
+            case PublishSection.CONFIRMED_SEQUENCE_FIELD_NUMBER -> confirmedSequence = value;
             case PublishSection.EXPECTED_LAST_SERIAL_FIELD_NUMBER -> {
                 conditional = true;
                 expectedLastSerial = value;

@@ -19,6 +19,9 @@ final class Attempt {
     /** What the lane knew to be taken when this was sent. */
     final long takenBefore;
 
+    /** What the server may forget. */
+    final long confirmedSequence;
+
     final long firstSequence;
     final List<PendingPublish> publishes = new ArrayList<>();
 
@@ -34,6 +37,7 @@ final class Attempt {
         this.lane = lane;
         this.producer = lane.producer();
         this.takenBefore = lane.takenThrough();
+        this.confirmedSequence = lane.confirmedThrough();
         this.firstSequence = first.firstSequence;
         add(first);
     }

@@ -142,6 +142,12 @@ final class PublishLane {
         return takenThrough;
     }
 
+    /** No sequence up to this one will be sent again. One that is taken but unanswered still needs its receipt. */
+    long confirmedThrough() {
+        PendingPublish unsettled = numbered.peek();
+        return unsettled == null ? takenThrough : Math.min(takenThrough, unsettled.firstSequence - 1);
+    }
+
     /**
      * Goes on as a new producer, because the server doesn't know this one any more.
      *

@@ -140,7 +140,7 @@ public final class SectionFrame {
         /** Everything behind the section's channels: its options, then the publish's timeout. */
         private byte[] tail() throws IOException {
             PublishOptions options = publishes.get(0).options;
-            byte[] tail = new byte[optionsSize(options) + timeoutSize()];
+            byte[] tail = new byte[optionsSize(options) + confirmationSize() + timeoutSize()];
             CodedOutputStream out = CodedOutputStream.newInstance(tail);
             if (options.expectedLastSerial().isPresent()) {
                 out.writeUInt64(
@@ -152,6 +152,9 @@ public final class SectionFrame {
             }
             if (options.ephemeral()) {
                 out.writeBool(Section.EPHEMERAL_FIELD_NUMBER, true);
+            }
+            if (attempt.confirmedSequence > 0) {
+                out.writeUInt64(Section.CONFIRMED_SEQUENCE_FIELD_NUMBER, attempt.confirmedSequence);
             }
             out.writeUInt32(Publish.TIMEOUT_MS_FIELD_NUMBER, timeoutMillis);
             return tail;
@@ -170,6 +173,13 @@ public final class SectionFrame {
             return options.ephemeral()
                     ? size + CodedOutputStream.computeBoolSize(Section.EPHEMERAL_FIELD_NUMBER, true)
                     : size;
+        }
+
+        private int confirmationSize() {
+            long confirmed = attempt.confirmedSequence;
+            return confirmed > 0
+                    ? CodedOutputStream.computeUInt64Size(Section.CONFIRMED_SEQUENCE_FIELD_NUMBER, confirmed)
+                    : 0;
         }
 
         private int timeoutSize() {

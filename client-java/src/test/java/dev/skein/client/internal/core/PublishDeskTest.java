@@ -88,6 +88,21 @@ class PublishDeskTest extends PublishDeskScenario {
     }
 
     @Test
+    void confirmsOnlySequencesBelowTheFirstUnansweredOne() {
+        start();
+        publish(1, 1, 1);
+        List<Publish> sent = link.takePublishes();
+        accept(sent.get(0), false);
+        accept(sent.get(2), false);
+        publish(1);
+        assertEquals(1, link.takePublishes().get(0).getSection().getConfirmedSequence());
+
+        accept(sent.get(1), false);
+        publish(1);
+        assertEquals(3, link.takePublishes().get(0).getSection().getConfirmedSequence());
+    }
+
+    @Test
     void keepsWithinTheLimitsOfTheSession() {
         desk.namespaceDescribed("default", 1);
         attach(SessionLimits.newBuilder().setPublishesInFlight(2).build());
