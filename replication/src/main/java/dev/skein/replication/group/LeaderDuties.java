@@ -14,9 +14,6 @@ final class LeaderDuties {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
 
-    /** How often old messages are looked for. */
-    private static final long TRIM_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
     /** A proposal of the policy may be lost with a hand-over that failed; applying it twice is harmless. */
     private static final long POLICY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -34,8 +31,8 @@ final class LeaderDuties {
     private long policyProposedInTerm;
     private long policyProposed;
     private long policyProposedNanos;
-    private long lastTrimNanos;
-    private boolean trimsLag;
+    private CleanupDuty cleanup;
+    private long cleanupTerm;
     private long lastTransferNanos;
     private long lastTransferTerm;
     private long transferPauseNanos = TRANSFER_PAUSE_NANOS;
@@ -46,7 +43,7 @@ final class LeaderDuties {
         this.proposer = proposer;
         this.presence = presence;
         this.time = time;
-        this.lastTrimNanos = time.nanoTime();
+        this.cleanup = new CleanupDuty(machine, proposer);
         this.lastTransferNanos = time.nanoTime();
     }
 
@@ -62,7 +59,7 @@ final class LeaderDuties {
             proposer.proposeNothing();
         }
         presence.tick(machine.policy());
-        trim(directive.policy().getRetention().getAgeMs());
+        cleanUp(term);
         directive.leaderWanted().ifPresent(wanted -> moveLeader(log, wanted, term));
     }
 
@@ -77,12 +74,12 @@ final class LeaderDuties {
         }
     }
 
-    private void trim(long ageMillis) {
-        long now = time.nanoTime();
-        if (ageMillis > 0 && (trimsLag || now - lastTrimNanos > TRIM_PAUSE_NANOS)) {
-            lastTrimNanos = now;
-            trimsLag = proposer.proposeTrim(ageMillis, machine.oldestRetainedMillis());
+    private void cleanUp(long term) {
+        if (term != cleanupTerm) {
+            cleanupTerm = term;
+            cleanup = new CleanupDuty(machine, proposer);
         }
+        cleanup.tick();
     }
 
     private void moveLeader(ShardLog log, NodeId to, long term) {

@@ -43,11 +43,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Proposer {
 
-    /** Messages may outlive their age by this much before more is done about them. */
-    private static final long TRIM_LAG_MILLIS = 10_000;
-
-    private static final int TRIMS_AT_ONCE = 8;
-
     private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
 
     /** An entry of this size costs little more than its bytes. */
@@ -188,28 +183,16 @@ final class Proposer {
                 inTerm);
     }
 
-    /**
-     * Proposes that messages older than the given age go, if there are any and no earlier proposal is still under way.
-     *
-     * @param oldestMillis log time of the oldest retained message; empty when there is none
-     * @return whether they have been there for too long: each entry takes some, and there may be no others to help
-     */
-    synchronized boolean proposeTrim(long ageMillis, OptionalLong oldestMillis) {
-        if (term == 0 || oldestMillis.isEmpty()) {
-            return false;
+    /** The log time for a round of cleanup; empty while the proposer is closed or an earlier round is under way. */
+    synchronized OptionalLong cleanupTime() {
+        return term == 0 || bareInFlight > 0 ? OptionalLong.empty() : OptionalLong.of(clock.stamp());
+    }
+
+    /** Proposes entries without publishes, ahead of everything queued. */
+    synchronized void proposeCleanup(List<ShardEntry> round) {
+        for (int i = 0; i < round.size() && term != 0; i++) {
+            propose(round.get(i).toByteString().asReadOnlyByteBuffer(), List.of(), term);
         }
-        long now = clock.stamp();
-        long overdueMillis = now - ageMillis - oldestMillis.getAsLong();
-        boolean lags = overdueMillis > TRIM_LAG_MILLIS;
-        int trims = bareInFlight > 0 || overdueMillis <= 0 ? 0 : lags ? TRIMS_AT_ONCE : 1;
-        for (int i = 0; i < trims; i++) {
-            ShardEntry trim = ShardEntry.newBuilder()
-                    .setTimeMs(now)
-                    .setTrimBeforeMs(now - ageMillis)
-                    .build();
-            propose(trim.toByteString().asReadOnlyByteBuffer(), List.of(), term);
-        }
-        return lags;
     }
 
     /** Proposes an entry that only tells the time, unless there are others. */

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard;
 
 import dev.skein.replication.store.ChangingRow;
+import dev.skein.replication.store.StoreReader;
 import dev.skein.wire.ChannelKey;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,24 @@ final class ChannelHead extends RecentRow<ChannelKey> implements ChangingRow {
             head.open = RunBlock.read(reader.number(), reader.bytes().toByteArray());
         }
         return head;
+    }
+
+    /** The head as readers see it: a channel without a row lies at the shard's floor. */
+    static ChannelHead of(StoreReader view, Progress progress, String channel) {
+        ChannelHead head = read(channel, view.get(Keys.head(channel)));
+        head.startAtFloor(progress);
+        return head;
+    }
+
+    /** A channel without a row may have been forgotten, so it counts as having lost all serials up to the floor. */
+    void startAtFloor(Progress progress) {
+        if (!exists() && progress.serialFloor != 0) {
+            lastSerial = progress.serialFloor;
+            firstSerial = lastSerial + 1;
+            firstBlock = firstSerial;
+            trimmedTime = progress.floorTime;
+            open = new RunBlock(firstSerial);
+        }
     }
 
     /** Full name. */

@@ -42,8 +42,9 @@ final class ChannelReader {
 
     ChannelExtent extent(String channel) {
         try (StoreView view = guard.view(store)) {
-            ChannelHead head = head(view, channel);
-            return new ChannelExtent(progress(view).epoch(), head.firstSerial, head.lastSerial);
+            Progress progress = progress(view);
+            ChannelHead head = ChannelHead.of(view, progress, channel);
+            return new ChannelExtent(progress.epoch(), head.firstSerial, head.lastSerial);
         }
     }
 
@@ -116,7 +117,7 @@ final class ChannelReader {
                 Cursor rows = retained(view, entries.from())) {
             while (rows.next() && Keys.number(rows.key()) <= entries.to()) {
                 for (EntryRuns.Name run : EntryRuns.read(rows.value()).runs()) {
-                    if (head(view, run.channel()).firstSerial <= run.firstSerial()) {
+                    if (head(view, run.channel()).retains(run.firstSerial())) {
                         return true;
                     }
                 }
@@ -132,7 +133,7 @@ final class ChannelReader {
             return RunMessages.read(entries::fromLog, ChannelKey.of(channel), run);
         } catch (EntryMissingException e) {
             try (StoreView now = guard.view(store)) {
-                if (head(now, channel).firstSerial > run.lastSerial()) {
+                if (!head(now, channel).retains(run.lastSerial())) {
                     return null;
                 }
             }

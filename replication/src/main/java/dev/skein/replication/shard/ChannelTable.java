@@ -3,6 +3,7 @@ package dev.skein.replication.shard;
 import dev.skein.wire.ChannelKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -53,6 +54,22 @@ final class ChannelTable {
         return heads.get(ChannelKey.of(channel));
     }
 
+    /** The serial that the channel's next message follows. */
+    long lastSerial(String channel) {
+        ChannelHead head = head(channel);
+        return head.exists() ? head.lastSerial : progress.serialFloor;
+    }
+
+    /** Removes the head of a channel that retains nothing. The floor keeps its serials from being used again. */
+    void forget(ChannelHead head) {
+        progress.serialFloor = Math.max(progress.serialFloor, head.lastSerial);
+        progress.floorTime = Math.max(progress.floorTime, head.trimmedTime);
+        heads.remove(ChannelKey.of(head.channel()));
+        writes.remove(head.key());
+        progress.digest.add(Arrays.hashCode(head.key()));
+        progress.digest.add(progress.serialFloor);
+    }
+
     private ChannelHead stored(ChannelKey key) {
         String channel = key.toString();
         return ChannelHead.read(channel, writes.get(Keys.head(channel)));
@@ -69,6 +86,7 @@ final class ChannelTable {
     RunBuilder run(ChannelHead head) {
         heads.changed(head);
         if (head.runOfEntry == 0) {
+            head.startAtFloor(progress);
             ofEntry.add(new RunBuilder(head));
             head.runOfEntry = ofEntry.size();
         }

@@ -2,16 +2,20 @@ package dev.skein.replication.shard;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
+import dev.skein.core.Checks;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.wire.ByteRange;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A serialised {@link ShardEntry}, read where it lies. A section is looked at when it is asked for. */
@@ -26,6 +30,7 @@ final class EntryView {
 
     private EntryView() {}
 
+    /** @throws UnsupportedFormatException if a later release wrote the entry */
     static EntryView of(ByteString bytes) throws InvalidProtocolBufferException {
         ByteRange range = ByteRange.of(bytes);
         EntryView entry = new EntryView();
@@ -75,7 +80,10 @@ final class EntryView {
                 bytes(field, new ByteRange(array, in.position() - length, in.position()));
             }
             case WireFormat.WIRETYPE_VARINT -> number(field, in.varint());
-            default -> in.skip(tag);
+            default -> {
+                in.skip(tag);
+                throw unknown("a shard entry", field);
+            }
         }
     }
 
@@ -84,10 +92,15 @@ final class EntryView {
             sections.add(value);
         } else if (field == ShardEntry.POLICY_FIELD_NUMBER) {
             policy = ShardPolicy.parseFrom(value.toByteString());
+            UnsupportedFormatException.checkLevel("a shard policy", policy.getFeatureLevel());
+            checkKnown("a shard policy", policy);
         } else if (field == ShardEntry.PRESENCE_FIELD_NUMBER) {
             presence.add(PresenceChange.parseFrom(value.toByteString()));
         } else if (field == ShardEntry.CLEANUP_FIELD_NUMBER) {
             cleanup = Cleanup.parseFrom(value.toByteString());
+            checkKnown("a shard entry's cleanup", cleanup);
+        } else {
+            throw unknown("a shard entry", field);
         }
     }
 
@@ -96,6 +109,20 @@ final class EntryView {
             timeMillis = value;
         } else if (field == ShardEntry.TRIM_BEFORE_MS_FIELD_NUMBER) {
             trimBeforeMillis = value;
+        } else {
+            throw unknown("a shard entry", field);
         }
+    }
+
+    /** Not recursive: sections and a policy's settings come from clients, which must not be able to stop a node. */
+    private static void checkKnown(String source, Message message) {
+        Set<Integer> fields = message.getUnknownFields().asMap().keySet();
+        if (!fields.isEmpty()) {
+            throw unknown(source, fields.iterator().next());
+        }
+    }
+
+    private static UnsupportedFormatException unknown(String source, int field) {
+        return new UnsupportedFormatException(Checks.text("field of " + source, field, "one that this release knows"));
     }
 }

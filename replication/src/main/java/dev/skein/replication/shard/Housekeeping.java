@@ -1,6 +1,10 @@
 package dev.skein.replication.shard;
 
 import dev.skein.replication.store.ShardStore;
+import dev.skein.replication.store.StoreView;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +19,12 @@ public final class Housekeeping {
     private @Nullable ShardState state;
     private boolean paused;
     private boolean wanted;
+    private long nextExpiryMillis = Long.MAX_VALUE;
+
+    /** Channels that apply left over the limit, for the leader. On a follower it fills up and stays so. */
+    private final Set<String> leftOver = new HashSet<>();
+
+    private boolean leftOverDropped;
 
     Housekeeping(ShardStore store, LoadGuard guard) {
         this.store = store;
@@ -33,6 +43,27 @@ public final class Housekeeping {
         }
     }
 
+    /** No message id expires and no producer can be removed before this log time. */
+    public synchronized long nextExpiryMillis() {
+        return nextExpiryMillis;
+    }
+
+    /** Moves left-over channels to a backlog while it has space. True if some were dropped: a scan must find them. */
+    synchronized boolean moveLeftOver(Set<String> backlog) {
+        Iterator<String> names = leftOver.iterator();
+        while (names.hasNext() && backlog.size() < ChannelBacklog.CHANNELS_MAX) {
+            backlog.add(names.next());
+            names.remove();
+        }
+        boolean dropped = leftOverDropped;
+        leftOverDropped = false;
+        return dropped;
+    }
+
+    StoreView view() {
+        return guard.view(store);
+    }
+
     /** The apply thread takes the state. If it fails, it never resumes. */
     synchronized void pause() {
         paused = true;
@@ -49,5 +80,13 @@ public final class Housekeeping {
     /** The state after a batch, a start or a snapshot load. */
     synchronized void show(ShardState present) {
         state = present;
+        nextExpiryMillis = present.nextExpiryMillis();
+        for (String channel : present.takeLeftOver()) {
+            if (leftOver.size() < ChannelBacklog.CHANNELS_MAX) {
+                leftOver.add(channel);
+            } else {
+                leftOverDropped = true;
+            }
+        }
     }
 }

@@ -29,6 +29,9 @@ final class MessageIdWindow {
     MessageIdWindow(PendingWrites writes, Progress progress) {
         this.writes = writes;
         this.progress = progress;
+        try (Cursor entries = entries()) {
+            nextExpiry = entries.next() ? expiry(new RowReader(entries.value()).number()) : Long.MAX_VALUE;
+        }
     }
 
     /** A message's id, by a reader of the section; empty when it has none or none is remembered. */
@@ -83,14 +86,18 @@ final class MessageIdWindow {
         nextExpiry = 0;
     }
 
-    /** Removes expired ids; those of a few entries at a time. */
-    void sweep() {
+    /** No id expires before this log time. */
+    long nextExpiry() {
+        return nextExpiry;
+    }
+
+    /** Removes expired ids: those of a few entries, and more until a budget of ids is used up. */
+    void sweep(long idsMax) {
         if (progress.logTime < nextExpiry) {
             return;
         }
-        byte[] from = Keys.numbered(Keys.ID_EXPIRY, progress.idsForgottenBelow);
-        try (Cursor entries = writes.ascending(from, Keys.end(Keys.ID_EXPIRY))) {
-            for (int i = 0; i < SWEEP_PER_ENTRY; i++) {
+        try (Cursor entries = entries()) {
+            for (long i = 0, ids = 0; i < SWEEP_PER_ENTRY || ids < idsMax; i++) {
                 if (!entries.next()) {
                     nextExpiry = Long.MAX_VALUE;
                     return;
@@ -100,13 +107,17 @@ final class MessageIdWindow {
                 if (progress.logTime < nextExpiry) {
                     return;
                 }
-                forget(Keys.number(entries.key()), row);
+                ids += forget(Keys.number(entries.key()), row);
                 writes.remove(entries.key());
             }
         }
     }
 
-    private void forget(long index, RowReader ids) {
+    private Cursor entries() {
+        return writes.ascending(Keys.numbered(Keys.ID_EXPIRY, progress.idsForgottenBelow), Keys.end(Keys.ID_EXPIRY));
+    }
+
+    private int forget(long index, RowReader ids) {
         int count = ids.count();
         for (int i = 0; i < count; i++) {
             byte[] key = Keys.messageId(ids.text(), ids.bytes());
@@ -117,6 +128,7 @@ final class MessageIdWindow {
             }
         }
         progress.idsForgottenBelow = index + 1;
+        return count;
     }
 
     private long window() {

@@ -24,7 +24,7 @@ final class PageReader {
         this.query = query;
         this.channel = ChannelKey.of(query.channel());
         Progress progress = Progress.read(view.get(Keys.meta()));
-        this.head = ChannelHead.read(query.channel(), view.get(Keys.head(query.channel())));
+        this.head = ChannelHead.of(view, progress, query.channel());
         this.extent = new ChannelExtent(progress.epoch(), head.firstSerial, head.lastSerial);
         this.page = new PageCollector(query, Math.max(wallMillis, progress.logTime));
     }

@@ -37,6 +37,9 @@ final class PresenceTable {
     private final Progress progress;
     private final Map<ByteString, PresenceHolder> holders = new HashMap<>();
     private final Set<ByteString> touched = new LinkedHashSet<>();
+    /** For holders that are ending: where the removal of members resumes, past the tombstones it left. */
+    private final Map<ByteString, byte[]> endedThrough = new HashMap<>();
+
     private Map<ByteString, PresenceHolder> shown;
     private List<ChannelEvent> events = new ArrayList<>();
 
@@ -189,7 +192,7 @@ final class PresenceTable {
         byte[] from = Keys.held(id);
         byte[] to = Keys.end(Keys.HELD);
         List<byte[]> leaving = new ArrayList<>();
-        try (Cursor rows = writes.ascending(from, to)) {
+        try (Cursor rows = writes.ascending(endedThrough.getOrDefault(id, from), to)) {
             while (leaving.size() < Math.min(membersMax, Limits.MEMBERS_PER_CHANGE_MAX)
                     && rows.next()
                     && Arrays.equals(rows.key(), 0, from.length, from, 0, from.length)) {
@@ -200,6 +203,9 @@ final class PresenceTable {
         PresenceHolder rest = holders.get(id);
         if (rest != null && rest.members() == 0) {
             holders.remove(id);
+            endedThrough.remove(id);
+        } else if (!leaving.isEmpty()) {
+            endedThrough.put(id, leaving.get(leaving.size() - 1));
         }
     }
 

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * remembered: a retry gets the same refusal, and the publishes pipelined behind it go on. A section refused here has consumed
  * nothing.
  *
+ * <p>From level 2 on, a section's sequences are also forgotten once the producer has confirmed all of them.
+ *
  * <p>What is forgotten is decided by sequence distance and log time alone; rows are removed later, some at a time.
  */
 final class ProducerTable {
@@ -29,6 +31,9 @@ final class ProducerTable {
     /** Silent producers looked at per entry, so that none takes long. */
     private static final int CHECKS_PER_ENTRY = 4;
 
+    /** Confirmed sections removed per section applied: more than one, so that a backlog shrinks. */
+    private static final int CONFIRMED_PER_SECTION = 64;
+
     private final PendingWrites writes;
     private final Progress progress;
     private final RecentRows<ByteString, Producer> producers = new RecentRows<>(() -> RECENT_MAX, this::stored);
@@ -36,9 +41,15 @@ final class ProducerTable {
     /** No check is due before this log time; found anew after a restart. */
     private long nextCheckTime;
 
+    /** Where the sweep resumes, past the tombstones it left. New checks always have a later time. */
+    private byte[] nextCheckKey = Keys.start(Keys.PRODUCER_CHECKS);
+
     ProducerTable(PendingWrites writes, Progress progress) {
         this.writes = writes;
         this.progress = progress;
+        try (Cursor checks = checks()) {
+            nextCheckTime = checks.next() ? dueTime(checks.key()) : Long.MAX_VALUE;
+        }
     }
 
     SequenceVerdict check(SectionView section, int[] marks) {
@@ -55,8 +66,9 @@ final class ProducerTable {
         if (first == producer.last + 1) {
             return new SequenceVerdict.Fresh(List.of());
         }
-        if (first <= producer.last - Limits.PRODUCER_SEQUENCES_REMEMBERED) {
-            return new SequenceVerdict.Refuse(Refusals.tooOld(first, producer.last));
+        long forgotten = Math.max(producer.last - Limits.PRODUCER_SEQUENCES_REMEMBERED, producer.rememberedFrom - 1);
+        if (first <= forgotten) {
+            return new SequenceVerdict.Refuse(Refusals.tooOld(first, forgotten));
         }
         return compare(section, marks, producer);
     }
@@ -74,29 +86,51 @@ final class ProducerTable {
         producer.last = remembered.last();
         producer.lastTime = progress.logTime;
         producers.changed(producer);
+        if (section.confirmedSequence() != 0 && progress.isBounded()) {
+            removeSections(producer, confirmed(section), CONFIRMED_PER_SECTION);
+        }
         if (producer.last - producer.rememberedFrom > Limits.PRODUCER_SEQUENCES_REMEMBERED + SURPLUS_MAX) {
             removeSections(producer, producer.last - Limits.PRODUCER_SEQUENCES_REMEMBERED);
         }
     }
 
-    /** Removes producers that fell silent long ago; a few per entry. */
-    void sweep() {
+    private static long confirmed(SectionView section) {
+        long before = section.firstSequence() - 1;
+        return Long.compareUnsigned(section.confirmedSequence(), before) < 0 ? section.confirmedSequence() : before;
+    }
+
+    /** No producer can be removed before this log time. */
+    long nextCheckTime() {
+        return nextCheckTime;
+    }
+
+    /**
+     * Removes producers that fell silent long ago: a few, and more until a budget is used up.
+     *
+     * @param rowsMax the budget, in rows
+     */
+    void sweep(long rowsMax) {
         if (progress.logTime < nextCheckTime) {
             return;
         }
-        try (Cursor checks = writes.ascending(Keys.start(Keys.PRODUCER_CHECKS), Keys.end(Keys.PRODUCER_CHECKS))) {
-            for (int i = 0; i < CHECKS_PER_ENTRY; i++) {
-                if (!checks.next()) {
-                    nextCheckTime = Long.MAX_VALUE;
+        try (Cursor checks = checks()) {
+            for (long i = 0, rows = 0; i < CHECKS_PER_ENTRY || rows < rowsMax; i++) {
+                nextCheckTime = checks.next() ? dueTime(checks.key()) : Long.MAX_VALUE;
+                if (nextCheckTime == Long.MAX_VALUE || progress.logTime < nextCheckTime) {
                     return;
                 }
-                nextCheckTime = Keys.number(checks.key()) + Limits.PRODUCER_IDLE_MS_MAX + 1;
-                if (progress.logTime < nextCheckTime) {
-                    return;
-                }
-                checkSilence(Keys.checkedProducer(checks.key()), checks.key());
+                nextCheckKey = Keys.after(checks.key());
+                rows += checkSilence(Keys.checkedProducer(checks.key()), checks.key());
             }
         }
+    }
+
+    private Cursor checks() {
+        return writes.ascending(nextCheckKey, Keys.end(Keys.PRODUCER_CHECKS));
+    }
+
+    private static long dueTime(byte[] checkKey) {
+        return Keys.number(checkKey) + Limits.PRODUCER_IDLE_MS_MAX + 1;
     }
 
     void settle() {
@@ -193,24 +227,31 @@ final class ProducerTable {
         return progress.logTime - producer.lastTime > Limits.PRODUCER_IDLE_MS_MAX;
     }
 
-    /** Looks at a producer again later, or removes it. */
-    private void checkSilence(ByteString id, byte[] checkKey) {
+    /** Looks at a producer again later, or removes it. Returns how many of its rows that took, at least 1. */
+    private int checkSilence(ByteString id, byte[] checkKey) {
         writes.remove(checkKey);
         Producer producer = producers.get(id);
         if (producer.last != 0 && !isSilent(producer)) {
             producer.checkTime = producer.lastTime;
             writes.put(Keys.producerCheck(producer.checkTime, id), new byte[0]);
             producers.changed(producer);
-            return;
+            return 1;
         }
-        removeSections(producer, producer.last);
+        int sections = removeSections(producer, producer.last, Integer.MAX_VALUE);
         producers.remove(id);
         writes.remove(Keys.producer(id));
+        return 1 + sections;
     }
 
     /** Removes the sections that end at or before a sequence. */
     private void removeSections(Producer producer, long upTo) {
-        while (producer.rememberedFrom <= upTo) {
+        removeSections(producer, upTo, Integer.MAX_VALUE);
+    }
+
+    /** The same, but at most so many; returns how many. */
+    private int removeSections(Producer producer, long upTo, int max) {
+        int removed = 0;
+        for (; removed < max && producer.rememberedFrom <= upTo; removed++) {
             long next = endOfFirst(producer);
             if (next - 1 > upTo) {
                 break;
@@ -219,6 +260,7 @@ final class ProducerTable {
             producer.rememberedFrom = next;
         }
         producer.sections.removeBelow(producer.rememberedFrom);
+        return removed;
     }
 
     /** One after the first remembered section's last sequence. Never by a cursor, for which the store would write all that it has gathered. */

@@ -3,6 +3,7 @@ package dev.skein.replication.shard;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.replication.UnsupportedFormatException;
 import org.jspecify.annotations.Nullable;
 
 /** How far the shard is: the row that is written with every batch. Owned by the apply thread. */
@@ -41,6 +42,7 @@ final class Progress {
             progress.trimmedBelow = reader.number();
             progress.idsForgottenBelow = reader.number();
             progress.policy = policyOf(reader);
+            UnsupportedFormatException.checkLevel("a shard's state", progress.policy.getFeatureLevel());
             if (progress.isBounded()) {
                 progress.serialFloor = reader.number();
                 progress.floorTime = reader.number();

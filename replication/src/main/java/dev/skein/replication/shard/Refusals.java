@@ -69,13 +69,10 @@ final class Refusals {
                 Checks.text("sequence", sequence, "the content it was first used with, or a new sequence"));
     }
 
-    static Error tooOld(long sequence, long last) {
+    static Error tooOld(long sequence, long forgotten) {
         return Errors.of(
                 Reason.REASON_SEQUENCE_TOO_OLD,
-                Checks.text(
-                        "sequence",
-                        sequence,
-                        "above " + (last - Limits.PRODUCER_SEQUENCES_REMEMBERED) + ": older ones are not remembered"));
+                Checks.text("sequence", sequence, "above " + forgotten + ": older ones are not remembered"));
     }
 
     static Error condition(long expected, long last) {

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard;
 
 import dev.skein.replication.store.Cursor;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -24,6 +25,8 @@ final class Retention {
     private final ChannelTable channels;
     private final DeadEntries dead;
     private final TrimTotals totals;
+    private final List<String> leftOver = new ArrayList<>();
+    private ChannelLimits limits;
 
     /** The oldest entry may have lost its last run, or be too old by now. */
     private boolean dirty = true;
@@ -34,26 +37,62 @@ final class Retention {
         this.channels = channels;
         this.dead = dead;
         this.totals = totals;
+        this.limits = ChannelLimits.of(progress.policy);
+    }
+
+    /** The limits may have changed. */
+    void policyChanged() {
+        limits = ChannelLimits.of(progress.policy);
     }
 
     /** By count and bytes, on the channels that just got messages. */
     void enforce(List<ChannelHead> heads) {
-        if (limitsChannels()) {
-            heads.forEach(this::enforce);
+        if (!limits.trims()) {
+            return;
+        }
+        for (ChannelHead head : heads) {
+            if (enforce(head, RUNS_PER_CHANNEL_AND_ENTRY) == RUNS_PER_CHANNEL_AND_ENTRY && progress.isBounded()) {
+                leftOver.add(head.channel());
+            }
         }
     }
 
-    private void enforce(ChannelHead head) {
-        for (int i = 0; i < RUNS_PER_CHANNEL_AND_ENTRY && isOverLimit(head); i++) {
-            if (!isSurplus(head, channels.oldest(head))) {
-                return;
+    /** Level 2: by count and bytes, on channels that the leader named, until so many runs are removed. */
+    void enforce(List<String> names, long runsMax) {
+        long left = runsMax;
+        for (int i = 0; i < names.size() && left > 0; i++) {
+            left -= enforce(channels.head(names.get(i)), left);
+        }
+    }
+
+    /** Level 2: forgets those of the named channels that are still idle. */
+    void forget(List<String> names) {
+        for (String name : names) {
+            ChannelHead head = channels.head(name);
+            if (limits.isIdle(head, progress.logTime)) {
+                channels.forget(head);
             }
+        }
+    }
+
+    /** Channels that reached the cap on runs per entry since the last call. */
+    List<String> takeLeftOver() {
+        List<String> taken = List.copyOf(leftOver);
+        leftOver.clear();
+        return taken;
+    }
+
+    /** Returns how many runs it removed. */
+    private long enforce(ChannelHead head, long runsMax) {
+        long runs = 0;
+        for (; runs < runsMax && limits.isExceeded(head) && limits.isSurplus(head, channels.oldest(head)); runs++) {
             Run run = trim(head);
             if (progress.isBounded()) {
                 dead.suspect(run.index());
             }
             dirty = true;
         }
+        return runs;
     }
 
     /**
@@ -157,30 +196,7 @@ final class Retention {
         return run;
     }
 
-    private boolean isOverLimit(ChannelHead head) {
-        return isOver(head.lastSerial - head.firstSerial + 1, messagesMax()) || isOver(head.bytes, bytesMax());
-    }
-
-    /** Whether enough stays without the run. */
-    private boolean isSurplus(ChannelHead head, Run run) {
-        long messagesLeft = head.lastSerial - run.lastSerial();
-        long bytesLeft = head.bytes - run.bytes();
-        return messagesMax() > 0 && messagesLeft >= messagesMax() || bytesMax() > 0 && bytesLeft >= bytesMax();
-    }
-
-    private static boolean isOver(long amount, long max) {
-        return max > 0 && amount > max;
-    }
-
     boolean limitsChannels() {
-        return messagesMax() != 0 || bytesMax() != 0;
-    }
-
-    private long messagesMax() {
-        return progress.policy.getRetention().getMessagesPerChannel();
-    }
-
-    private long bytesMax() {
-        return progress.policy.getRetention().getBytesPerChannel();
+        return limits.trims();
     }
 }

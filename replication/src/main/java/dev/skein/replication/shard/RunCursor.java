@@ -116,6 +116,6 @@ final class RunCursor implements AutoCloseable {
 
     /** Full blocks downwards, from the one with a serial on. */
     private static Cursor stored(StoreReader view, ChannelHead head, long serial) {
-        return view.descending(Keys.run(head.key(), 0), Keys.run(head.key(), serial + 1));
+        return view.descending(Keys.run(head.key(), head.firstBlock), Keys.run(head.key(), serial + 1));
     }
 }

@@ -114,8 +114,10 @@ final class SectionApplier {
         if (atomic && (known > 0 || hasRepeats(section, from))) {
             return Optional.of(Refusals.messageIds(Math.max(known, 1), count));
         }
-        long last = channels.head(channel).lastSerial;
-        boolean holds = section.expectedLastSerial() == last || Mutation.CONDITION_AT_PROPOSE.isOn();
+        long last = channels.lastSerial(channel);
+        boolean isNew =
+                section.expectedLastSerial() == 0 && !channels.head(channel).exists();
+        boolean holds = section.expectedLastSerial() == last || isNew || Mutation.CONDITION_AT_PROPOSE.isOn();
         return section.hasExpectedLastSerial() && !holds
                 ? Optional.of(Refusals.condition(section.expectedLastSerial(), last))
                 : Optional.empty();
@@ -123,7 +125,7 @@ final class SectionApplier {
 
     private void pass(SectionView section, int from, ReceiptRuns receipts) {
         String channel = section.channel(0);
-        long serial = channels.head(channel).lastSerial;
+        long serial = channels.lastSerial(channel);
         for (int i = from; i < section.messages(); i++) {
             receipts.add(serial, 0, progress.logTime, false);
         }

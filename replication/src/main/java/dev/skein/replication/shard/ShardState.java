@@ -18,6 +18,9 @@ final class ShardState {
     /** Suspected rows of {@link Keys#ENTRIES} that each applied entry pays for; it adds at most one row. */
     private static final int CHECKS_PER_ENTRY = 8;
 
+    /** Rows of silent producers that each section pays for: twice what it can add, so that the sweep keeps up. */
+    private static final int PRODUCER_ROWS_PER_SECTION = 4;
+
     /** Rows that one {@link #tidy} looks at: a few milliseconds. */
     private static final int TIDY_ROWS_MAX = 1_024;
 
@@ -102,6 +105,16 @@ final class ShardState {
         }
     }
 
+    /** No message id expires and no producer can be removed before this log time. */
+    long nextExpiryMillis() {
+        return Math.min(ids.nextExpiry(), producers.nextCheckTime());
+    }
+
+    /** See {@link Retention#takeLeftOver}. */
+    List<String> takeLeftOver() {
+        return retention.takeLeftOver();
+    }
+
     /** Whether {@link #tidy} has anything to do. */
     boolean isUntidy() {
         return dead.isUntidy();
@@ -116,6 +129,7 @@ final class ShardState {
         boolean wasBounded = progress.isBounded();
         progress.adopt(policy);
         ids.policyChanged();
+        retention.policyChanged();
         if (progress.isBounded() && !wasBounded) {
             progress.trimBefore = 0;
             loaded();
@@ -126,16 +140,20 @@ final class ShardState {
         Cleanup cleanup = entry.cleanup();
         long budget = cleanup == null ? 0 : Integer.toUnsignedLong(cleanup.getBudget());
         retention.trimOlder(entry.trimBeforeMillis(), cleanup == null ? Long.MAX_VALUE : budget);
+        if (cleanup != null) {
+            retention.enforce(cleanup.getTrimChannelsList(), budget);
+            retention.forget(cleanup.getForgetChannelsList());
+        }
         checksDue += CHECKS_PER_ENTRY + budget;
-        ids.sweep();
-        producers.sweep();
+        ids.sweep(budget);
+        producers.sweep(budget + (long) PRODUCER_ROWS_PER_SECTION * entry.sections());
     }
 
     private void sweepAtFirstLevel(EntryView entry) {
         retention.ageOut(entry.trimBeforeMillis());
         retention.sweep();
         retention.glean();
-        ids.sweep();
-        producers.sweep();
+        ids.sweep(0);
+        producers.sweep(0);
     }
 }

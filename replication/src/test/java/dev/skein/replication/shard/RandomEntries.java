@@ -61,6 +61,9 @@ final class RandomEntries {
         }
         if (entries >= boundedFrom && random.nextInt(4) == 0) {
             entry.setCleanup(cleanup());
+            if (random.nextInt(3) == 0) {
+                entry.setTrimBeforeMs(time);
+            }
         }
         for (int i = random.nextInt(3) - 1; i > 0; i--) {
             entry.addPresence(presence());
@@ -69,7 +72,12 @@ final class RandomEntries {
     }
 
     private Cleanup cleanup() {
-        return Cleanup.newBuilder().setBudget(random.nextInt(8)).build();
+        Cleanup.Builder cleanup = Cleanup.newBuilder().setBudget(random.nextInt(40));
+        for (int i = random.nextInt(3); i > 0; i--) {
+            cleanup.addTrimChannels("default:c" + random.nextInt(CHANNELS));
+            cleanup.addForgetChannels("default:c" + random.nextInt(CHANNELS));
+        }
+        return cleanup.build();
     }
 
     /** Of few holders and members, often late, unknown or ending. */
@@ -171,6 +179,9 @@ final class RandomEntries {
         section.setProducer(TestShard.producer(producer));
         int mistake = random.nextInt(20) == 0 ? random.nextInt(3) - 1 : 0;
         section.setFirstSequence(Math.max(1, nextSequence[producer] + 1 + mistake));
+        if (boundedFrom != Integer.MAX_VALUE && random.nextInt(3) == 0) {
+            section.setConfirmedSequence(Math.max(0, nextSequence[producer] + 2 - random.nextInt(12)));
+        }
         nextSequence[producer] += count(section);
         if (random.nextInt(30) == 0) {
             nextSequence[producer] = random.nextInt(20);
@@ -200,6 +211,7 @@ final class RandomEntries {
         policies++;
         if (entries >= boundedFrom) {
             policy.setFeatureLevel(FeatureLevel.BOUNDED_STATE);
+            policy.getRetentionBuilder().setForgetChannelsAfterMs(random.nextInt(3) * 4);
         }
         policy.getPresenceBuilder().setEnabled(random.nextInt(5) > 0).setMembersMax(4);
         policy.getRetentionBuilder()

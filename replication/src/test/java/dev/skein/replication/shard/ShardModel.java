@@ -2,6 +2,7 @@ package dev.skein.replication.shard;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.PublishSection;
@@ -19,12 +20,17 @@ import org.jspecify.annotations.Nullable;
 final class ShardModel {
 
     final Map<String, Channel> channels = new TreeMap<>();
+    int forgotten;
     private final Map<ByteString, Producer> producers = new HashMap<>();
     private final Map<String, Place> ids = new HashMap<>();
     private ShardPolicy policy = ShardPolicy.getDefaultInstance();
     private long time;
     private long shardSerial;
     private long trimBefore;
+    private int floor;
+
+    /** The runs of each entry: their channels and last serials. */
+    private final List<Map<Channel, Integer>> runs = new ArrayList<>();
 
     /** Outcomes as text: a place per message, or the reason of the refusal. */
     List<String> apply(ShardEntry entry) {
@@ -38,12 +44,61 @@ final class ShardModel {
         for (PublishSection section : entry.getSectionsList()) {
             outcomes.add(apply(section));
         }
+        runs.add(new HashMap<>());
         for (Channel channel : channels.values()) {
             endEntry(channel, before.getOrDefault(channel, 0));
+        }
+        if (isBounded()) {
+            cleanUp(entry);
+            return outcomes;
         }
         trimBefore = Math.max(trimBefore, Math.min(entry.getTrimBeforeMs(), time));
         channels.values().forEach(channel -> channel.trimOlderThan(trimBefore));
         return outcomes;
+    }
+
+    private boolean isBounded() {
+        return policy.getFeatureLevel() >= FeatureLevel.BOUNDED_STATE;
+    }
+
+    private void cleanUp(ShardEntry entry) {
+        long budget = entry.hasCleanup() ? entry.getCleanup().getBudget() : Long.MAX_VALUE;
+        trimOlderThan(Math.min(entry.getTrimBeforeMs(), time), budget);
+        for (String name : entry.getCleanup().getTrimChannelsList()) {
+            budget -= trimSurplus(channel(name), budget);
+        }
+        long idle = policy.getRetention().getForgetChannelsAfterMs();
+        for (String name : entry.getCleanup().getForgetChannelsList()) {
+            Channel channel = channel(name);
+            if (idle > 0 && channel.known && channel.runEnds.isEmpty() && time - channel.lastTime >= idle) {
+                channel.known = false;
+                floor = Math.max(floor, channel.all.size());
+                forgotten++;
+            }
+        }
+        channels.values().forEach(this::raiseToFloor);
+    }
+
+    private void trimOlderThan(long before, long budget) {
+        long left = budget;
+        for (int i = 0; i < runs.size() && left > 0; i++) {
+            for (Map.Entry<Channel, Integer> run : runs.get(i).entrySet()) {
+                Channel channel = run.getKey();
+                int end = run.getValue();
+                if (end >= channel.first && channel.all.get(end - 1).place().time() < before) {
+                    channel.dropRun();
+                    left--;
+                }
+            }
+        }
+    }
+
+    /** An unknown channel looks as if it had lost all serials up to the floor. */
+    private void raiseToFloor(Channel channel) {
+        while (!channel.known && channel.all.size() < floor) {
+            channel.all.add(new Message(new Place(0, 0, 0, false), ByteString.EMPTY));
+            channel.first++;
+        }
     }
 
     private String apply(PublishSection section) {
@@ -61,7 +116,7 @@ final class ShardModel {
         if (first > last + 1) {
             return "SEQUENCE_GAP " + (last + 1);
         }
-        if (first + Limits.PRODUCER_SEQUENCES_REMEMBERED <= last) {
+        if (first + Limits.PRODUCER_SEQUENCES_REMEMBERED <= last || producer != null && first <= producer.confirmed) {
             return "SEQUENCE_TOO_OLD";
         }
         List<Place> seen = new ArrayList<>();
@@ -111,6 +166,11 @@ final class ShardModel {
                     section.getFirstSequence() + from,
                     items.size() - from));
         }
+        long confirmed = isBounded() ? Math.min(section.getConfirmedSequence(), section.getFirstSequence() - 1) : 0;
+        for (Seen seen : producer.seen) {
+            long end = seen.sectionFirst + seen.sectionCount - 1;
+            producer.confirmed = Math.max(producer.confirmed, end <= confirmed ? end : 0);
+        }
     }
 
     /** Adds the places of the messages from {@code from} on, or none of them. */
@@ -126,7 +186,8 @@ final class ShardModel {
                 return "MESSAGE_ID_CONFLICT";
             }
             int last = channel(fresh.get(0)).all.size();
-            if (section.hasExpectedLastSerial() && section.getExpectedLastSerial() != last) {
+            boolean isNew = section.getExpectedLastSerial() == 0 && !channel(fresh.get(0)).known;
+            if (section.hasExpectedLastSerial() && section.getExpectedLastSerial() != last && !isNew) {
                 return "CONDITION_FAILED " + last;
             }
         }
@@ -137,7 +198,13 @@ final class ShardModel {
     }
 
     private Channel channel(Item item) {
-        return channels.computeIfAbsent(item.channel, name -> new Channel());
+        return channel(item.channel);
+    }
+
+    private Channel channel(String name) {
+        Channel channel = channels.computeIfAbsent(name, unknown -> new Channel());
+        raiseToFloor(channel);
+        return channel;
     }
 
     private Place take(Item item) {
@@ -148,6 +215,8 @@ final class ShardModel {
         Channel channel = channel(item);
         Place place = new Place(channel.all.size() + 1, ++shardSerial, time, false);
         channel.all.add(new Message(place, item.body));
+        channel.known = true;
+        channel.lastTime = time;
         if (!id(item.body).isEmpty() && policy.getDedupWindowMs() > 0) {
             ids.put(item.channel + " " + id(item.body), place);
         }
@@ -175,21 +244,28 @@ final class ShardModel {
 
     /** The entry's messages are one run; whole runs go while enough stays. */
     private void endEntry(Channel channel, int before) {
-        if (channel.all.size() == before) {
+        if (channel.all.size() == before || !channel.known) {
             return;
         }
         channel.runEnds.add(channel.all.size());
+        runs.get(runs.size() - 1).put(channel, channel.all.size());
+        trimSurplus(channel, Long.MAX_VALUE);
+    }
+
+    private long trimSurplus(Channel channel, long budget) {
+        long dropped = 0;
         long max = policy.getRetention().getMessagesPerChannel();
         long maxBytes = policy.getRetention().getBytesPerChannel();
-        while (!channel.runEnds.isEmpty()) {
+        for (; dropped < budget && !channel.runEnds.isEmpty(); dropped++) {
             int end = channel.runEnds.get(0);
             boolean surplus =
                     max > 0 && channel.all.size() - end >= max || maxBytes > 0 && channel.bytesAfter(end) >= maxBytes;
             if (!surplus) {
-                return;
+                break;
             }
             channel.dropRun();
         }
+        return dropped;
     }
 
     private static String id(ByteString body) {
@@ -235,6 +311,7 @@ final class ShardModel {
 
     private static final class Producer {
         final List<Seen> seen = new ArrayList<>();
+        long confirmed;
     }
 
     /** A channel with all it ever got. */
@@ -242,6 +319,8 @@ final class ShardModel {
         final List<Message> all = new ArrayList<>();
         final List<Integer> runEnds = new ArrayList<>();
         int first = 1;
+        boolean known;
+        long lastTime;
 
         void dropRun() {
             first = runEnds.remove(0) + 1;

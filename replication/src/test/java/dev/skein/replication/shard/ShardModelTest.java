@@ -46,9 +46,23 @@ final class ShardModelTest {
         }
     }
 
+    @Test
+    void agreesWithTheModelAtLevelTwoAndAcrossTheSwitch() {
+        int schedules = SCHEDULES / 3;
+        for (long seed = 0; seed < schedules; seed++) {
+            run(seed, ENTRIES, new RandomEntries(seed, seed % 2 == 0 ? 1 : ENTRIES / 3));
+        }
+        for (String kind : List.of("duplicate", "SEQUENCE_TOO_OLD", "CONDITION_FAILED", "forgotten")) {
+            assertTrue(kinds.getOrDefault(kind, 0) > schedules / 10, kind + " is rare: " + kinds);
+        }
+    }
+
     /** Compares so many entries of a schedule. */
     void run(long seed, int count) {
-        RandomEntries entries = new RandomEntries(seed);
+        run(seed, count, new RandomEntries(seed));
+    }
+
+    private void run(long seed, int count, RandomEntries entries) {
         TreeMap<Long, ByteString> log = new TreeMap<>();
         TestShard shard = new TestShard(new InMemoryShardStore(), log);
         ShardModel model = new ShardModel();
@@ -60,6 +74,7 @@ final class ShardModelTest {
                     shard.applyLogged(index).stream().map(this::text).toList();
             assertEquals(expected, found, "seed " + seed + " entry " + index + ": " + entry);
         }
+        kinds.merge("forgotten", model.forgotten, Integer::sum);
         model.channels.forEach((name, channel) -> compare(shard, name, channel, "seed " + seed + " " + name));
     }
 

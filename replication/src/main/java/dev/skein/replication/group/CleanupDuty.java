@@ -1,0 +1,120 @@
+package dev.skein.replication.group;
+
+import dev.skein.core.FeatureLevel;
+import dev.skein.proto.replication.v1.Cleanup;
+import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.replication.shard.ChannelBacklog;
+import dev.skein.replication.shard.ShardMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * A leader's timer for expired state: old messages, channels over their limits, idle channels, message ids and silent
+ * producers. It proposes rounds of entries with a budget each, one round at a time, and nothing while nothing is due.
+ * One for each leadership, owned by the host's thread.
+ */
+final class CleanupDuty {
+
+    /** Runs or rows per entry and kind of work: publishes behind the entry wait for some milliseconds. */
+    static final int BUDGET = 4_096;
+
+    /** Half of the entries that may be in flight, so that publishes go on. */
+    private static final int ROUND_ENTRIES_MAX = 16;
+
+    /** Expiry is checked this often, and at every tick while the last round left work over. */
+    private static final long PAUSE_MILLIS = 5_000;
+
+    /** A round has one more entry for each such time that work is overdue. */
+    private static final long OVERDUE_MILLIS_PER_ENTRY = 2_000;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final ShardMachine machine;
+    private final Proposer proposer;
+    private final ChannelBacklog backlog;
+
+    /** Log time of the last check for expiry. */
+    private long checkedMillis;
+
+    private boolean expiryProposed;
+    private int channelEntries;
+
+    CleanupDuty(ShardMachine machine, Proposer proposer) {
+        this.machine = machine;
+        this.proposer = proposer;
+        this.backlog = new ChannelBacklog(machine.housekeeping());
+    }
+
+    void tick() {
+        OptionalLong stamp = proposer.cleanupTime();
+        if (stamp.isEmpty()) {
+            return;
+        }
+        long now = stamp.getAsLong();
+        boolean bounded = machine.featureLevel() >= FeatureLevel.BOUNDED_STATE;
+        ChannelBacklog.Due due = bounded ? backlog.step(machine.policy(), now) : ChannelBacklog.Due.NOTHING;
+        channelEntries = due.trim().isEmpty() ? 0 : Math.max(1, Math.min(2 * channelEntries, ROUND_ENTRIES_MAX));
+        int expiryEntries = expiryEntries(now);
+        int entries = Math.max(Math.max(channelEntries, expiryEntries), due.isEmpty() ? 0 : 1);
+
+        List<ShardEntry> round = new ArrayList<>();
+        for (int i = 0; i < entries; i++) {
+            ShardEntry.Builder entry = ShardEntry.newBuilder().setTimeMs(now);
+            if (i < expiryEntries && ageMillis() > 0 && ageMillis() < now) {
+                entry.setTrimBeforeMs(now - ageMillis());
+            }
+            if (bounded) {
+                entry.setCleanup(cleanup(due, i, entries));
+            }
+            round.add(entry.build());
+        }
+        proposer.proposeCleanup(round);
+    }
+
+    /** Entries that expired messages, ids and producers need now. */
+    private int expiryEntries(long now) {
+        boolean paused = now - checkedMillis < PAUSE_MILLIS;
+        if (paused && !expiryProposed) {
+            return 0;
+        }
+        long since = expiredSince();
+        boolean leftOver = expiryProposed && since <= checkedMillis;
+        expiryProposed = leftOver || (!paused && since <= now);
+        if (expiryProposed || !paused) {
+            checkedMillis = now;
+        }
+        if (!leftOver) {
+            return expiryProposed ? 1 : 0;
+        }
+        return (int) Math.min(ROUND_ENTRIES_MAX, 1 + (now - since) / OVERDUE_MILLIS_PER_ENTRY);
+    }
+
+    /** The log time at which the oldest expired state became due. Ids and producers are left to traffic at first. */
+    private long expiredSince() {
+        long rows = later(machine.housekeeping().nextExpiryMillis(), PAUSE_MILLIS);
+        long oldest = ageMillis() > 0 ? machine.oldestRetainedMillis().orElse(NEVER) : NEVER;
+        return Math.min(rows, later(later(oldest, 1), Math.max(0, ageMillis())));
+    }
+
+    private long ageMillis() {
+        return machine.policy().getRetention().getAgeMs();
+    }
+
+    private static long later(long time, long millis) {
+        return time > NEVER - millis ? NEVER : time + millis;
+    }
+
+    /** One entry's share of the channels. If there are fewer to trim than entries, they are named repeatedly. */
+    private static Cleanup cleanup(ChannelBacklog.Due due, int entry, int entries) {
+        Cleanup.Builder cleanup = Cleanup.newBuilder().setBudget(BUDGET);
+        List<String> trim = due.trim();
+        for (int i = trim.isEmpty() ? 0 : entry % trim.size(); i < trim.size(); i += entries) {
+            cleanup.addTrimChannels(trim.get(i));
+        }
+        for (int i = entry; i < due.forget().size(); i += entries) {
+            cleanup.addForgetChannels(due.forget().get(i));
+        }
+        return cleanup.build();
+    }
+}

@@ -1,0 +1,153 @@
+package dev.skein.replication.group;
+
+import static dev.skein.core.FeatureLevel.BOUNDED_STATE;
+import static dev.skein.core.FeatureLevel.INITIAL;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import dev.skein.core.Limits;
+import dev.skein.proto.admin.v1.Retention;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.proto.replication.v1.SectionChannel;
+import dev.skein.replication.ChannelExtent;
+import dev.skein.replication.store.InMemoryShardStore;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A shard without traffic is cleaned up by its leader's timer. */
+final class CleanupDutyTest {
+
+    private static final String ROOM = "default:room";
+
+    private final LedShard shard = new LedShard(new InMemoryShardStore());
+
+    @AfterEach
+    void close() {
+        shard.close();
+    }
+
+    @Test
+    void aLowerCountTakesEffectWithoutTrafficAndFreesTheEntries() {
+        shard.policy(BOUNDED_STATE, Retention.newBuilder());
+        publish(3 * CleanupDuty.BUDGET);
+
+        shard.policy(BOUNDED_STATE, Retention.newBuilder().setMessagesPerChannel(1));
+        shard.run(1_000);
+
+        assertEquals(1, retained(ROOM));
+        assertEquals(1, shard.rows().get('E'));
+        assertProposesNothing();
+    }
+
+    @Test
+    void aNewLeaderFindsMoreChannelsOverTheLimitThanItsBacklogHolds() {
+        shard.policy(BOUNDED_STATE, Retention.newBuilder());
+        for (int round = 0; round < 3; round++) {
+            for (int part = 0; part < 5; part++) {
+                PublishSection.Builder section = PublishSection.newBuilder();
+                for (int i = 0; i < 1_000; i++) {
+                    section.addChannels(messages("default:c" + (part * 1_000 + i), 1));
+                }
+                shard.publish(section);
+            }
+        }
+        shard.policy(BOUNDED_STATE, Retention.newBuilder().setBytesPerChannel(1));
+
+        shard.restart();
+        shard.run(2_000);
+
+        assertEquals(10_000, shard.machine.trimmedRuns());
+        assertEquals(5, shard.rows().get('E'));
+        assertProposesNothing();
+    }
+
+    @Test
+    void whatOnePublishLeavesOverIsTrimmedByTheTimer() {
+        shard.policy(BOUNDED_STATE, Retention.newBuilder().setMessagesPerChannel(500));
+        publish(500);
+        shard.run(1_000);
+
+        shard.publish(PublishSection.newBuilder().addChannels(messages(ROOM, 500)));
+        shard.run(1_000);
+
+        assertEquals(500, retained(ROOM));
+    }
+
+    @Test
+    void aRunThatCannotBeSplitIsNoWork() {
+        shard.policy(BOUNDED_STATE, Retention.newBuilder().setMessagesPerChannel(1));
+        shard.publish(PublishSection.newBuilder().addChannels(messages(ROOM, 5)));
+
+        assertProposesNothing();
+    }
+
+    @Test
+    void aBacklogOfOldMessagesGoesAtBothLevels() {
+        for (int level : new int[] {INITIAL, BOUNDED_STATE}) {
+            shard.policy(level, Retention.newBuilder());
+            publish(3 * CleanupDuty.BUDGET);
+            shard.skip(Duration.ofHours(1).toMillis());
+
+            shard.policy(level, Retention.newBuilder().setAgeMs(60_000));
+            shard.run(2_000);
+
+            assertEquals(0, retained(ROOM), "level " + level);
+            assertProposesNothing();
+        }
+    }
+
+    @Test
+    void expiredIdsAndSilentProducersLeaveAQuietShardAtBothLevels() {
+        for (int level : new int[] {INITIAL, BOUNDED_STATE}) {
+            shard.policy(level, Retention.newBuilder().setAgeMs(60_000));
+            for (int i = 0; i < 200; i++) {
+                MessageBody body =
+                        MessageBody.newBuilder().setMessageId("id" + i).build();
+                shard.publish(PublishSection.newBuilder()
+                        .setProducer(ByteString.copyFrom(ByteBuffer.allocate(16).putInt(0, i)))
+                        .setFirstSequence(1)
+                        .addChannels(messages(ROOM, 0).addMessages(body.toByteString())));
+            }
+            shard.restart();
+            shard.skip(Limits.PRODUCER_IDLE_MS_MAX);
+            shard.run(15_000);
+
+            assertEquals(Map.of('H', 1, 'M', 1), shard.rows(), "level " + level);
+            assertProposesNothing();
+        }
+    }
+
+    private void assertProposesNothing() {
+        long index = shard.machine.appliedIndex();
+        shard.run(20_000);
+        shard.restart();
+        shard.run(20_000);
+        assertEquals(index, shard.machine.appliedIndex());
+    }
+
+    private void publish(int entries) {
+        for (int i = 0; i < entries; i++) {
+            shard.publish(PublishSection.newBuilder().addChannels(messages(ROOM, 1)));
+        }
+    }
+
+    private long retained(String channel) {
+        ChannelExtent extent = shard.machine.extent(channel);
+        return extent.lastSerial() - extent.firstSerial() + 1;
+    }
+
+    private static SectionChannel.Builder messages(String channel, int count) {
+        SectionChannel.Builder part = SectionChannel.newBuilder().setChannel(channel);
+        for (int i = 0; i < count; i++) {
+            part.addMessages(MessageBody.newBuilder()
+                    .setPayload(ByteString.copyFromUtf8("hello"))
+                    .build()
+                    .toByteString());
+        }
+        return part;
+    }
+}
