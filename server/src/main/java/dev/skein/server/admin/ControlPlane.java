@@ -1,7 +1,9 @@
 package dev.skein.server.admin;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.error.v1.RetryClass;
@@ -11,6 +13,7 @@ import dev.skein.proto.node.v1.ProposeControlResponse;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.wire.Errors;
 import io.grpc.ManagedChannel;
@@ -73,12 +76,26 @@ public final class ControlPlane {
      * @return completes when this node knows the state with the change in it; fails with {@link ReplicationException}
      */
     public CompletableFuture<Void> propose(ControlCommand.Builder command) {
+        try {
+            requireLevel(command);
+        } catch (ReplicationException refused) {
+            return CompletableFuture.failedFuture(refused);
+        }
         ControlCommand complete = command.setCommandId(random.nextLong())
                 .setTimeMs(time.wallMillis())
                 .build();
         Attempt attempt = new Attempt(complete, time.nanoTime() + PATIENCE.toNanos());
         attempt.start(Optional.empty());
         return attempt.done.thenCompose(version -> watch.reached(version).orTimeout(5, TimeUnit.SECONDS));
+    }
+
+    private void requireLevel(ControlCommand.Builder command) {
+        Retention retention = command.hasCreateNamespace()
+                ? command.getCreateNamespace().getRetention()
+                : command.getAlterNamespace().getRetention();
+        if (retention.getForgetChannelsAfterMs() != 0) {
+            FeatureGate.require(replication.control(), FeatureLevel.BOUNDED_STATE, "forgetting idle channels");
+        }
     }
 
     /** Whether this node leads the control group. */

@@ -157,6 +157,11 @@ final class SessionChannels implements Outlet {
     }
 
     @Override
+    public void unused(Subscription subscription, long epoch, long first, long last) {
+        // The protocol can report a gap only by ending the subscription, which would lose the next message.
+    }
+
+    @Override
     public void wantsToSend(Subscription subscription) {
         pump.add(subscription);
     }

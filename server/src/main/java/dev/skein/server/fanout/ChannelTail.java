@@ -101,6 +101,7 @@ final class ChannelTail {
 
     private void unfollow() {
         generation++;
+        ring.interrupted();
         source = null;
         if (follow != null) {
             follow.close();

@@ -30,6 +30,11 @@ public interface Outlet {
     /** Serials that will never come; 0 and 0 when the history was broken and goes on in a new epoch. */
     void gap(Subscription subscription, long epoch, long first, long last, GapCause cause);
 
+    /** A retention gap in which no message ever was: the client has missed nothing. */
+    default void unused(Subscription subscription, long epoch, long first, long last) {
+        gap(subscription, epoch, first, last, GapCause.GAP_CAUSE_RETENTION);
+    }
+
     /** The subscription could send; the session pumps it in turn with the others. */
     void wantsToSend(Subscription subscription);
 

@@ -324,7 +324,11 @@ public final class Subscription {
         if (last < next || first > next) {
             return;
         }
-        outlet.gap(this, epoch, next, last, cause);
+        if (cause == GapCause.GAP_CAUSE_RETENTION && tail.ring().wereUnused(next, last)) {
+            outlet.unused(this, epoch, next, last);
+        } else {
+            outlet.gap(this, epoch, next, last, cause);
+        }
         next = last + 1;
         tellCaughtUp();
     }

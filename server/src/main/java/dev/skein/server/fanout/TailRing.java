@@ -46,6 +46,13 @@ final class TailRing {
     /** A source has come after another and has shown nothing new yet. */
     private boolean repeating;
 
+    /** The source has started and misses nothing, so a hole means that the channel's serials jumped. */
+    private boolean exact;
+
+    // The last such jump: no message ever had a serial in this range.
+    private long unusedFrom;
+    private long unusedTo = -1;
+
     /** Nothing in the ring expires before this. */
     private long soonestExpiry = Long.MAX_VALUE;
 
@@ -66,6 +73,17 @@ final class TailRing {
         }
         epoch = extent.epoch() == 0 ? epoch : extent.epoch();
         repeating = true;
+        exact = true;
+    }
+
+    /** The source is gone; messages may be missed until the next one has started. */
+    synchronized void interrupted() {
+        exact = false;
+    }
+
+    /** Whether the channel was seen to jump over these serials, as it does after its shard has forgotten channels. */
+    synchronized boolean wereUnused(long first, long last) {
+        return unusedFrom <= first && last <= unusedTo;
     }
 
     /** New messages. What the ring has already is dropped; what leaves a hole empties it first. */
@@ -190,6 +208,10 @@ final class TailRing {
         repeating = false;
         long before = each.ephemeral() ? each.serial() : each.serial() - 1;
         if (before > lastSerial) {
+            if (exact) {
+                unusedFrom = lastSerial == unusedTo ? unusedFrom : lastSerial + 1;
+                unusedTo = before;
+            }
             restart(batchEpoch, before);
         }
         entries.add(each);

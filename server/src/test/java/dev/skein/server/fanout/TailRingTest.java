@@ -126,6 +126,20 @@ class TailRingTest {
     }
 
     @Test
+    void onlyAHoleWithinOneSourceProvesThatSerialsWereUnused() {
+        started(1, 2);
+        append(1, 8);
+        assertTrue(ring.wereUnused(3, 7));
+        assertFalse(ring.wereUnused(2, 7));
+
+        ring.interrupted();
+        append(1, 12);
+        started(1, 20);
+        assertFalse(ring.wereUnused(9, 11));
+        assertFalse(ring.wereUnused(13, 20));
+    }
+
+    @Test
     void aHoleEmptiesItAndReadersAtTheEndNotice() {
         started(1, 0);
         append(1, 1, 2);

@@ -1,0 +1,102 @@
+package dev.skein.server;
+
+import static dev.skein.core.testing.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.AlterNamespaceRequest;
+import dev.skein.proto.admin.v1.Retention;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Retention on real nodes without traffic, as a client of the gateway sees it. */
+@Timeout(180)
+class RetentionIT {
+
+    private static final String EDGE = "  edge: {listen: \"127.0.0.1:0\"}\n";
+    private static final String ROOM = "{\"channel\":\"room\",\"limit\":100}";
+    private static final String INBOX = "{\"channel\":\"inbox\"}";
+
+    @TempDir
+    private Path directory;
+
+    private List<SkeinServer> nodes = List.of();
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(SkeinServer::closeAtOnce);
+    }
+
+    @Test
+    void afterTheUpgradeAQuietNamespaceIsTrimmedAndItsChannelsAreForgotten() {
+        TestNodes recipe = new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap");
+        Retention.Builder forgetting = Retention.newBuilder().setAgeMs(1).setForgetChannelsAfterMs(1);
+        nodes = recipe.withNodeOptions(EDGE + "  featureLevelMax: 1\n").startAll();
+        try (EdgeClient client = client()) {
+            for (int i = 0; i < 20; i++) {
+                publish(client, "room");
+            }
+        }
+        StatusRuntimeException refused = assertThrows(StatusRuntimeException.class, () -> alter(forgetting));
+        assertTrue(refused.getMessage().contains("2 for forgetting idle channels"), refused::getMessage);
+        stop();
+
+        nodes = recipe.withNodeOptions(EDGE).startAll();
+        try (EdgeClient client = client()) {
+            alter(Retention.newBuilder().setMessagesPerChannel(1));
+            eventually(
+                    "one message is left",
+                    () -> client.ask("history", ROOM)
+                                    .at("/history/publications")
+                                    .size()
+                            == 1);
+            assertTrue(client.ask("subscribe", INBOX).has("subscribe"));
+
+            alter(forgetting);
+            eventually(
+                    "the floor has risen",
+                    () -> client.ask("history", INBOX).at("/history/offset").asLong() == 20);
+            alter(Retention.newBuilder());
+            publish(client, "inbox");
+
+            assertEquals(21, client.publication().path("offset").asLong(), "the subscription has gone on");
+        }
+    }
+
+    private EdgeClient client() {
+        return EdgeClient.connected(nodes.get(0).edgeAddress().orElseThrow());
+    }
+
+    private static void publish(EdgeClient client, String channel) {
+        JsonNode answer = client.ask("publish", "{\"channel\":\"" + channel + "\",\"data\":1}");
+        assertTrue(answer.has("publish"), answer::toString);
+    }
+
+    private void alter(Retention.Builder retention) {
+        ManagedChannel channel = NettyChannelBuilder.forTarget(nodes.get(0).clientAddress())
+                .usePlaintext()
+                .build();
+        try {
+            var unused = AdminGrpc.newBlockingStub(channel)
+                    .withWaitForReady()
+                    .withDeadlineAfter(30, TimeUnit.SECONDS)
+                    .alterNamespace(AlterNamespaceRequest.newBuilder()
+                            .setName("default")
+                            .setRetention(retention)
+                            .build());
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+}
