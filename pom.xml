@@ -28,6 +28,7 @@
     <module>cli</module>
     <module>system-tests</module>
     <module>benchmarks</module>
+    <module>compatibility</module>
   </modules>
 
   <properties>

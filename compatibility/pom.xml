@@ -1,0 +1,22 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.skein</groupId>
+    <artifactId>skein-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>skein-compatibility</artifactId>
+  <name>Skein :: compatibility</name>
+
+  <dependencies>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-system-tests</artifactId></dependency>
+    <dependency>
+      <groupId>dev.skein</groupId>
+      <artifactId>skein-benchmarks</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+  </dependencies>
+</project>

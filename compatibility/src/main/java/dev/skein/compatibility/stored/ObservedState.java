@@ -1,0 +1,185 @@
+package dev.skein.compatibility.stored;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import dev.skein.proto.admin.v1.ApiKey;
+import dev.skein.proto.admin.v1.ChannelSummary;
+import dev.skein.proto.admin.v1.ListChannelsRequest;
+import dev.skein.proto.admin.v1.ListKeysRequest;
+import dev.skein.proto.admin.v1.ListKeysResponse;
+import dev.skein.proto.admin.v1.ListNamespacesRequest;
+import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.TokenRevocation;
+import dev.skein.proto.client.v1.ChannelMember;
+import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.client.v1.HistoryRequest;
+import dev.skein.proto.client.v1.HistoryResponse;
+import dev.skein.proto.client.v1.ListMembersRequest;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.MessagingGrpc;
+import dev.skein.proto.client.v1.PresenceGrpc;
+import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.wire.Errors;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32;
+
+/**
+ * Everything that clients can read from a node, one fact a line. Fixtures store these lines, so a line's format never
+ * changes. A new feature adds lines of a new kind, and only for data that uses the feature.
+ */
+final class ObservedState {
+    private static final int PAGE_MESSAGES = 40;
+
+    private final FixtureNode node;
+    private final Collection<String> lines = new TreeSet<>();
+
+    private ObservedState(FixtureNode node) {
+        this.node = node;
+    }
+
+    /** Returns sorted lines. Every one of {@code apiKeys} is tried on a channel of every namespace. */
+    static List<String> of(FixtureNode node, List<String> apiKeys) {
+        ObservedState state = new ObservedState(node);
+        state.add("cluster", node.status().getClusterId());
+        for (Namespace namespace : node.admin()
+                .listNamespaces(ListNamespacesRequest.getDefaultInstance())
+                .getNamespacesList()) {
+            state.namespace(namespace);
+            apiKeys.forEach(key -> state.access(key, namespace.getSpec().getName() + ":lobby"));
+        }
+        state.keys();
+        return List.copyOf(state.lines);
+    }
+
+    static List<String> channels(FixtureNode node, NamespaceSpec namespace) {
+        List<String> channels = new ArrayList<>();
+        for (int shard = 0; shard < namespace.getShards(); shard++) {
+            ListChannelsRequest request = ListChannelsRequest.newBuilder()
+                    .setNamespace(namespace.getName())
+                    .setShard(shard)
+                    .build();
+            node.admin().listChannels(request).getChannelsList().stream()
+                    .map(ChannelSummary::getChannel)
+                    .forEach(channels::add);
+        }
+        return channels;
+    }
+
+    static String reason(StatusRuntimeException refusal) {
+        var error = Errors.fromThrowable(refusal);
+        return error == null ? refusal.toString() : error.getReason().name();
+    }
+
+    private void namespace(Namespace namespace) {
+        NamespaceSpec spec = namespace.getSpec();
+        String name = spec.getName();
+        var retention = spec.getRetention();
+        add("namespace", name, namespace.getEpoch(), spec.getShards(), spec.getSurvivalGoal(), spec.getHomeRegion());
+        add("limits", name, spec.getFsync(), spec.getDedupWindowMs(), spec.getMessageBytesMax());
+        add("retention", name, retention.getAgeMs(), retention.getBytesPerChannel(), retention.getMessagesPerChannel());
+        add(
+                "presence",
+                name,
+                spec.getPresence().getEnabled(),
+                spec.getPresence().getLeaseMs());
+        for (String channel : channels(node, spec)) {
+            history(channel);
+            if (spec.getPresence().getEnabled()) {
+                members(channel);
+            }
+        }
+    }
+
+    private void history(String channel) {
+        HistoryRequest.Builder request =
+                HistoryRequest.newBuilder().setChannel(channel).setLimit(PAGE_MESSAGES);
+        for (long from = 1; from != 0; ) {
+            HistoryResponse page =
+                    node.messaging().history(request.setFromSerial(from).build());
+            add("channel", channel, page.getEpoch(), page.getFirstSerial(), page.getLastSerial());
+            page.getMessagesList().forEach(message -> message(channel, message));
+            for (HistoryGap gap : page.getGapsList()) {
+                add("gap", channel, gap.getFirstSerial(), gap.getLastSerial(), gap.getCause());
+            }
+            from = page.getNextSerial();
+        }
+    }
+
+    private void message(String channel, StoredMessage message) {
+        MessageBody body = message.getBody();
+        add(
+                "message",
+                channel,
+                message.getSerial(),
+                "shardSerial=" + message.getShardSerial(),
+                "time=" + message.getTimeMs(),
+                "producer=" + HexFormat.of().formatHex(message.getProducer().toByteArray()),
+                "sequence=" + message.getSequence(),
+                "id=" + body.getMessageId(),
+                "ttl=" + body.getTtlMs(),
+                body.getHeadersList().stream()
+                        .map(header -> header.getKey() + "=" + text(header.getValue()))
+                        .toList(),
+                text(body.getPayload()));
+    }
+
+    private void members(String channel) {
+        ListMembersRequest request =
+                ListMembersRequest.newBuilder().setChannel(channel).build();
+        for (ChannelMember member : PresenceGrpc.newBlockingStub(node.channel())
+                .listMembers(request)
+                .getMembersList()) {
+            add("member", channel, member.getClient(), member.getUser(), text(member.getData()));
+        }
+    }
+
+    private void keys() {
+        ListKeysResponse response = node.admin().listKeys(ListKeysRequest.getDefaultInstance());
+        for (ApiKey key : response.getKeysList()) {
+            add("key", key.getId(), key.getLabel(), key.getCreatedMs(), key.getExpiresMs());
+            add(
+                    "quota",
+                    key.getId(),
+                    key.getQuota().getMessagesPerSecond(),
+                    key.getQuota().getStreams());
+            key.getCapabilitiesList()
+                    .forEach(each -> add("capability", key.getId(), each.getChannels(), each.getPermissionsList()));
+        }
+        for (TokenRevocation each : response.getRevocationsList()) {
+            add("revocation", each.getTokenId(), each.getSubject(), each.getBeforeMs(), each.getUntilMs());
+        }
+    }
+
+    private void access(String apiKey, String channel) {
+        String outcome = "allowed";
+        try {
+            MessagingGrpc.newBlockingStub(node.channel(apiKey))
+                    .history(HistoryRequest.newBuilder().setChannel(channel).build());
+        } catch (StatusRuntimeException refused) {
+            outcome = reason(refused);
+        }
+        add("access", apiKey.substring(0, apiKey.indexOf('.')), channel, outcome);
+    }
+
+    private void add(Object... words) {
+        lines.add(Arrays.stream(words).map(String::valueOf).collect(Collectors.joining(" ")));
+    }
+
+    /** Short values in full; long ones by length and checksum. */
+    private static String text(ByteString value) {
+        if (value.size() <= 100) {
+            return '"' + TextFormat.escapeBytes(value) + '"';
+        }
+        CRC32 checksum = new CRC32();
+        checksum.update(value.asReadOnlyByteBuffer());
+        return value.size() + " bytes, crc32 " + Long.toHexString(checksum.getValue());
+    }
+}

@@ -1,0 +1,220 @@
+package dev.skein.compatibility.stored;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static dev.skein.compatibility.stored.FixtureTraffic.section;
+import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.compatibility.stored.Fixture.Published;
+import dev.skein.core.FileTree;
+import dev.skein.proto.admin.v1.NamespaceStatus;
+import dev.skein.proto.admin.v1.ReplicaStatus;
+import dev.skein.proto.admin.v1.ShardStatus;
+import dev.skein.proto.admin.v1.StatusRequest;
+import dev.skein.proto.admin.v1.StatusResponse;
+import dev.skein.proto.client.v1.ChannelMessages;
+import dev.skein.proto.client.v1.HistoryRequest;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.Receipt;
+import dev.skein.proto.client.v1.Section;
+import dev.skein.proto.client.v1.StoredMessage;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Nodes of this build open the data directories of every release, and return what that release returned. */
+class StoredDataIT {
+
+    @TempDir
+    Path directory;
+
+    static List<Path> fixtures() throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("fixtures"))) {
+            return files.sorted().toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("fixtures")
+    void keepsEverythingThroughUpgradeRestartAndRebuild(Path archive) throws IOException {
+        Fixture fixture = Fixture.unpack(archive, directory);
+        try (FixtureCluster cluster = FixtureCluster.start(fixture)) {
+            check("first start", fixture, cluster);
+        }
+        try (FixtureCluster cluster = FixtureCluster.start(fixture)) {
+            check("restart", fixture, cluster);
+            cluster.snapshot();
+        }
+        deleteStore(fixture);
+        try (FixtureCluster cluster = FixtureCluster.start(fixture)) {
+            check("rebuild from new snapshots", fixture, cluster);
+            checkSerialsAndSequencesContinue(fixture, cluster.first());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("fixtures")
+    void rebuildsTheStoreFromTheSnapshotsAndLogOfTheRelease(Path archive) throws IOException {
+        Fixture fixture = Fixture.unpack(archive, directory);
+        for (String step : List.of("rebuild before the upgrade", "rebuild after the upgrade")) {
+            deleteStore(fixture);
+            try (FixtureCluster cluster = FixtureCluster.start(fixture)) {
+                check(step, fixture, cluster);
+            }
+        }
+    }
+
+    private static void deleteStore(Fixture fixture) throws IOException {
+        for (String node : Fixture.NODES) {
+            Path store = fixture.data(node).resolve("store");
+            assertTrue(Files.isDirectory(store), store + " is missing");
+            FileTree.delete(store);
+        }
+    }
+
+    /** The state is read again after the retries, which must not have changed it. */
+    private static void check(String step, Fixture fixture, FixtureCluster cluster) throws IOException {
+        FixtureNode node = cluster.first();
+        checkState(step, fixture, cluster);
+        cluster.awaitFeatureLevel();
+        for (Published published : fixture.publishes()) {
+            if (!published.section().getProducer().isEmpty()) {
+                checkProducerRetry(step, node, published);
+            }
+            checkMessageIds(step, node, published);
+        }
+        checkState(step + ", after retries", fixture, cluster);
+        checkReplicas(step, node);
+    }
+
+    /** A node may lag in keys, members and its list of channels. A wrong history fails at once. */
+    private static void checkState(String step, Fixture fixture, FixtureCluster cluster) throws IOException {
+        List<String> expected = Files.readAllLines(fixture.state());
+        List<String> keys = Files.readAllLines(fixture.keys());
+        List<String> wrongHistory = new ArrayList<>();
+        for (FixtureNode node : cluster.nodes()) {
+            eventually(() -> {
+                List<String> actual = ObservedState.of(node, keys);
+                List<String> unexpected = onlyIn(actual, expected);
+                unexpected.stream()
+                        .filter(line -> line.matches("(channel|gap|message) .*"))
+                        .forEach(wrongHistory::add);
+                assertTrue(
+                        expected.equals(actual) || !wrongHistory.isEmpty(),
+                        () -> step + ": missing " + onlyIn(expected, actual) + ", unexpected " + unexpected);
+            });
+            assertEquals(List.of(), wrongHistory, step + ": lines that are not in state.txt");
+        }
+    }
+
+    /** Two healthy replicas must not hide a third that failed to open its data. */
+    private static void checkReplicas(String step, FixtureNode node) {
+        eventually(() -> {
+            StatusResponse status = node.admin()
+                    .status(StatusRequest.newBuilder().setShards(true).build());
+            status.getNodesList().forEach(each -> assertEquals("", each.getQuarantined(), step));
+            for (NamespaceStatus namespace : status.getNamespacesList()) {
+                for (ShardStatus shard : namespace.getShardStatusList()) {
+                    List<Long> digests = shard.getReplicasList().stream()
+                            .filter(replica -> replica.getFenced().isEmpty())
+                            .map(ReplicaStatus::getDigest)
+                            .toList();
+                    assertEquals(Fixture.NODES.size(), digests.size(), () -> step + ": " + shard);
+                    assertEquals(1, digests.stream().distinct().count(), () -> step + ": " + shard);
+                }
+            }
+        });
+    }
+
+    private static List<String> onlyIn(List<String> these, List<String> others) {
+        return these.stream().filter(line -> !others.contains(line)).toList();
+    }
+
+    private static void checkProducerRetry(String step, FixtureNode node, Published published) {
+        List<Receipt> receipts = published.response().getReceiptsList();
+        if (receipts.isEmpty()) {
+            var refusal = assertThrows(StatusRuntimeException.class, () -> node.publish(published.section()), step);
+            assertEquals("REASON_CONDITION_FAILED", ObservedState.reason(refusal), step);
+        } else {
+            assertEquals(
+                    receipts.stream().map(StoredDataIT::duplicate).toList(),
+                    node.publish(published.section()).getReceiptsList(),
+                    () -> step + ": retry of " + published.section());
+        }
+    }
+
+    private static void checkMessageIds(String step, FixtureNode node, Published published) {
+        Iterator<Receipt> receipts = published.response().getReceiptsList().iterator();
+        for (ChannelMessages messages : published.section().getChannelsList()) {
+            for (int i = 0; i < messages.getMessagesCount() && receipts.hasNext(); i++) {
+                MessageBody body = messages.getMessages(i);
+                Receipt original = receipts.next();
+                if (!body.getMessageId().isEmpty()) {
+                    Section again =
+                            section(messages.getChannel(), body.toBuilder()).build();
+                    assertEquals(
+                            duplicate(original),
+                            node.publish(again).getReceipts(0),
+                            step + ": message id " + body.getMessageId());
+                }
+            }
+        }
+    }
+
+    /** Every producer publishes its next sequence on each of its shards. */
+    private static void checkSerialsAndSequencesContinue(Fixture fixture, FixtureNode node) throws IOException {
+        Map<List<Object>, Section> lastSections = new HashMap<>();
+        Map<String, Long> shardSerials = new HashMap<>();
+        for (Published published : fixture.publishes()) {
+            Section section = published.section();
+            if (!section.getProducer().isEmpty()) {
+                String shard =
+                        FixtureTraffic.shardOf(node, section.getChannels(0).getChannel());
+                lastSections.put(List.of(section.getProducer(), shard), section);
+                published.response().getReceiptsList().stream()
+                        .map(Receipt::getShardSerial)
+                        .forEach(serial -> shardSerials.merge(shard, serial, Math::max));
+            }
+        }
+        for (Section last : lastSections.values()) {
+            String channel = last.getChannels(0).getChannel();
+            StoredMessage before = newest(node, channel);
+            MessageBody.Builder body = MessageBody.newBuilder().setPayload(copyFromUtf8("after the upgrade"));
+            Receipt receipt = node.publish(section(channel, body)
+                            .setProducer(last.getProducer())
+                            .setFirstSequence(last.getFirstSequence() + FixtureTraffic.messageCount(last))
+                            .build())
+                    .getReceipts(0);
+            assertFalse(receipt.getDuplicate(), channel);
+            assertEquals(before.getSerial() + 1, receipt.getSerial(), channel);
+            assertTrue(receipt.getShardSerial() > shardSerials.get(FixtureTraffic.shardOf(node, channel)), channel);
+            assertEquals(body.build(), newest(node, channel).getBody(), channel);
+        }
+    }
+
+    private static StoredMessage newest(FixtureNode node, String channel) {
+        HistoryRequest request = HistoryRequest.newBuilder()
+                .setChannel(channel)
+                .setBackward(true)
+                .setLimit(1)
+                .build();
+        return node.messaging().history(request).getMessages(0);
+    }
+
+    private static Receipt duplicate(Receipt original) {
+        return original.toBuilder().setDuplicate(true).build();
+    }
+}
