@@ -69,6 +69,10 @@
     <protobuf-plugin.version>3.10.2</protobuf-plugin.version>
     <spotless.version>2.46.1</spotless.version>
     <palantir.version>2.74.0</palantir.version>
+    <!-- Newer versions of Error Prone need JDK 21. -->
+    <error-prone.version>2.42.0</error-prone.version>
+    <nullaway.version>0.12.10</nullaway.version>
+    <lint.skip>false</lint.skip>
     <test.jvmArgs>-Xmx512m -XX:+UseSerialGC -Djava.awt.headless=true -Dskein.test.fork=${surefire.forkNumber}</test.jvmArgs>
     <!-- Test classes at a time; two where they wait more than they work. -->
     <test.forks>1</test.forks>
@@ -266,6 +270,48 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <!-- Static checks of new files. The phase follows package, which is all that the scripts run. -->
+            <id>lint</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <skip>${lint.skip}</skip>
+              <target>
+                <property name="root" location="${maven.multiModuleProjectDirectory}"/>
+                <java sourcefile="${root}/compatibility/src/main/java/dev/skein/compatibility/lint/Lint.java"
+                      fork="true" classpathref="maven.plugin.classpath"
+                      outputproperty="lint.findings" resultproperty="lint.status">
+                  <jvmarg value="@${root}/compatibility/lint.options"/>
+                  <arg value="${root}"/>
+                  <arg value="${project.basedir}"/>
+                  <arg pathref="maven.test.classpath"/>
+                </java>
+                <fail message="Static checks failed:${line.separator}${lint.findings}">
+                  <condition><isfailure code="${lint.status}"/></condition>
+                </fail>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+        <dependencies>
+          <dependency>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_core</artifactId>
+            <version>${error-prone.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>com.uber.nullaway</groupId>
+            <artifactId>nullaway</artifactId>
+            <version>${nullaway.version}</version>
+          </dependency>
+        </dependencies>
+      </plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

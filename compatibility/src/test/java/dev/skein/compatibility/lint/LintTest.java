@@ -1,0 +1,42 @@
+package dev.skein.compatibility.lint;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class LintTest {
+    private static final String OLD = "core/src/main/java/a/Log.java";
+    private static final String ELSEWHERE = "server/src/main/java/b/Log.java";
+
+    @Test
+    void aMovedFileStaysExempt() {
+        assertEquals(Set.of(), Lint.newFiles(List.of(OLD), List.of(ELSEWHERE)));
+    }
+
+    @Test
+    void aNewFileWithTheNameOfAnOldOneIsChecked() {
+        assertEquals(Set.of(ELSEWHERE), Lint.newFiles(List.of(OLD), List.of(OLD, ELSEWHERE)));
+    }
+
+    @Test
+    void aDeletedTestFileDoesNotExemptASourceFile() {
+        assertEquals(Set.of(OLD), Lint.newFiles(List.of("core/src/test/java/a/Log.java"), List.of(OLD)));
+    }
+
+    @Test
+    void aPackageInfoMovesOnlyWithItsPackage() {
+        String moved = "server/src/main/java/b/tls/package-info.java";
+        String added = "server/src/main/java/b/backup/package-info.java";
+        List<String> exempt = List.of("core/src/main/java/a/tls/package-info.java");
+        assertEquals(Set.of(added), Lint.newFiles(exempt, List.of(moved, added)));
+    }
+
+    @Test
+    void aMoveWithTwoCandidatesMustBeStated() {
+        List<String> present = List.of(ELSEWHERE, "cli/src/main/java/c/Log.java");
+        assertThrows(IllegalStateException.class, () -> Lint.newFiles(List.of(OLD), present));
+    }
+}
