@@ -1,0 +1,93 @@
+package dev.skein.compatibility.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.SkeinClient;
+import java.io.IOException;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** The fields that {@code skein} prints with {@code --json}, collected by running its commands on a cluster. */
+final class JsonFields {
+    private final ProbedCluster cluster;
+    private final SortedSet<String> fields = new TreeSet<>();
+
+    private JsonFields(ProbedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    static SortedSet<String> of(ProbedCluster cluster) throws IOException {
+        JsonFields json = new JsonFields(cluster);
+        json.messaging();
+        json.administration();
+        json.drain();
+        return json.fields;
+    }
+
+    private void messaging() throws IOException {
+        // The third message makes retention leave a gap.
+        for (int i = 0; i < 3; i++) {
+            run("publish", "chat:a", "hello");
+        }
+        refused("publish --expected-last-serial=1 chat:a hello");
+        refused("publish unknown:a hello");
+        run("history", "--from-serial=1", "chat:a");
+        run("subscribe", "--from-serial=1", "--until-caught-up", "chat:a");
+        run("channels", "chat");
+        run("dump", "chat/0");
+    }
+
+    private void administration() throws IOException {
+        run("namespaces alter", "--presence=true", "chat");
+        run("namespaces list");
+        String key = run("keys create", "--allow=history=chat:*", "--expires-in=1h")
+                .get(0)
+                .path("id")
+                .asText();
+        run("keys list");
+        run("keys revoke", key);
+        run("transfer", "chat/0", "b");
+        run("routes");
+        run("status", "--shards");
+        run("namespaces create", "--shards=1", "other");
+    }
+
+    private void drain() throws IOException {
+        try (SkeinClient client = cluster.client()) {
+            client.blocking().publish("chat:a", OutgoingMessage.of("a session to shed"));
+            run("drain", "a");
+            HttpSurface.awaitMetric(cluster, "skein_shed_sessions_total");
+        }
+    }
+
+    private void refused(String command) {
+        try {
+            cluster.skeinOnce(command);
+        } catch (IllegalStateException expected) {
+            return;
+        }
+        throw new IllegalStateException("skein " + command + ": accepted (expected: refused)");
+    }
+
+    private List<JsonNode> run(String command, String... arguments) throws IOException {
+        try (MappingIterator<JsonNode> values =
+                new ObjectMapper().readerFor(JsonNode.class).readValues(cluster.skein(command, arguments))) {
+            List<JsonNode> printed = values.readAll();
+            printed.forEach(value -> add("skein " + command + ": ", value));
+            return printed;
+        }
+    }
+
+    private void add(String path, JsonNode value) {
+        if (value.isArray()) {
+            value.forEach(item -> add(path + "[]", item));
+        }
+        for (var field : value.properties()) {
+            fields.add(path + "." + field.getKey());
+            add(path + "." + field.getKey(), field.getValue());
+        }
+    }
+}

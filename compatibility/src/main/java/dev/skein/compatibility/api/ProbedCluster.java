@@ -1,0 +1,124 @@
+package dev.skein.compatibility.api;
+
+import static dev.skein.systemtests.cluster.Eventually.eventually;
+
+import dev.skein.cli.SkeinCli;
+import dev.skein.client.ClientTls;
+import dev.skein.client.Credential;
+import dev.skein.client.SkeinClient;
+import dev.skein.server.SkeinServer;
+import dev.skein.server.config.SkeinConfig;
+import dev.skein.systemtests.launch.Ports;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Three real nodes on loopback with every optional part enabled: TLS, access control, the edge and metrics. */
+final class ProbedCluster implements AutoCloseable {
+    private static final String ROOT_KEY = "root.this-secret-opens-only-the-probed-cluster";
+    private static final String CONFIGURATION =
+            """
+            cluster:
+              name: probed
+              timing: lan
+              regions: [us]
+              nodes:
+                - {id: a, region: us, zone: a, peer: "127.0.0.1:%d", client: "127.0.0.1:%d"}
+                - {id: b, region: us, zone: b, peer: "127.0.0.1:%d", client: "127.0.0.1:%d"}
+                - {id: c, region: us, zone: c, peer: "127.0.0.1:%d", client: "127.0.0.1:%d"}
+              namespaces: [{name: chat, shards: 1, retention: {messages: 2}}]
+            node:
+              id: $ID
+              dataDirectory: '$DIR/$ID'
+              logSegmentBytes: 4MiB
+              metrics: "127.0.0.1:0"
+              tls: {certificate: '$DIR/$ID.pem', key: '$DIR/$ID-key.pem', trust: '$DIR/ca.pem'}
+              access: {rootKey: '$DIR/root.key'}
+              edge:
+                listen: "127.0.0.1:0"
+            """;
+    private static final String EDGE_TLS = "    tls: {certificate: '$DIR/$ID.pem', key: '$DIR/$ID-key.pem'}\n";
+
+    private final Path directory;
+    private final List<SkeinServer> servers;
+
+    private ProbedCluster(Path directory, List<SkeinServer> servers) {
+        this.directory = directory;
+        this.servers = servers;
+    }
+
+    /** Only the last node's edge uses TLS. */
+    static ProbedCluster start(Path directory) throws IOException {
+        Files.writeString(directory.resolve("root.key"), ROOT_KEY);
+        cli("certificates --cluster=probed --node=us/a --node=us/b --node=us/c", "--directory=" + directory);
+        String template = CONFIGURATION.formatted(Ports.free(6).toArray());
+        List<CompletableFuture<SkeinServer>> starting = Stream.of("a", "b", "c")
+                .map(id -> (id.equals("c") ? template + EDGE_TLS : template).replace("$ID", id))
+                .map(text -> SkeinConfig.parse(text.replace("$DIR", directory.toString()), "probed.yaml"))
+                .map(config -> CompletableFuture.supplyAsync(
+                        () -> SkeinServer.start(config), task -> new Thread(task, "probed-node").start()))
+                .toList();
+        return new ProbedCluster(
+                directory, starting.stream().map(CompletableFuture::join).toList());
+    }
+
+    List<SkeinServer> servers() {
+        return servers;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    /** A client of the first node. */
+    SkeinClient client() {
+        return SkeinClient.builder()
+                .endpoints(servers.get(0).clientAddress())
+                .followRoutes(false)
+                .tls(new ClientTls(Optional.of(directory.resolve("ca.pem")), Optional.empty(), Optional.empty()))
+                .credential(Credential.apiKey(ROOT_KEY))
+                .build();
+    }
+
+    /** Runs a {@code skein} command with {@code --json} until it succeeds, and returns its output. */
+    String skein(String command, String... more) {
+        StringBuilder output = new StringBuilder();
+        eventually(() -> output.append(skeinOnce(command, more)));
+        return output.toString();
+    }
+
+    /** @throws IllegalStateException when the command fails */
+    String skeinOnce(String command, String... more) {
+        Stream<String> connection = Stream.of(
+                "--json",
+                "--endpoints=" + servers.get(0).clientAddress(),
+                "--tls-trust=" + directory.resolve("ca.pem"),
+                "--api-key=" + ROOT_KEY);
+        return cli(command, Stream.concat(connection, Stream.of(more)).toArray(String[]::new));
+    }
+
+    @Override
+    public void close() {
+        servers.forEach(SkeinServer::closeAtOnce);
+    }
+
+    private static String cli(String words, String... more) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int status = SkeinCli.commandLine()
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(Stream.concat(Stream.of(words.split(" ")), Stream.of(more))
+                        .toArray(String[]::new));
+        if (status != 0) {
+            throw new IllegalStateException("skein " + words + ": exit status " + status + " (expected: 0): " + err);
+        }
+        return out.toString();
+    }
+}
