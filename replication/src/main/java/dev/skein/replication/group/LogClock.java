@@ -14,6 +14,9 @@ final class LogClock {
     /** A lead up to this is ordinary drift: log time waits for the clock instead of slowing down. */
     static final long TOLERANCE_MILLIS = 200;
 
+    /** The mutation shows only after a shard was quiet for longer than this. */
+    private static final long MUTATION_SLACK_MILLIS = 60_000;
+
     private final TimeSource time;
     private final long createdNanos;
     private boolean led;
@@ -32,7 +35,8 @@ final class LogClock {
     void start(long logTimeMillis) {
         lastNanos = time.nanoTime();
         if (Mutation.REPLAY_AS_PRESENT.isOn() && logTimeMillis > 0 && !led) {
-            lagMillis = Math.max(0, time.wallMillis() - logTimeMillis - (lastNanos - createdNanos) / 1_000_000);
+            long assumed = logTimeMillis + (lastNanos - createdNanos) / 1_000_000 + MUTATION_SLACK_MILLIS;
+            lagMillis = Math.max(0, time.wallMillis() - assumed);
         }
         led = true;
         lastMillis = Math.max(logTimeMillis, time.wallMillis() - lagMillis);

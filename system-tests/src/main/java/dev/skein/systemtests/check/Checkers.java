@@ -36,8 +36,15 @@ public final class Checkers {
 
     /** The same, and a verdict for each promise about other operations than publishing and subscribing. */
     public static List<Verdict> checkEverything(History history) {
+        return checkEverything(history, List.of());
+    }
+
+    /** The same, with times in which message times may be wrong. */
+    public static List<Verdict> checkEverything(History history, List<Trouble> clockFaults) {
+        List<Checker> times = List.of(new MessageTimes(clockFaults), new ExpiresOnTime(clockFaults));
         Ledger ledger = Ledger.of(history);
-        return Stream.concat(ALL.stream(), OPERATIONS.stream())
+        return Stream.of(ALL, OPERATIONS, times)
+                .flatMap(List::stream)
                 .map(checker -> checker.check(ledger))
                 .toList();
     }

@@ -109,6 +109,18 @@ public final class Ledger {
         return row == 0 ? null : history.sighting(row - 1);
     }
 
+    /** What the first final source that has the serial shows there. */
+    @Nullable
+    Sighting stored(int channel, long serial) {
+        for (int source = 0; source < sources.size(); source++) {
+            Sighting there = at(source, channel, serial);
+            if (there != null) {
+                return there;
+            }
+        }
+        return null;
+    }
+
     /** The message's number, through its digest where payloads aren't shown; -1 for a message that nobody published. */
     long idOf(Sighting seen) {
         if (seen.id() >= 0) {

@@ -30,7 +30,9 @@ public enum Promise {
             "publishing and delivery come back soon after the faults are over, and stop no longer than allowed"),
     ISOLATED("G8", "C15", "slow clients are told why they are let go, and others don't feel them"),
     QUIET_IN_THE_END("G8", "C16", "every shard is led, no replica is behind or fenced, nothing has leaked"),
-    DAMAGE_REFUSED("G9", "T", "a node with damaged storage refuses it, says why, and is never believed");
+    DAMAGE_REFUSED("G9", "T", "a node with damaged storage refuses it, says why, and is never believed"),
+    MESSAGE_TIMES("G10", "C17", "a message's time lies between its send and its acknowledgement"),
+    EXPIRES_ON_TIME("G10", "C18", "a message is reported as expired only after its time to live has passed");
 
     private final String guarantee;
     private final String rule;
@@ -42,12 +44,12 @@ public enum Promise {
         this.text = text;
     }
 
-    /** G1 to G9. */
+    /** G1 to G10. */
     public String guarantee() {
         return guarantee;
     }
 
-    /** The checker's number, C1 to C16; T for damaged files. */
+    /** The checker's number, C1 to C18; T for damaged files. */
     public String rule() {
         return rule;
     }

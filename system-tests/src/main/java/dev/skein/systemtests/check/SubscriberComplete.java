@@ -6,7 +6,7 @@ import dev.skein.systemtests.history.Source;
 import java.util.BitSet;
 
 /**
- * A full subscriber gets every serial from 1 to the channel's last. Retention is off in a run, so nothing explains a gap. Counts missing
+ * A full subscriber gets every serial from 1 to the channel's last. Retention is off in a run, so only expiry explains a gap. Counts missing
  * serials, gap events and subscriptions that ended.
  */
 final class SubscriberComplete implements Checker {
@@ -37,6 +37,15 @@ final class SubscriberComplete implements Checker {
             }
         }
         ledger.history().sightings(seen -> note(ledger, seen, got));
+        // ExpiresOnTime judges these.
+        ledger.history().marks(mark -> {
+            if (mark.kind() == Mark.Kind.EXPIRED
+                    && ledger.isReasonable(mark.first())
+                    && ledger.isReasonable(mark.last())
+                    && mark.first() <= mark.last()) {
+                got[mark.source()][mark.channel()].set((int) mark.first(), (int) mark.last() + 1);
+            }
+        });
         return got;
     }
 

@@ -1,5 +1,7 @@
 package dev.skein.systemtests.check;
 
+import java.util.List;
+
 /**
  * A time in which something was wrong, by {@link System#nanoTime}.
  *
@@ -14,5 +16,10 @@ public record Trouble(String name, long beginNanos, long healedNanos, boolean su
     /** One without a bound of its own. */
     public Trouble(String name, long beginNanos, long healedNanos, boolean survivable) {
         this(name, beginNanos, healedNanos, survivable, 0);
+    }
+
+    /** Whether one of the troubles overlaps the interval. */
+    static boolean anyBetween(List<Trouble> troubles, long fromNanos, long untilNanos) {
+        return troubles.stream().anyMatch(each -> each.beginNanos <= untilNanos && fromNanos <= each.healedNanos);
     }
 }

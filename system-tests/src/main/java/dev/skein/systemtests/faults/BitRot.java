@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -67,7 +66,7 @@ final class BitRot implements Fault {
     }
 
     private void awaitMended(Rot rot, long untilNanos) throws IOException, InterruptedException {
-        while (!isWhole(rot.flip) && !isQuarantined(rot.node) && Pause.upTo(POLL_MILLIS, untilNanos)) {
+        while (!rot.flip.isRepaired() && !isQuarantined(rot.node) && Pause.upTo(POLL_MILLIS, untilNanos)) {
             // Looks again.
         }
         Optional<String> refusal = isQuarantined(rot.node)
@@ -79,15 +78,11 @@ final class BitRot implements Fault {
             ground.processes().kill(List.of(rot.node));
             FileTree.delete(data(rot.node));
             ground.processes().start(List.of(rot.node));
-        } else if (isWhole(rot.flip)) {
+        } else if (rot.flip.isRepaired()) {
             ground.progress().say("  " + rot.node + " mended it");
         } else {
             throw new IOException(rot.node + " did not mend " + rot.flip.text() + " within " + PATIENCE_MILLIS + " ms");
         }
-    }
-
-    private static boolean isWhole(DataFiles.Flip flip) throws IOException {
-        return !Files.exists(flip.file()) || Arrays.equals(flip.before(), Files.readAllBytes(flip.file()));
     }
 
     private boolean isQuarantined(String node) {

@@ -18,6 +18,7 @@ import dev.skein.systemtests.rig.Rig;
 import dev.skein.systemtests.traffic.Arrivals;
 import dev.skein.systemtests.traffic.Chat;
 import dev.skein.systemtests.traffic.ChatPacer;
+import dev.skein.systemtests.traffic.ExpiringMessages;
 import dev.skein.systemtests.traffic.Fleet;
 import dev.skein.systemtests.traffic.ForcedRetries;
 import dev.skein.systemtests.traffic.FullSubscriber;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -125,7 +127,7 @@ final class Conductor {
     private LocalCluster startCluster(Rig rig) throws NotStarted {
         NodeLaunch launch = NodeLaunch.small().withNodeSettings(BUSY).withMoreJvmFlags(flags());
         try {
-            ClusterPlan lodged = rig.applied(wanted().withLaunch(launch));
+            ClusterPlan lodged = rig.applied(wanted().withLaunch(launch.withClassPaths(classPaths())));
             LocalCluster running = LocalCluster.start(lodged, plan.data(), progress);
             try {
                 running.waitUntilAllLed(LED_TIMEOUT);
@@ -137,6 +139,14 @@ final class Conductor {
         } catch (IOException e) {
             throw new NotStarted(e);
         }
+    }
+
+    private Map<String, String> classPaths() throws IOException {
+        if (plan.released().isEmpty()) {
+            return Map.of();
+        }
+        String classPath = plan.released().get().classPath();
+        return wanted().nodes().stream().collect(Collectors.toMap(node -> node, node -> classPath));
     }
 
     private List<String> flags() throws NotStarted {
@@ -163,6 +173,9 @@ final class Conductor {
                 Probes probes = new Probes(fleet, plan.regions(), homes.probeChannels());
                 Workload workload =
                         new Workload(fleet, plan.regions(), homes, history, tally, plan.seed(), openMeans());
+                ExpiringMessages expiring =
+                        new ExpiringMessages(fleet, plan.regions(), homes, history, tally, plan.seed());
+                UpgradeClients released = new UpgradeClients(plan, cluster, history, tally, progress);
                 Members members = new Members(fleet, plan.regions(), plan.seed());
                 NodeQuestions questions = new NodeQuestions(cluster, history, askedAbout(), new Random(plan.seed()));
                 NodeWatch watch = new NodeWatch(cluster, history);
@@ -180,11 +193,14 @@ final class Conductor {
                     storage,
                     isolation,
                     new MachineGround(rig, powerOns, plan.messages()),
+                    plan.released(),
                     progress);
             long start = System.nanoTime();
             pacer.start();
             probes.start();
             workload.start();
+            expiring.start();
+            released.start(channels);
             members.start();
             questions.start();
             watch.start();
@@ -194,6 +210,8 @@ final class Conductor {
             // Probes go on for a while, so that the last round's recovery can be seen.
             Thread.sleep(Math.min(plan.bounds().recovery(), CALM_MILLIS * 2));
             workload.close();
+            expiring.close();
+            released.stopPublishing();
             problems.addAll(workload.problems());
             questions.close();
             pacer.finishAfter(pacer.said());
@@ -207,6 +225,7 @@ final class Conductor {
             MembersKnown.Roll roll = members.settle(plan.regions(), plan.patience());
             Optional<String> behind =
                     new Settling(cluster, fleet, operator, plan.patience(), progress).settle(tally, channels);
+            released.catchUpWith(fleet.subscribers().iterator().next(), channels, plan.patience());
             for (int i = 0; i < LOOKS_IN_THE_END; i++) {
                 watch.look();
             }
@@ -239,32 +258,49 @@ final class Conductor {
     }
 
     private void rounds(Ground ground, long deadline) throws InterruptedException {
+        if (plan.released().isPresent()) {
+            upgrade(ground);
+            return;
+        }
         Schedule schedule = new Schedule(plan.scenarios(), plan.seed());
         for (int number = 1; plan.rounds() == 0 || number <= plan.rounds(); number++) {
             PlannedRound planned = schedule.round(number);
-            if (number > 1 && System.nanoTime() + planned.endMillis() * 1_000_000L > deadline) {
+            if (number == 1 || System.nanoTime() + planned.endMillis() * 1_000_000L <= deadline) {
+                round(ground, planned);
+            } else if (!planned.isLong() || plan.scenarios().stream().allMatch(Scenario::isLong)) {
                 break;
             }
-            progress.say("round " + number + ", " + planned.scenario() + ": "
-                    + String.join(
-                            "; ",
-                            planned.faults().stream()
-                                    .map(PlannedFault::toString)
-                                    .toList()));
-            RoundOfFaults round = new RoundOfFaults(ground, planned, ledTimeout());
-            try {
-                troubles.add(round.run());
-            } catch (IOException e) {
-                problems.add("round " + number + " broke off: " + e.getMessage());
+        }
+    }
+
+    /** Runs every step, however long that takes. A step builds on those before it, so a problem ends the upgrade. */
+    private void upgrade(Ground ground) throws InterruptedException {
+        for (PlannedRound planned : UpgradeSchedule.rounds(wanted().nodes().size(), plan.seed())) {
+            if (problems.isEmpty() && (plan.rounds() == 0 || planned.number() <= plan.rounds())) {
+                round(ground, planned);
             }
-            rounds.add(planned);
-            episodes.addAll(round.episodes());
-            problems.addAll(round.problems());
-            round.problems().forEach(problem -> progress.say("  PROBLEM: " + problem));
-            Thread.sleep(CALM_MILLIS);
-            if (round.problems().isEmpty()) {
-                awaitWholeAgain(ground, number);
-            }
+        }
+    }
+
+    private void round(Ground ground, PlannedRound planned) throws InterruptedException {
+        int number = planned.number();
+        progress.say("round " + number + ", " + planned.scenario() + ": "
+                + String.join(
+                        "; ",
+                        planned.faults().stream().map(PlannedFault::toString).toList()));
+        RoundOfFaults round = new RoundOfFaults(ground, planned, ledTimeout());
+        try {
+            troubles.add(round.run());
+        } catch (IOException e) {
+            problems.add("round " + number + " broke off: " + e.getMessage());
+        }
+        rounds.add(planned);
+        episodes.addAll(round.episodes());
+        problems.addAll(round.problems());
+        round.problems().forEach(problem -> progress.say("  PROBLEM: " + problem));
+        Thread.sleep(CALM_MILLIS);
+        if (round.problems().isEmpty()) {
+            awaitWholeAgain(ground, number);
         }
     }
 
@@ -294,6 +330,7 @@ final class Conductor {
         channels.addAll(homes.probeChannels());
         channels.addAll(homes.retryChannels());
         channels.addAll(Workload.channels());
+        channels.addAll(ExpiringMessages.channels(homes));
         return List.copyOf(channels);
     }
 

@@ -1,13 +1,16 @@
 package dev.skein.systemtests.faults;
 
 import dev.skein.core.FileTree;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -19,6 +22,9 @@ final class DataFiles {
     private static final int SLOT_BYTES = 4_096;
     private static final int SLOT_VALUE_AT = 18;
     private static final int CUT_BYTES_MAX = 2_000;
+
+    /** A stub that stands for reclaimed segments is smaller than this; a segment with records is not. */
+    private static final int STUB_BYTES_MAX = 128;
 
     private DataFiles() {}
 
@@ -65,9 +71,29 @@ final class DataFiles {
         return Optional.of("a bit of " + file.getFileName() + " flipped, at byte " + at);
     }
 
-    /** Files of a node's log, oldest first. */
-    static List<Path> logFiles(Path data) throws IOException {
-        return find(data.resolve("log"), ".log");
+    /** Segments of a node's log, oldest first. */
+    static List<Path> logFiles(Path data) {
+        return children(data.resolve("log")).stream()
+                .filter(file -> file.toString().endsWith(".log"))
+                .toList();
+    }
+
+    /** Snapshot directories of a node's shards, relative to its data directory. The node may run. */
+    static List<Path> shardSnapshots(Path data) {
+        return children(data.resolve("groups")).stream()
+                .filter(group -> !group.endsWith("CONTROL"))
+                .flatMap(group -> children(group.resolve("snapshot")).stream())
+                .filter(snapshot -> String.valueOf(snapshot.getFileName()).startsWith("snapshot_"))
+                .map(data::relativize)
+                .toList();
+    }
+
+    /** Sorted; empty if the directory is missing. */
+    static List<Path> children(Path directory) {
+        File[] files = directory.toFile().listFiles();
+        return files == null
+                ? List.of()
+                : Stream.of(files).map(File::toPath).sorted().toList();
     }
 
     /**
@@ -75,7 +101,38 @@ final class DataFiles {
      *
      * @param before what the file was
      */
-    record Flip(Path file, byte[] before, String text) {}
+    record Flip(Path file, byte[] before, byte[] after, String text) {
+
+        /** Whether the segment is as it was, or was reclaimed: deleted, or replaced by a stub. */
+        boolean isRepaired() throws IOException {
+            try {
+                byte[] now = Files.readAllBytes(file);
+                return Arrays.equals(before, now) || (now.length <= STUB_BYTES_MAX && !Arrays.equals(after, now));
+            } catch (NoSuchFileException reclaimed) {
+                return true;
+            }
+        }
+    }
+
+    /** Flips a bit among what was written to any segment of a stopped node's log. */
+    static Optional<Flip> flipSegment(Path data, Random random) throws IOException {
+        List<Path> files = written(logFiles(data));
+        if (files.isEmpty()) {
+            return Optional.empty();
+        }
+        Path file = files.get(random.nextInt(files.size()));
+        return Optional.of(flipAt(file, random.nextLong(writtenBytes(file)), random));
+    }
+
+    /** Flips a bit of the byte at the offset. */
+    static Flip flipAt(Path file, long at, Random random) throws IOException {
+        byte[] before = Files.readAllBytes(file);
+        int bit = random.nextInt(8);
+        flip(file, at, bit);
+        byte[] after = before.clone();
+        after[(int) at] = (byte) (after[(int) at] ^ 1 << bit);
+        return new Flip(file, before, after, "a bit of " + file.getFileName() + " flipped, at byte " + at);
+    }
 
     /** Flips a bit in any but the newest file of a node's log; the node may run. */
     static Optional<Flip> flipOld(Path data, Random random) throws IOException {
@@ -84,10 +141,7 @@ final class DataFiles {
             return Optional.empty();
         }
         Path file = files.get(random.nextInt(files.size() - 1));
-        byte[] before = Files.readAllBytes(file);
-        long at = random.nextLong(before.length);
-        flip(file, at, random.nextInt(8));
-        return Optional.of(new Flip(file, before, "a bit of " + file.getFileName() + " flipped, at byte " + at));
+        return Optional.of(flipAt(file, random.nextLong(Files.size(file)), random));
     }
 
     /** Flips a bit of the value in both slots of one of the files. */
@@ -148,7 +202,8 @@ final class DataFiles {
         if (!Files.exists(directory)) {
             return List.of();
         }
-        try (Stream<Path> tree = Files.walk(directory)) {
+        // Segments are directly in the log's directory. The log index below it has files with the same suffix.
+        try (Stream<Path> tree = Files.walk(directory, end.equals(".log") ? 1 : Integer.MAX_VALUE)) {
             return tree.filter(
                             file -> Files.isRegularFile(file) && file.toString().endsWith(end))
                     .sorted()

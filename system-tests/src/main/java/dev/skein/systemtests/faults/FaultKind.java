@@ -52,6 +52,12 @@ enum FaultKind {
     MISSING_VOTE(Family.STORAGE, true, "a stopped node's term and vote are gone"),
     FLIP_STORE(Family.STORAGE, true, "bits of a stopped node's message index flip"),
     FLIP_SNAPSHOT(Family.STORAGE, true, "a bit of a stopped node's snapshot flips"),
+    FLIP_LOG_INDEX(Family.STORAGE, true, "a bit of a node's log index flips, while it runs and while it is down"),
+    CUT_LOG_INDEX(Family.STORAGE, true, "a file of a node's log index is truncated, likewise"),
+    MISSING_LOG_INDEX(Family.STORAGE, true, "a file of a node's log index is deleted, likewise"),
+    FLIP_MESSAGE_INDEX(Family.STORAGE, true, "a bit of a shard's index file flips, likewise"),
+    CUT_MESSAGE_INDEX(Family.STORAGE, true, "a shard's index file is truncated, likewise"),
+    MISSING_MESSAGE_INDEX(Family.STORAGE, true, "a shard's index file is deleted, likewise"),
     MISSING_IDENTITY(Family.STORAGE, true, "a stopped node's identity file is gone"),
     ROLLED_BACK(Family.STORAGE, true, "a stopped node's directory is an older copy of itself"),
     SWAPPED(Family.STORAGE, false, "two stopped nodes have each other's directories"),
@@ -66,6 +72,17 @@ enum FaultKind {
             Family.STORAGE,
             false,
             "a region that acknowledged loses its disks while another is behind and the last is down"),
+    QUIET_SPELL(Family.LONG, false, "nobody publishes for over a minute; then a leader restarts and leads again"),
+    LONG_KILL(Family.LONG, true, "a region's processes are down for two to three minutes"),
+    LONG_CUT(Family.LONG, true, "a region is cut off for two to three minutes"),
+
+    UPGRADE_NODE(Family.UPGRADE, true, "a node of the released build restarts on this build"),
+    ROLL_BACK_NODE(Family.UPGRADE, true, "a node of this build restarts on the released build"),
+    KILL_RELEASED_NODE(Family.UPGRADE, true, "a node of the released build is killed in a mixed cluster"),
+    KILL_UPGRADED_NODE(Family.UPGRADE, true, "a node of this build is killed in a mixed cluster"),
+    WIPE_RELEASED_NODE(Family.UPGRADE, true, "a node of the released build loses its data and installs snapshots"),
+    WIPE_UPGRADED_NODE(Family.UPGRADE, true, "a node of this build loses its data and installs snapshots"),
+
     POWER_CUT_NODE(Family.MACHINE, true, "a node loses its power, and what it had not synced"),
     POWER_CUT_REGION(Family.MACHINE, true, "all nodes of a region lose their power at once"),
     POWER_CUT_ALL(Family.MACHINE, false, "all nodes lose their power at once"),
@@ -86,6 +103,10 @@ enum FaultKind {
         CONTROL,
         CLIENT,
         STORAGE,
+        /** Takes minutes. */
+        LONG,
+        /** A step of a rolling upgrade. */
+        UPGRADE,
         /** Needs root. */
         MACHINE
     }

@@ -2,6 +2,7 @@ package dev.skein.systemtests.faults;
 
 import dev.skein.core.Checks;
 import dev.skein.systemtests.check.Recovers;
+import dev.skein.systemtests.release.ReleasedBuild;
 import dev.skein.systemtests.rig.Need;
 import dev.skein.systemtests.wan.WanProfile;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * @param bounds what a trouble may cost
  * @param needs of the machine, with what the scenarios need
  * @param messages held before a blackout
+ * @param released the build that the cluster starts on; present exactly for the upgrade scenario
  */
 record FaultPlan(
         List<Scenario> scenarios,
@@ -48,7 +50,8 @@ record FaultPlan(
         Duration patience,
         Recovers.Bounds bounds,
         Set<Need> needs,
-        int messages) {
+        int messages,
+        Optional<ReleasedBuild> released) {
 
     private static final int MINUTES_MAX = 24 * 60;
 

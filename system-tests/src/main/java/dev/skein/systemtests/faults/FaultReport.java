@@ -26,6 +26,9 @@ final class FaultReport {
 
     private static final long ISOLATION_FLOOR_MILLIS = 1_500;
 
+    /** Log time that a fast clock has pushed ahead needs four times the lead to return. */
+    private static final long CLOCK_SETTLES_NANOS = 20_000_000_000L;
+
     private final FaultRun run;
     private final List<Verdict> verdicts;
     private final Recovers recovers;
@@ -38,7 +41,7 @@ final class FaultReport {
 
     static FaultReport of(FaultRun run) {
         Recovers recovers = Recovers.of(run.history(), run.troubles());
-        List<Verdict> verdicts = new ArrayList<>(Checkers.checkEverything(run.history()));
+        List<Verdict> verdicts = new ArrayList<>(Checkers.checkEverything(run.history(), clockFaults(run)));
         int[] retries = new int[1];
         run.history().retries(retry -> retries[0]++);
         if (retries[0] == 0) {
@@ -57,10 +60,18 @@ final class FaultReport {
         if (!run.damages().isEmpty()) {
             verdicts.add(DamageRefused.check(run.damages()));
         }
-        verdicts.sort(
-                Comparator.comparing((Verdict verdict) -> verdict.promise().guarantee())
-                        .thenComparing(verdict -> ruleNumber(verdict.promise())));
+        verdicts.sort(Comparator.comparing((Verdict verdict) ->
+                        Integer.parseInt(verdict.promise().guarantee().substring(1)))
+                .thenComparing(verdict -> ruleNumber(verdict.promise())));
         return new FaultReport(run, verdicts, recovers);
+    }
+
+    private static List<Trouble> clockFaults(FaultRun run) {
+        return run.episodes().stream()
+                .filter(episode -> episode.kind() == FaultKind.CLOCK_JUMP || episode.kind() == FaultKind.CLOCK_DRIFT)
+                .map(episode -> new Trouble(
+                        episode.text(), episode.beginNanos(), episode.endNanos() + CLOCK_SETTLES_NANOS, true))
+                .toList();
     }
 
     private static int ruleNumber(Promise promise) {
@@ -136,7 +147,9 @@ final class FaultReport {
     String replay() {
         FaultPlan plan = run.plan();
         return "scripts/faults --scenario " + plan.scenarioNames() + " --seed " + plan.seed() + " --rounds "
-                + run.rounds().size() + " --wan " + plan.wan() + " --regions " + String.join(",", plan.regions())
+                + run.rounds().stream().mapToInt(PlannedRound::number).max().orElse(0)
+                + " --minutes " + plan.duration().toMillis() / 60_000.0 + " --wan " + plan.wan() + " --regions "
+                + String.join(",", plan.regions())
                 + " --zones " + plan.zones() + " --shards " + plan.shards() + " --rate " + plan.rate()
                 + (plan.needs().contains(Need.DISKS) ? " --disks" : "")
                 + (plan.hasBlackouts() ? " --messages " + plan.messages() : "")

@@ -16,6 +16,8 @@ final class Faults {
             case NETWORK -> new NetworkFault(kind, ground, random);
             case CONTROL -> new ControlFault(kind, ground, random);
             case STORAGE -> storageFault(kind, ground, random);
+            case LONG -> longFault(kind, ground, random);
+            case UPGRADE -> new UpgradeStep(kind, ground, random);
             case MACHINE -> machineFault(kind, ground, random);
             case CLIENT -> clientFault(kind, ground, random);
         };
@@ -33,8 +35,22 @@ final class Faults {
         return switch (kind) {
             case AMNESIA -> new Amnesia(ground, random);
             case BIT_ROT, ROT_EVERYWHERE -> new BitRot(kind, ground, random);
+            case FLIP_LOG_INDEX,
+                    CUT_LOG_INDEX,
+                    MISSING_LOG_INDEX,
+                    FLIP_MESSAGE_INDEX,
+                    CUT_MESSAGE_INDEX,
+                    MISSING_MESSAGE_INDEX -> new IndexFault(kind, ground, random);
             case DISK_STALL, DISK_FULL, NO_SPACE, IO_ERROR -> new SickDisk(kind, ground, random);
             default -> new StorageFault(kind, ground, random);
+        };
+    }
+
+    private static Fault longFault(FaultKind kind, Ground ground, Random random) {
+        return switch (kind) {
+            case LONG_KILL -> new ProcessFault(FaultKind.KILL_REGION, ground, random);
+            case LONG_CUT -> new NetworkFault(FaultKind.CUT_REGION, ground, random);
+            default -> new QuietSpell(ground, random);
         };
     }
 

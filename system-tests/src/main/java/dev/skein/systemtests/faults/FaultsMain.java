@@ -2,9 +2,11 @@ package dev.skein.systemtests.faults;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import dev.skein.core.Checks;
 import dev.skein.core.FileTree;
 import dev.skein.systemtests.check.Recovers;
 import dev.skein.systemtests.launch.Progress;
+import dev.skein.systemtests.release.ReleasedBuild;
 import dev.skein.systemtests.rig.Need;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +127,13 @@ public final class FaultsMain implements Callable<Integer> {
             description = "A deliberate defect, to test the checkers; scripts/mutations --list names them.")
     private String mutation = "";
 
+    @Option(
+            names = "--released-build",
+            paramLabel = "DIR",
+            description = "A built tree that upgrade starts from (default: commit " + ReleasedBuild.COMMIT
+                    + " of the git history, built once in .skein/releases).")
+    private @Nullable Path releasedBuild;
+
     /** Entry point. */
     public static void main(String[] args) {
         System.exit(commandLine().execute(args));
@@ -192,6 +202,7 @@ public final class FaultsMain implements Callable<Integer> {
                         scenario.name(),
                         scenario.line(),
                         scenario.zones() > 1 ? " (" + scenario.zones() + " zones)" : "")));
+        text.append(String.format("%n%-16s %s%n", Scenario.UPGRADE.name(), Scenario.UPGRADE.line()));
         text.append(String.format("%nneed something of the machine, most of them root:%n"));
         Scenario.ofTheMachine()
                 .forEach(scenario -> text.append(String.format(
@@ -235,7 +246,7 @@ public final class FaultsMain implements Callable<Integer> {
         return wanted;
     }
 
-    private FaultPlan plan(List<Scenario> possible) {
+    private FaultPlan plan(List<Scenario> possible) throws IOException, InterruptedException {
         return new FaultPlan(
                 possible,
                 seed == null ? System.nanoTime() : seed,
@@ -251,7 +262,26 @@ public final class FaultsMain implements Callable<Integer> {
                 Duration.ofSeconds(patienceSeconds),
                 new Recovers.Bounds(recoveryMax, standstillMax),
                 disks ? Set.of(Need.DISKS) : Set.of(),
-                messages);
+                messages,
+                released(possible));
+    }
+
+    private Optional<ReleasedBuild> released(List<Scenario> possible) throws IOException, InterruptedException {
+        if (!possible.contains(Scenario.UPGRADE)) {
+            Checks.check(
+                    releasedBuild == null,
+                    "released-build",
+                    String.valueOf(releasedBuild),
+                    "only with --scenario upgrade");
+            return Optional.empty();
+        }
+        Checks.check(possible.size() == 1, "scenario", scenarios, "upgrade alone");
+        Checks.check(mutation.isEmpty(), "mutation", mutation, "none with --scenario upgrade");
+        Path repository = Path.of(System.getenv().getOrDefault("SKEIN_ROOT", "."));
+        return Optional.of(
+                releasedBuild == null
+                        ? ReleasedBuild.fromHistory(repository, timed())
+                        : ReleasedBuild.at(releasedBuild));
     }
 
     /** Clients report each lost connection, which is what a run is made of. */

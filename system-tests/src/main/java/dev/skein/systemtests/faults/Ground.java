@@ -5,12 +5,14 @@ import dev.skein.systemtests.history.History;
 import dev.skein.systemtests.launch.LocalCluster;
 import dev.skein.systemtests.launch.NodeRecord;
 import dev.skein.systemtests.launch.Progress;
+import dev.skein.systemtests.release.ReleasedBuild;
 import dev.skein.systemtests.traffic.Fleet;
 import dev.skein.systemtests.traffic.ForcedRetries;
 import dev.skein.systemtests.traffic.Homes;
 import dev.skein.systemtests.traffic.Leaders;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
@@ -21,6 +23,7 @@ import java.util.Set;
  * @param operator a client past the WAN emulator
  * @param retries used by one fault at a time
  * @param machine for faults that need root
+ * @param released the build that an upgrade starts from
  */
 record Ground(
         LocalCluster cluster,
@@ -34,6 +37,7 @@ record Ground(
         StorageVerdicts storage,
         IsolationRecord isolation,
         MachineGround machine,
+        Optional<ReleasedBuild> released,
         Progress progress) {
 
     List<String> nodes() throws IOException {

@@ -51,7 +51,8 @@ record Mutant(String letter, String word, Optional<Mutation> inServers, String s
             new Mutant("M-o", "timeout-as-failure", Optional.empty(), "cut-region", 1, FAILED_NEVER_APPEARS),
             inServers("M-p", Mutation.SYNC_RETRIED, "kill-leader", 1, QUIET_IN_THE_END),
             inServers("M-q", Mutation.SAME_INCARNATION, "amnesia", 1, ACKED_NOT_LOST),
-            inServers("M-r", Mutation.OWNER_UNCHECKED, "swapped", 1, DAMAGE_REFUSED));
+            inServers("M-r", Mutation.OWNER_UNCHECKED, "swapped", 1, DAMAGE_REFUSED),
+            inServers("M-s", Mutation.REPLAY_AS_PRESENT, "quiet", 1, Promise.MESSAGE_TIMES));
 
     private static Mutant inServers(String letter, Mutation mutation, String scenarios, int rounds, Promise checker) {
         return new Mutant(letter, mutation.word(), Optional.of(mutation), scenarios, rounds, checker);

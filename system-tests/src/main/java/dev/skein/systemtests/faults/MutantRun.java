@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -71,7 +72,8 @@ record MutantRun(Mutant mutant, List<Promise> broken, long millis, String failur
                 patience,
                 PATIENT,
                 Set.of(),
-                MESSAGES);
+                MESSAGES,
+                Optional.empty());
     }
 
     private static long since(long startNanos) {

@@ -36,6 +36,11 @@ record PlannedRound(int number, String scenario, List<PlannedFault> faults) {
         return faults.size() == 1 ? faults.get(0).kind().standstillMillisMax() : 0;
     }
 
+    /** Whether it takes minutes. */
+    boolean isLong() {
+        return faults.stream().anyMatch(fault -> fault.kind().family() == FaultKind.Family.LONG);
+    }
+
     int endMillis() {
         return faults.stream().mapToInt(PlannedFault::endMillis).max().orElse(0);
     }

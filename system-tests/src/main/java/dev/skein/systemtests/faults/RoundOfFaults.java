@@ -43,7 +43,7 @@ final class RoundOfFaults {
             threads.add(thread);
         }
         for (Thread thread : threads) {
-            thread.join(FAULT_TIMEOUT.toMillis());
+            thread.join(planned.endMillis() + FAULT_TIMEOUT.toMillis());
             if (thread.isAlive()) {
                 problems.add(thread.getName() + " of round " + planned.number() + " did not end");
                 thread.interrupt();

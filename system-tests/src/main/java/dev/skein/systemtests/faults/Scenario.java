@@ -162,6 +162,15 @@ record Scenario(
             scenario("damaged-vote", "a node's term and vote bit-flipped, missing", FLIP_VOTE, MISSING_VOTE),
             scenario("damaged-store", "a node's message index or snapshot bit-flipped", FLIP_STORE, FLIP_SNAPSHOT),
             scenario(
+                    "damaged-index",
+                    "a file of the log index or of a shard's message index bit-flipped, truncated, missing",
+                    FaultKind.FLIP_LOG_INDEX,
+                    FaultKind.FLIP_MESSAGE_INDEX,
+                    FaultKind.CUT_LOG_INDEX,
+                    FaultKind.CUT_MESSAGE_INDEX,
+                    FaultKind.MISSING_LOG_INDEX,
+                    FaultKind.MISSING_MESSAGE_INDEX),
+            scenario(
                     "wrong-disk",
                     "a node's directory rolled back, swapped, without identity, wiped",
                     ROLLED_BACK,
@@ -172,7 +181,24 @@ record Scenario(
             scenario("disk-stall", "a leader's disk stands still; publishing goes on within 3 s", DISK_STALL),
             scenario("disk-full", "a leader's disk is nearly full, or full all of a sudden", DISK_FULL, NO_SPACE),
             scenario("io-error", "syncs of a leader's disk fail", IO_ERROR),
+            scenario("quiet", "nobody publishes for over a minute, then a leader restarts", FaultKind.QUIET_SPELL),
+            scenario(
+                    "long-outage",
+                    "a region is down or cut off for two to three minutes",
+                    FaultKind.LONG_KILL,
+                    FaultKind.LONG_CUT),
             random());
+
+    /** Runs alone, in the order of {@link UpgradeSchedule}. */
+    static final Scenario UPGRADE = new Scenario(
+            "upgrade",
+            "a rolling upgrade from the released build, with a rollback and a released client; runs alone",
+            Arrays.stream(FaultKind.values())
+                    .filter(kind -> kind.family() == FaultKind.Family.UPGRADE)
+                    .toList(),
+            List.of(),
+            false,
+            Set.of());
 
     private static Scenario scenario(String name, String line, FaultKind... kinds) {
         return new Scenario(name, line, List.of(kinds), LIGHT, false, Set.of());
@@ -183,13 +209,15 @@ record Scenario(
         List<FaultKind> all = Arrays.stream(FaultKind.values())
                 .filter(kind -> kind.family() != FaultKind.Family.STORAGE
                         && kind.family() != FaultKind.Family.MACHINE
+                        && kind.family() != FaultKind.Family.LONG
+                        && kind.family() != FaultKind.Family.UPGRADE
                         && kind != ROLLING_RESTART
                         && kind != KILL_TWO_NODES
                         && kind != SLOW_CONSUMERS)
                 .toList();
         return new Scenario(
                 "random",
-                "any of the process, network, control and client faults, with any other",
+                "any of the process, network, control and client faults, with any other; some long rounds",
                 all,
                 all,
                 false,
@@ -207,7 +235,16 @@ record Scenario(
     }
 
     private static Stream<Scenario> known() {
-        return Stream.concat(ALL.stream(), MachineScenarios.ALL.stream());
+        return Stream.of(ALL, List.of(UPGRADE), MachineScenarios.ALL).flatMap(List::stream);
+    }
+
+    /** Whether each of its rounds takes minutes. */
+    boolean isLong() {
+        return kinds.stream().allMatch(kind -> kind.family() == FaultKind.Family.LONG);
+    }
+
+    boolean isRandom() {
+        return name.equals("random");
     }
 
     /** Zones a region with which some of it can be done. */
@@ -227,7 +264,7 @@ record Scenario(
 
     private static Stream<Scenario> single() {
         return Arrays.stream(FaultKind.values())
-                .filter(kind -> kind.family() != FaultKind.Family.MACHINE)
+                .filter(kind -> kind.family() != FaultKind.Family.MACHINE && kind.family() != FaultKind.Family.UPGRADE)
                 .map(Scenario::of);
     }
 

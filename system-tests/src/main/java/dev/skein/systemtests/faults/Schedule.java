@@ -20,6 +20,17 @@ final class Schedule {
     private static final int OVERLAPPING_EVERY = 2;
     private static final int FAULTS_MAX = 3;
 
+    private static final int QUIET_MILLIS_MIN = 75_000;
+    private static final int QUIET_MILLIS_SPREAD = 35_000;
+    private static final int OUTAGE_MILLIS_MIN = 120_000;
+    private static final int OUTAGE_MILLIS_SPREAD = 60_000;
+
+    /** Of every 30 turns of {@code random}, about ten minutes, one is a quiet spell and one a long outage. */
+    private static final int LONG_CYCLE_TURNS = 30;
+
+    private static final int QUIET_TURN = 4;
+    private static final int OUTAGE_TURN = 10;
+
     private final List<Scenario> scenarios;
     private final long seed;
 
@@ -37,11 +48,12 @@ final class Schedule {
             return new PlannedRound(number, scenario.name(), stepByStep(scenario.kinds(), random));
         }
         List<PlannedFault> faults = new ArrayList<>();
-        List<FaultKind> kinds = scenario.kinds();
+        List<FaultKind> kinds = kinds(scenario, turn);
         // Each kind comes before any comes twice; the seed only decides where the turn begins.
         int first = Math.floorMod(new Random(seed).nextInt() + turn, kinds.size());
         faults.add(fault(kinds.get(first), 0, random));
-        if (isOverlapping(number, turn)) {
+        // A second fault would end the quiet.
+        if (isOverlapping(number, turn) && kinds.get(first) != FaultKind.QUIET_SPELL) {
             int more = 1 + random.nextInt(FAULTS_MAX - 1);
             for (int i = 0; i < more; i++) {
                 FaultKind kind =
@@ -53,6 +65,16 @@ final class Schedule {
         }
         faults.sort(Comparator.comparingInt(PlannedFault::beginMillis));
         return new PlannedRound(number, scenario.name(), faults);
+    }
+
+    private List<FaultKind> kinds(Scenario scenario, int turn) {
+        if (scenario.isRandom() && turn % LONG_CYCLE_TURNS == QUIET_TURN) {
+            return List.of(FaultKind.QUIET_SPELL);
+        }
+        if (scenario.isRandom() && turn % LONG_CYCLE_TURNS == OUTAGE_TURN) {
+            return List.of((seed + turn / LONG_CYCLE_TURNS) % 2 == 0 ? FaultKind.LONG_KILL : FaultKind.LONG_CUT);
+        }
+        return scenario.kinds();
     }
 
     /** Alternates over turns too, so that with an even number of scenarios none is always alone. */
@@ -72,7 +94,12 @@ final class Schedule {
     }
 
     private static PlannedFault fault(FaultKind kind, int begin, Random random) {
-        int length = LENGTH_MILLIS_MIN + random.nextInt(LENGTH_MILLIS_SPREAD);
+        int length =
+                switch (kind) {
+                    case QUIET_SPELL -> QUIET_MILLIS_MIN + random.nextInt(QUIET_MILLIS_SPREAD);
+                    case LONG_KILL, LONG_CUT -> OUTAGE_MILLIS_MIN + random.nextInt(OUTAGE_MILLIS_SPREAD);
+                    default -> LENGTH_MILLIS_MIN + random.nextInt(LENGTH_MILLIS_SPREAD);
+                };
         return new PlannedFault(kind, begin, length, random.nextLong());
     }
 

@@ -45,6 +45,9 @@ final class StorageFault implements Fault {
     private List<String> nodes = List.of();
     private boolean isDamaged;
 
+    /** A start need not read a sealed segment. Corruption there must be either refused or repaired. */
+    private Optional<DataFiles.Flip> inSealedSegment = Optional.empty();
+
     StorageFault(FaultKind kind, Ground ground, Random random) {
         this.kind = kind;
         this.ground = ground;
@@ -94,10 +97,12 @@ final class StorageFault implements Fault {
         ground.progress().say("  " + nodes.get(0) + ": " + what.get());
         Optional<String> refusal = startAndObserve();
         refusal.ifPresent(reason -> ground.progress().say("  refused: " + reason));
-        boolean must = !MAY_BE_TAKEN.contains(kind);
+        boolean must = !MAY_BE_TAKEN.contains(kind) && !isRepaired();
         ground.storage().add(new Damage(kind.word(), nodes.get(0), what.get(), must, refusal));
         if (refusal.isEmpty()) {
-            ground.progress().say("  " + String.join(", ", nodes) + " took it and serves");
+            ground.progress()
+                    .say("  " + String.join(", ", nodes)
+                            + (isRepaired() ? " repaired it and serves" : " took it and serves"));
         } else {
             ground.processes().kill(nodes);
             repair();
@@ -109,7 +114,7 @@ final class StorageFault implements Fault {
         return switch (kind) {
             case CUT_LOG -> DataFiles.cutNewest(data.resolve("log"), random, CUT_PARTS);
             case TORN_LOG -> DataFiles.cutNewest(data.resolve("log"), random, 0);
-            case FLIP_LOG -> DataFiles.flipOne(data.resolve("log"), ".log", random);
+            case FLIP_LOG -> flipSegment(data);
             case MISSING_LOG -> DataFiles.removeOne(data.resolve("log"), ".log", random);
             case FLIP_VOTE -> DataFiles.flipAllSlots(data.resolve("groups"), "raft-meta", random);
             case MISSING_VOTE -> DataFiles.removeOne(data.resolve("groups"), "raft-meta", random);
@@ -132,6 +137,21 @@ final class StorageFault implements Fault {
         };
     }
 
+    private Optional<String> flipSegment(Path data) throws IOException {
+        List<Path> segments = DataFiles.logFiles(data);
+        Optional<DataFiles.Flip> flip = DataFiles.flipSegment(data, random);
+        inSealedSegment = flip.filter(made -> !made.file().equals(segments.get(segments.size() - 1)));
+        return flip.map(DataFiles.Flip::text);
+    }
+
+    private boolean isRepaired() throws IOException {
+        return inSealedSegment.isPresent() && inSealedSegment.get().isRepaired();
+    }
+
+    private boolean awaitsRepair() throws IOException {
+        return inSealedSegment.isPresent() && !isRepaired();
+    }
+
     private void swap() throws IOException {
         Path aside = older(nodes.get(0));
         DataFiles.move(data(nodes.get(0)), aside);
@@ -148,7 +168,7 @@ final class StorageFault implements Fault {
         long start = System.nanoTime();
         Optional<String> refusal = refusal(nodes.get(0));
         while (refusal.isEmpty()
-                && (System.nanoTime() - start < OBSERVED_MIN.toNanos() || !isWhole())
+                && (System.nanoTime() - start < OBSERVED_MIN.toNanos() || !isWhole() || awaitsRepair())
                 && Pause.upTo(POLL_MILLIS, start + OBSERVED_MAX.toNanos())) {
             refusal = refusal(nodes.get(0));
         }

@@ -45,6 +45,7 @@ final class Workload implements AutoCloseable {
     private final Map<String, CompletableFuture<?>> questions = new HashMap<>();
     private final List<Visitor> visitors = new ArrayList<>();
     private final List<String> channels;
+    private final Fleet fleet;
     private final Random random;
     private final Outcome openMeans;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(work -> {
@@ -56,6 +57,7 @@ final class Workload implements AutoCloseable {
     /** @param openMeans what an impatient client takes an open outcome for */
     Workload(Fleet fleet, List<String> regions, Homes homes, History history, Tally tally, long seed, Outcome openMeans)
             throws IOException {
+        this.fleet = fleet;
         this.random = new Random(seed);
         this.openMeans = openMeans;
         this.channels = homes.probeChannels();
@@ -86,6 +88,9 @@ final class Workload implements AutoCloseable {
     }
 
     private void turn() {
+        if (fleet.isQuiet()) {
+            return;
+        }
         competitors.forEach((region, competitor) -> {
             pending.computeIfPresent(region, (same, last) -> last.isDone() ? compete(competitor, last) : last);
             ask(region, competitor);

@@ -3,7 +3,9 @@ package dev.skein.systemtests.history;
 import dev.skein.client.Receipt;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +37,10 @@ public final class History {
     private final Table digests = new Table(4);
     private final Names groups = new Names();
     private final Names nodes = new Names();
+    private final Table timesToLive = new Table(2);
+    private final BitSet expiring = new BitSet();
+    private final long originMillis = System.currentTimeMillis();
+    private final long originNanos = System.nanoTime();
 
     // ------------------------------------------------------------------ recording
 
@@ -81,15 +87,23 @@ public final class History {
         publishes.set(id, 2, crc);
     }
 
+    /** The message has a time to live. */
+    public void timeToLive(int id, long millis) {
+        timesToLive.append(id, millis);
+    }
+
+    /** Says that messages of this channel may expire. In any other channel, every gap is an error. */
+    public synchronized void expiring(int channel) {
+        expiring.set(channel);
+    }
+
     public void acknowledged(int id, Receipt receipt, long nanos) {
-        publishes.set(
-                id,
-                PUBLISH_OUTCOME,
-                Outcome.ACKNOWLEDGED.ordinal(),
-                nanos,
-                receipt.epoch(),
-                receipt.serial(),
-                bit(receipt.duplicate()));
+        acknowledged(id, receipt.epoch(), receipt.serial(), receipt.duplicate(), nanos);
+    }
+
+    /** The same without a client type, for a client in another class loader. */
+    public void acknowledged(int id, long epoch, long serial, boolean duplicate, long nanos) {
+        publishes.set(id, PUBLISH_OUTCOME, Outcome.ACKNOWLEDGED.ordinal(), nanos, epoch, serial, bit(duplicate));
     }
 
     /** It ended without a receipt. */
@@ -255,6 +269,25 @@ public final class History {
             long[] row = digests.row(i);
             each.accept(new StateDigest(groups.name((int) row[0]), nodes.name((int) row[1]), row[2], row[3]));
         }
+    }
+
+    /** Time to live in milliseconds, by message id, of the messages that have one. */
+    public Map<Long, Long> timesToLive() {
+        Map<Long, Long> all = new HashMap<>();
+        for (int i = 0; i < timesToLive.rows(); i++) {
+            long[] row = timesToLive.row(i);
+            all.put(row[0], row[1]);
+        }
+        return all;
+    }
+
+    public synchronized boolean isExpiring(int channel) {
+        return expiring.get(channel);
+    }
+
+    /** This machine's wall clock at a recorded instant. */
+    public long wallMillis(long nanos) {
+        return originMillis + Math.floorDiv(nanos - originNanos, 1_000_000);
     }
 
     public int channelCount() {

@@ -16,6 +16,8 @@ public record Mark(Kind kind, int source, int channel, long first, long last, lo
     public enum Kind {
         GAP,
         CAUGHT_UP,
-        CLOSED
+        CLOSED,
+        /** A gap of expired messages, in a channel that has times to live. */
+        EXPIRED
     }
 }

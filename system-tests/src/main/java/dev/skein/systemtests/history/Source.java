@@ -14,6 +14,8 @@ public record Source(Kind kind, String where) {
         SUBSCRIBER("subscriber in "),
         /** Deliveries of a subscriber that comes and goes: a part of a channel, from where it resumed. */
         VISITOR("visiting subscriber in "),
+        /** The history API, read during the run. Only its gaps are recorded. */
+        READER("history reader in "),
         /** The history API, read when all was over. */
         HISTORY("history read in "),
         /** A node's own replica, read when all was over. */

@@ -8,11 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A Java process to start: this process's runtime and class path, its own flags and main class. */
-record JavaCommand(List<String> jvmFlags, String mainClass, List<String> arguments) {
+/** A Java process to start: this process's runtime, its own flags, main class and class path. */
+record JavaCommand(List<String> jvmFlags, String mainClass, List<String> arguments, String classPath) {
+
+    /** The class path of this process. */
+    static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
     private static final Path SETSID = Path.of("/usr/bin/setsid");
     private static final Path NAMESPACES = Path.of("/run/netns");
+
+    JavaCommand(List<String> jvmFlags, String mainClass, List<String> arguments) {
+        this(jvmFlags, mainClass, arguments, OWN_CLASS_PATH);
+    }
 
     /**
      * Sends everything through an HTTP CONNECT proxy on the loopback address; gRPC honours these for names and literal addresses
@@ -56,10 +63,10 @@ record JavaCommand(List<String> jvmFlags, String mainClass, List<String> argumen
     private List<String> line() {
         List<String> line = new ArrayList<>();
         line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        line.addAll(archiveFlags());
+        line.addAll(classPath.equals(OWN_CLASS_PATH) ? archiveFlags() : List.of());
         line.addAll(jvmFlags);
         line.add("-cp");
-        line.add(System.getProperty("java.class.path"));
+        line.add(classPath);
         line.add(mainClass);
         line.addAll(arguments);
         return line;

@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -273,6 +275,16 @@ public final class LocalCluster implements AutoCloseable {
     /** Starts those of these nodes that are dead, all together, and waits until each is ready. */
     public void startDead(List<String> nodes) throws IOException {
         startNodes(records(nodes).stream().filter(node -> !node.isAlive()).toList());
+    }
+
+    /** Sets the class path of the node's next starts; empty: the launcher's own. */
+    public void useClassPath(String node, Optional<String> classPath) throws IOException {
+        directory.update(now -> {
+            NodeLaunch launch = now.plan().launch();
+            Map<String, String> classPaths = new HashMap<>(launch.classPaths());
+            classPaths.compute(node, (same, before) -> classPath.orElse(null));
+            return now.withPlan(now.plan().withLaunch(launch.withClassPaths(classPaths)));
+        });
     }
 
     /** A node's data directory. Nothing may be changed in it while the node's process is alive. */

@@ -13,13 +13,15 @@ import java.util.Map;
  * @param moreJvmFlags appended to the launcher's own
  * @param nodeSettings further settings of every node's configuration, as they stand there
  * @param lodgings of those nodes that don't simply live on this machine
+ * @param classPaths of those nodes that run another build than the launcher's
  */
 public record NodeLaunch(
         String mainClass,
         int heapMegabytes,
         List<String> moreJvmFlags,
         Map<String, Object> nodeSettings,
-        Map<String, Lodging> lodgings) {
+        Map<String, Lodging> lodgings,
+        Map<String, String> classPaths) {
 
     private static final String SERVER = "dev.skein.server.SkeinServerMain";
     private static final int HEAP_MEGABYTES = 160;
@@ -30,31 +32,40 @@ public record NodeLaunch(
         nodeSettings = Map.copyOf(nodeSettings);
         // A cluster's file may be of a time when there were none.
         lodgings = lodgings == null ? Map.of() : Map.copyOf(lodgings);
+        classPaths = classPaths == null ? Map.of() : Map.copyOf(classPaths);
     }
 
     /** Many nodes on a small machine. */
     public static NodeLaunch small() {
-        return new NodeLaunch(SERVER, HEAP_MEGABYTES, List.of(), Map.of(), Map.of());
+        return new NodeLaunch(SERVER, HEAP_MEGABYTES, List.of(), Map.of(), Map.of(), Map.of());
     }
 
     public NodeLaunch withMain(String mainClass) {
-        return new NodeLaunch(mainClass, heapMegabytes, moreJvmFlags, nodeSettings, lodgings);
+        return new NodeLaunch(mainClass, heapMegabytes, moreJvmFlags, nodeSettings, lodgings, classPaths);
     }
 
     public NodeLaunch withHeapMegabytes(int heapMegabytes) {
-        return new NodeLaunch(mainClass, heapMegabytes, moreJvmFlags, nodeSettings, lodgings);
+        return new NodeLaunch(mainClass, heapMegabytes, moreJvmFlags, nodeSettings, lodgings, classPaths);
     }
 
     public NodeLaunch withMoreJvmFlags(List<String> flags) {
-        return new NodeLaunch(mainClass, heapMegabytes, flags, nodeSettings, lodgings);
+        return new NodeLaunch(mainClass, heapMegabytes, flags, nodeSettings, lodgings, classPaths);
     }
 
     public NodeLaunch withNodeSettings(Map<String, Object> settings) {
-        return new NodeLaunch(mainClass, heapMegabytes, moreJvmFlags, settings, lodgings);
+        return new NodeLaunch(mainClass, heapMegabytes, moreJvmFlags, settings, lodgings, classPaths);
     }
 
     public NodeLaunch withLodgings(Map<String, Lodging> lodgings) {
-        return new NodeLaunch(mainClass, heapMegabytes, moreJvmFlags, nodeSettings, lodgings);
+        return new NodeLaunch(mainClass, heapMegabytes, moreJvmFlags, nodeSettings, lodgings, classPaths);
+    }
+
+    public NodeLaunch withClassPaths(Map<String, String> classPaths) {
+        return new NodeLaunch(mainClass, heapMegabytes, moreJvmFlags, nodeSettings, lodgings, classPaths);
+    }
+
+    String classPath(String node) {
+        return classPaths.getOrDefault(node, JavaCommand.OWN_CLASS_PATH);
     }
 
     Lodging lodging(String node) {

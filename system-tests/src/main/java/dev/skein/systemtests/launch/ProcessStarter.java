@@ -81,7 +81,8 @@ final class ProcessStarter {
         JavaCommand command = new JavaCommand(
                 launch.jvmFlags(node),
                 launch.mainClass(),
-                List.of("--config", directory.config(node.id()).toString()));
+                List.of("--config", directory.config(node.id()).toString()),
+                launch.classPath(node.id()));
         ReadyLine ready = new ReadyLine(directory.log(node.id()));
         return new Start(node, command.startDetached(directory.log(node.id()), launch.lodging(node.id())), ready);
     }

@@ -58,6 +58,10 @@ public final class ChatPacer implements AutoCloseable {
         try {
             while (said < goal && !Thread.currentThread().isInterrupted()) {
                 waitUntil(start + said * NANOS_PER_SECOND / rate);
+                if (fleet.isQuiet()) {
+                    start += NANOS_PER_SECOND / rate;
+                    continue;
+                }
                 say(chat.line(said));
                 said = said + 1;
             }

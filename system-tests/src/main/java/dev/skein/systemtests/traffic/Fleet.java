@@ -41,6 +41,8 @@ public final class Fleet implements AutoCloseable {
     private final List<SkeinClient> bystanders = new ArrayList<>();
     private final Map<String, List<SkeinClient>> residents = new LinkedHashMap<>();
 
+    private volatile boolean quiet;
+
     private Fleet(LocalCluster cluster, History history) {
         this.cluster = cluster;
         this.history = history;
@@ -115,6 +117,15 @@ public final class Fleet implements AutoCloseable {
     /** Lets all of the region's clients look for another node at once. */
     public void scatter(String region) {
         residents.getOrDefault(region, List.of()).forEach(SkeinClient::reattach);
+    }
+
+    /** Begins or ends a quiet spell, in which clients stay connected and nobody publishes. */
+    public void quiet(boolean on) {
+        quiet = on;
+    }
+
+    public boolean isQuiet() {
+        return quiet;
     }
 
     /** How many clients stay for the whole run. */

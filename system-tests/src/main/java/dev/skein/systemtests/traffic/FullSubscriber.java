@@ -86,7 +86,8 @@ public final class FullSubscriber implements AutoCloseable {
         if (event instanceof Message message) {
             message(channel, message, now);
         } else if (event instanceof Gap gap) {
-            history.marked(new Mark(Mark.Kind.GAP, source, channel, gap.firstSerial(), gap.lastSerial(), now));
+            history.marked(Sightings.of(source, channel, gap, history, now));
+            positions.merge(gap.channel(), gap.lastSerial(), Math::max);
         } else if (event instanceof CaughtUp caughtUp) {
             long serial = caughtUp.position().serial();
             history.marked(new Mark(Mark.Kind.CAUGHT_UP, source, channel, serial, serial, now));

@@ -63,9 +63,13 @@ public final class Harvest {
         if (led.size() < channels.size()) {
             problems.add((channels.size() - led.size()) + " channels can't be read: their shards have no leader");
         }
+        // Expired messages are missing from histories, but replicas still show them.
+        List<String> lasting = led.stream()
+                .filter(channel -> !history.isExpiring(history.channel(channel)))
+                .toList();
         for (String region : regions) {
             try (SkeinClient reader = fleet.reader(region)) {
-                histories(reader, region, led);
+                histories(reader, region, lasting);
             }
         }
         replicas(leaders, channels);

@@ -35,6 +35,9 @@ public final class Probes implements AutoCloseable {
     }
 
     private void publish() {
+        if (fleet.isQuiet()) {
+            return;
+        }
         turn++;
         for (String region : regions) {
             for (String channel : channels) {

@@ -52,9 +52,21 @@ public final class RecordingPublisher implements AutoCloseable {
         }
     }
 
+    /** Publishes a message with a time to live, unless too much is unanswered. */
+    public void offerExpiring(String channel, Duration timeToLive) {
+        if (room.tryAcquire()) {
+            int id = history.invoked(number, history.channel(channel), System.nanoTime());
+            history.timeToLive(id, timeToLive.toMillis());
+            send(id, channel, message(id, "expiring", timeToLive.toString()).withTimeToLive(timeToLive));
+        }
+    }
+
     private int send(String channel, String sender, String text) {
         int id = history.invoked(number, history.channel(channel), System.nanoTime());
-        OutgoingMessage message = message(id, sender, text);
+        return send(id, channel, message(id, sender, text));
+    }
+
+    private int send(int id, String channel, OutgoingMessage message) {
         client.publish(channel, message).whenComplete((receipt, failure) -> {
             answered(id, receipt, failure);
             room.release();
@@ -121,7 +133,7 @@ public final class RecordingPublisher implements AutoCloseable {
     private void answered(int id, @Nullable Receipt receipt, @Nullable Throwable failure, Outcome openMeans) {
         long now = System.nanoTime();
         if (receipt != null) {
-            history.acknowledged(id, receipt, now);
+            history.acknowledged(id, receipt.epoch(), receipt.serial(), receipt.duplicate(), now);
             tally.acknowledged.increment();
             if (receipt.duplicate()) {
                 tally.duplicates.increment();

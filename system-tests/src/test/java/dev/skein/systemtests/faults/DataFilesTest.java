@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.systemtests.history.Identity;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -64,6 +66,47 @@ class DataFilesTest {
         assertTrue(flip.file().endsWith("00000001.log"), flip.text());
         assertTrue(Arrays.mismatch(flip.before(), Files.readAllBytes(flip.file())) >= 0);
         assertEquals(-1, Arrays.mismatch(flip.before(), Files.readAllBytes(log.resolve("00000002.log"))));
+    }
+
+    @Test
+    void aFlipIsRepairedOnlyWhenTheSegmentIsRestoredOrReclaimed() throws IOException {
+        Path log = preallocated("00000001.log");
+        DataFiles.Flip flip = DataFiles.flipAt(log, 4_000, new Random(1));
+        assertFalse(flip.isRepaired());
+
+        Files.write(log, Arrays.copyOf(flip.before(), 3_000));
+        assertFalse(flip.isRepaired());
+
+        Files.write(log, flip.before());
+        assertTrue(flip.isRepaired());
+        Files.delete(log);
+        assertTrue(flip.isRepaired());
+    }
+
+    @Test
+    void anIndexFileIsReplacedOnlyWhenIntactFilesCoverItsRange() throws IOException {
+        Path damaged = Files.write(folder.resolve("10-20-20.idx"), new byte[] {1, 2, 3, 4, 5});
+        byte[] intact = ByteBuffer.allocate(5)
+                .put((byte) 0)
+                .putInt(Identity.crc(ByteBuffer.allocate(1)))
+                .array();
+        Files.write(folder.resolve("0-15-30.idx"), intact);
+        Path rest = Files.write(folder.resolve("15-30-30.idx"), intact);
+        assertFalse(MessageIndexFiles.isReplaced(damaged));
+
+        Files.delete(damaged);
+        assertTrue(MessageIndexFiles.isReplaced(damaged));
+
+        Files.delete(rest);
+        assertFalse(MessageIndexFiles.isReplaced(damaged));
+    }
+
+    @Test
+    void filesOfTheLogIndexAreNoSegments() throws IOException {
+        Files.createDirectory(folder.resolve("index"));
+        preallocated("index/000004.log");
+
+        assertFalse(DataFiles.removeOne(folder, ".log", new Random(1)).isPresent());
     }
 
     @Test

@@ -19,7 +19,7 @@ class MutantTest {
 
     @Test
     void theWholeListOfTheProgrammeIsThereInItsOrder() {
-        List<String> letters = IntStream.rangeClosed('a', 'r')
+        List<String> letters = IntStream.rangeClosed('a', 's')
                 .mapToObj(letter -> "M-" + (char) letter)
                 .toList();
 

@@ -22,6 +22,9 @@ class ScheduleTest {
     @Test
     void atLeastThirtyPercentOfTheRoundsOverlapInEachScenario() {
         for (Scenario scenario : everyScenario()) {
+            if (scenario.kinds().contains(FaultKind.QUIET_SPELL)) {
+                continue;
+            }
             long overlapping = rounds(List.of(scenario), 3, 100).stream()
                     .filter(PlannedRound::overlaps)
                     .count();
@@ -39,7 +42,39 @@ class ScheduleTest {
         rounds(everyScenario(), 1, 100 * everyScenario().size())
                 .forEach(round -> round.faults().forEach(fault -> planned.add(fault.kind())));
 
+        UpgradeSchedule.rounds(3, 1).forEach(round -> round.faults().forEach(fault -> planned.add(fault.kind())));
         assertEquals(EnumSet.allOf(FaultKind.class), planned);
+    }
+
+    @Test
+    void theFirstRandomRoundsHaveAQuietSpellAndALongOutageThatLeaveHalfOfTenMinutes() {
+        for (long seed = -20; seed < 20; seed++) {
+            List<PlannedRound> longOnes = rounds(List.of(Scenario.named("random")), seed, 30).stream()
+                    .filter(PlannedRound::isLong)
+                    .toList();
+
+            assertEquals(2, longOnes.size());
+            assertEquals(
+                    List.of(FaultKind.QUIET_SPELL),
+                    longOnes.get(0).faults().stream().map(PlannedFault::kind).toList());
+            assertTrue(longOnes.get(0).endMillis() + longOnes.get(1).endMillis() <= 300_000);
+        }
+    }
+
+    @Test
+    void anUpgradeRollsBackOnlyWhileAReleasedNodeIsLeftAndEndsWithNone() {
+        for (int nodes : new int[] {3, 6, 9}) {
+            int released = nodes;
+            for (PlannedRound round : UpgradeSchedule.rounds(nodes, 1)) {
+                FaultKind step = round.faults().get(0).kind();
+                if (step == FaultKind.UPGRADE_NODE) {
+                    released--;
+                } else if (step == FaultKind.ROLL_BACK_NODE) {
+                    assertTrue(released++ > 0);
+                }
+            }
+            assertEquals(0, released);
+        }
     }
 
     @Test

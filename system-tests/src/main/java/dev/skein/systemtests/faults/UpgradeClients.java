@@ -1,0 +1,65 @@
+package dev.skein.systemtests.faults;
+
+import dev.skein.systemtests.history.History;
+import dev.skein.systemtests.launch.LocalCluster;
+import dev.skein.systemtests.launch.Progress;
+import dev.skein.systemtests.release.ReleasedClient;
+import dev.skein.systemtests.traffic.FullSubscriber;
+import dev.skein.systemtests.traffic.Tally;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The released clients of a run: one in the first region during an upgrade, otherwise none. */
+final class UpgradeClients implements AutoCloseable {
+
+    private static final long POLL_MILLIS = 100;
+
+    private final List<ReleasedClient> clients = new ArrayList<>();
+
+    UpgradeClients(FaultPlan plan, LocalCluster cluster, History history, Tally tally, Progress progress)
+            throws IOException {
+        if (plan.released().isPresent()) {
+            String region = plan.regions().get(0);
+            ReleasedClient.Setup setup = new ReleasedClient.Setup(
+                    plan.regions(),
+                    plan.shards(),
+                    region,
+                    cluster.endpoints(),
+                    cluster.clientProxy(region),
+                    history,
+                    tally);
+            ReleasedClient client = ReleasedClient.open(plan.released().get(), setup);
+            clients.add(client);
+            progress.say("a released client in " + region + ", from " + client.library());
+        }
+    }
+
+    void start(List<String> channels) {
+        clients.forEach(client -> client.start(channels));
+    }
+
+    void stopPublishing() {
+        clients.forEach(ReleasedClient::stopPublishing);
+    }
+
+    /** Waits until they have received as much as another subscriber. The checkers report what is still missing. */
+    void catchUpWith(FullSubscriber other, List<String> channels, Duration patience) throws InterruptedException {
+        long deadline = System.nanoTime() + patience.toNanos();
+        for (ReleasedClient client : clients) {
+            for (String channel : channels) {
+                while (client.position(channel) < other.position(channel)) {
+                    if (!Pause.upTo(POLL_MILLIS, deadline)) {
+                        return;
+                    }
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(ReleasedClient::close);
+    }
+}
