@@ -51,6 +51,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
     private final ExecutorService giveUp;
     private final Counter stalls;
     private volatile View view = new View(StallJudge.Phase.WELL, 0, 0, SpaceJudge.Room.ENOUGH, -1, 0);
+    private volatile long reserveBytes;
     private Runnable onStall = () -> {};
     private Consumer<String> onEnd = reason -> {};
     private boolean ended;
@@ -97,6 +98,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
         this.stalls = metrics.counter("disk.stalls");
         gauge(metrics, "disk.stalled", () -> report().isStalled() ? 1 : 0);
         gauge(metrics, "disk.free_bytes", () -> view.freeBytes);
+        gauge(metrics, "disk.reserve_bytes", () -> reserveBytes);
         gauge(metrics, "disk.busy_seconds", () -> view.ageNanos / 1e9);
     }
 
@@ -126,6 +128,11 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
         thread.scheduleWithFixedDelay(this::safeTick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    /** Keeps so many bytes free, beyond the configured minimum, for work that needs space before it frees any. */
+    public void reserve(long bytes) {
+        reserveBytes = bytes;
+    }
+
     private void safeTick() {
         try {
             tick();
@@ -141,7 +148,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
         View before = view;
         StallJudge.Phase phase = stall.judge(now, age);
         long free = freeBytes.get().orElse(-1);
-        SpaceJudge.Room room = free < 0 ? before.room : space.judge(free);
+        SpaceJudge.Room room = free < 0 ? before.room : space.judge(free, reserveBytes);
         long noticed = phase == before.phase ? before.noticedNanos : now;
         view = new View(phase, stall.sinceNanos(), noticed, room, free, age);
         tellChanges(before, view);
@@ -221,7 +228,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
     @Override
     public boolean hasRoomToMakeRoom(long bytes) {
         View now = view;
-        return now.freeBytes < 0 || now.freeBytes - bytes >= rules.freeBytesLast();
+        return now.freeBytes < 0 || now.freeBytes - bytes >= rules.freeBytesLast() / 4;
     }
 
     /** How the disk is. */
@@ -239,7 +246,8 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
         if (now.room != SpaceJudge.Room.ENOUGH) {
             return new DiskReport(
                     now.room == SpaceJudge.Room.LOW ? Condition.LOW : Condition.FULL,
-                    "bytes free: " + now.freeBytes + " (expected: at least " + rules.freeBytesEnough() + ")");
+                    "bytes free: " + now.freeBytes + " (expected: at least " + (rules.freeBytesEnough() + reserveBytes)
+                            + ")");
         }
         return now.phase == StallJudge.Phase.RECOVERING
                 ? new DiskReport(Condition.RECOVERING, "stood still a short time ago")

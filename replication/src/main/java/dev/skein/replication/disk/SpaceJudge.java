@@ -22,14 +22,19 @@ final class SpaceJudge {
     }
 
     Room judge(long freeBytes) {
+        return judge(freeBytes, 0);
+    }
+
+    /** The reserve is for compactions and snapshots: it is never given to new messages. */
+    Room judge(long freeBytes, long reserveBytes) {
         if (freeBytes < rules.freeBytesLast()) {
             room = Room.NONE;
-        } else if (freeBytes < rules.freeBytesMin()) {
+        } else if (freeBytes - reserveBytes < rules.freeBytesMin()) {
             // Out of NONE only by half the way up, so that single appends don't swing it.
             boolean stillNone = room == Room.NONE && freeBytes < rules.freeBytesMin() / 2;
             room = stillNone ? Room.NONE : Room.LOW;
         } else if (room != Room.ENOUGH) {
-            room = freeBytes >= rules.freeBytesEnough() ? Room.ENOUGH : Room.LOW;
+            room = freeBytes - reserveBytes >= rules.freeBytesEnough() ? Room.ENOUGH : Room.LOW;
         }
         return room;
     }

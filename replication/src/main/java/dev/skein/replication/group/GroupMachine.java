@@ -45,6 +45,16 @@ public interface GroupMachine {
      */
     void verifySnapshot(Path directory) throws IOException;
 
+    /** The last entry that the state holds. After a restart, entries up to it may come without their bytes. */
+    default long appliedIndex() {
+        return 0;
+    }
+
+    /** What belongs to this group's snapshots besides their own files. Any thread. */
+    default Optional<SnapshotParts> snapshotParts() {
+        return Optional.empty();
+    }
+
     /** Captures the state as of the last applied entry; the write itself may run on another thread. */
     SnapshotWrite captureSnapshot();
 

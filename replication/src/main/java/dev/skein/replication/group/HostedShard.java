@@ -470,7 +470,18 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         return attached == null || stopped() ? Optional.empty() : attached.settled();
     }
 
+    @Override
+    public Optional<SnapshotParts> snapshotParts() {
+        return snapshots.parts();
+    }
+
+    /** Size of the last snapshot, without index files. */
+    public long snapshotBytes() {
+        return snapshots.bytes();
+    }
+
     /** Last applied index. */
+    @Override
     public long appliedIndex() {
         return machine.appliedIndex();
     }

@@ -3,7 +3,9 @@ package dev.skein.replication.group;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
+import dev.skein.replication.catchup.CatchUpRate;
 import dev.skein.replication.disk.DiskFitness;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
@@ -14,6 +16,8 @@ import java.util.function.Consumer;
  * @param time clocks
  * @param clock the wall clock as checked against the other nodes
  * @param timer one thread for lingering publishes, and for questions to a leader that are asked again
+ * @param snapshotWriter the thread that writes snapshots and index files
+ * @param catchUpRate limits what is copied from other replicas
  * @param unapplied bytes of publishes that this node has taken and not yet answered
  * @param snapshotEntries entries between snapshots. Higher: longer replay at start. Lower: more snapshot writing
  * @param snapshotBytes bytes of entries between snapshots, likewise
@@ -25,6 +29,8 @@ public record ShardEnvironment(
         TimeSource time,
         ClusterClock clock,
         ScheduledExecutorService timer,
+        Executor snapshotWriter,
+        CatchUpRate catchUpRate,
         ByteBudget unapplied,
         long snapshotEntries,
         long snapshotBytes,

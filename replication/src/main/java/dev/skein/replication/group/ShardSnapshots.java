@@ -1,16 +1,24 @@
 package dev.skein.replication.group;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.Retention;
+import dev.skein.replication.catchup.CatchUpRate;
 import dev.skein.replication.disk.DiskFitness;
+import dev.skein.replication.shard.IndexFiles;
 import dev.skein.replication.shard.RetainedEntries;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.SnapshotDamagedException;
 import dev.skein.replication.shard.SnapshotTask;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,14 +28,6 @@ final class ShardSnapshots {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardSnapshots.class);
 
-    /** How often it is looked whether a snapshot would let go of entries that nobody needs; more often when there is little room. */
-    private static final long LET_GO_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
-
-    private static final long LET_GO_PAUSE_NANOS_LOW = TimeUnit.SECONDS.toNanos(10);
-
-    /** Fewer of them aren't worth a snapshot. */
-    private static final long LET_GO_ENTRIES_MIN = 10;
-
     private final ShardId shard;
     private final ShardMachine machine;
     private final MessageArchive archive;
@@ -36,13 +36,30 @@ final class ShardSnapshots {
     private final Consumer<Throwable> onStorageFailure;
     private final SnapshotDistance distance;
 
-    /**
-     * What the latest snapshot written here still needs. Other entries go when JRaft has put it in the place of the one before it: only then
-     * is it certain to be the oldest that a restart may begin from.
-     */
-    private volatile RetainedEntries neededByLast = RetainedEntries.from(0);
+    private final ReleaseSchedule schedule;
+    private final Executor writer;
+    private final CatchUpRate catchUpRate;
 
-    private long lastLetGoNanos;
+    /** Index of the last snapshot that is known to be durable. */
+    private volatile long durableIndex;
+
+    /**
+     * A snapshot that was written here, and the entries that it needs. The others go when JRaft has put it in the place
+     * of the one before it: only then is it certain to be the oldest that a restart may begin from.
+     */
+    private record Written(long index, RetainedEntries needed) {}
+
+    private final AtomicReference<Optional<Written>> written = new AtomicReference<>(Optional.empty());
+
+    /** Whether the last snapshot holds the message index itself. */
+    private volatile boolean withIndex;
+
+    private volatile long raftFirstIndex;
+
+    /** Whether the entries of trimmed messages may be left in the log. After a start nobody knows. */
+    private final AtomicBoolean leftToRelease = new AtomicBoolean(true);
+
+    private long releasedTrims = -1;
 
     ShardSnapshots(ShardId shard, ShardMachine machine, MessageArchive archive, ShardEnvironment environment) {
         this.shard = shard;
@@ -52,7 +69,9 @@ final class ShardSnapshots {
         this.time = environment.time();
         this.onStorageFailure = environment.onStorageFailure();
         this.distance = new SnapshotDistance(environment.snapshotEntries(), environment.snapshotBytes());
-        this.lastLetGoNanos = time.nanoTime();
+        this.schedule = new ReleaseSchedule(time.nanoTime());
+        this.writer = environment.snapshotWriter();
+        this.catchUpRate = environment.catchUpRate();
     }
 
     /** An entry was applied. */
@@ -60,44 +79,92 @@ final class ShardSnapshots {
         distance.applied(entryBytes);
     }
 
+    Optional<SnapshotParts> parts() {
+        return machine.snapshots().files().map(files -> new SnapshotParts(files, catchUpRate));
+    }
+
+    long bytes() {
+        return distance.snapshotBytes();
+    }
+
     /** Takes one if it is time. */
     void tick(ShardLog log) {
-        if (disk.hasRoom() && distance.takeIfDue() || letsGo(log)) {
+        if (disk.hasRoom() && distance.takeIfDue() || releasesSpace(log)) {
             take(log).exceptionally(failed -> {
                 LOG.warn("shard {}: no snapshot: {}", shard, failed.getMessage());
+                leftToRelease.set(true);
                 return null;
             });
         }
     }
 
-    /** Takes one now. */
+    /** Takes one now. If nothing was applied since the last one, Raft releases the entries that it kept for followers. */
     CompletableFuture<Void> take(ShardLog log) {
-        // Once it is there it is the only one that a restart may begin from.
-        return log.snapshot().thenRun(() -> archive.keepOnly(neededByLast));
+        raftFirstIndex = log.status().firstIndex();
+        return log.snapshot()
+                .thenApply(done -> written.getAndSet(Optional.empty()))
+                .thenAcceptAsync(this::release, writer);
+    }
+
+    private void release(Optional<Written> snapshot) {
+        try {
+            if (snapshot.isPresent()) {
+                durableIndex = Math.max(durableIndex, snapshot.get().index());
+                archive.keepOnly(snapshot.get().needed());
+            } else {
+                machine.snapshots().review(durableIndex, raftFirstIndex).ifPresent(archive::keepOnly);
+            }
+            machine.snapshots().deleteUnused();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     /**
-     * Whether a snapshot would let go of entries whose messages retention has taken: only snapshots make room in the log, and a shard that is quiet, or
-     * whose disk is nearly full, would take none.
+     * Whether a snapshot is due to free space. After a trim it takes two: Raft keeps the entries since the snapshot
+     * before the last one.
      */
-    private boolean letsGo(ShardLog log) {
+    private boolean releasesSpace(ShardLog log) {
         long now = time.nanoTime();
-        if (now - lastLetGoNanos < (disk.hasRoom() ? LET_GO_PAUSE_NANOS : LET_GO_PAUSE_NANOS_LOW)
-                || !disk.hasRoomToMakeRoom(2 * distance.snapshotBytes())) {
+        long trims = machine.trimmedRuns();
+        schedule.observe(now, machine.applied().shardSerial(), trims);
+        Optional<IndexFiles> files = machine.snapshots().files();
+        if (files.isPresent()
+                && (files.get().takeIncomplete()
+                        || withIndex && machine.featureLevel() >= FeatureLevel.BOUNDED_STATE)) {
+            schedule.wantSoon();
+        }
+        if (machine.snapshots().hasWork()
+                || machine.policyVersion() > 0
+                        && leftToRelease.getAndSet(false)
+                        && machine.snapshots().mayHaveTrimmed()) {
+            schedule.want();
+        }
+        if (!disk.hasRoomToMakeRoom(2 * bytes()) || !schedule.takeIfDue(now, !disk.hasRoom(), bytes())) {
             return false;
         }
-        lastLetGoNanos = now;
-        // On a nearly full disk there may be gaps to make, too, however old the oldest message is.
-        long unneeded = disk.hasRoom() ? machine.oldestRetainedIndex().orElse(0) : machine.appliedIndex();
-        return unneeded - log.status().firstIndex() > LET_GO_ENTRIES_MIN;
+        if (trims != releasedTrims && holdsTrimmed(log)) {
+            schedule.want();
+        }
+        releasedTrims = trims;
+        return true;
+    }
+
+    /** Whether the Raft log may hold entries of trimmed messages. */
+    private boolean holdsTrimmed(ShardLog log) {
+        Retention retention = machine.policy().getRetention();
+        return retention.getMessagesPerChannel() != 0
+                || retention.getBytesPerChannel() != 0
+                || machine.oldestRetainedIndex().orElse(0) > log.status().firstIndex();
     }
 
     GroupMachine.SnapshotWrite capture() {
         SnapshotTask task = machine.prepareSnapshot();
         return directory -> {
             try (task) {
-                distance.written(task.write(directory));
-                neededByLast = task.retained();
+                distance.written(task.write(directory, raftFirstIndex));
+                withIndex = !IndexFiles.areNeededBy(directory);
+                written.set(Optional.of(new Written(task.point().index(), task.retained())));
             }
         };
     }
@@ -112,9 +179,11 @@ final class ShardSnapshots {
         archive.jumpsTo(index);
         // What the state holds already isn't read again, so rot in a snapshot that nobody needs harms nobody.
         if (machine.appliedIndex() < index && replaceState(directory, own)) {
-            neededByLast = RetainedEntries.from(machine.oldestRetainedIndex().orElseThrow());
-            archive.keepOnly(neededByLast);
+            archive.keepOnly(RetainedEntries.from(machine.oldestRetainedIndex().orElseThrow()));
+            leftToRelease.set(true);
         }
+        durableIndex = index;
+        withIndex = !IndexFiles.areNeededBy(directory);
         distance.written(machine.snapshotBytes(directory));
         archive.committed(index, term);
     }

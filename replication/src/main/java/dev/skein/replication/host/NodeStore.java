@@ -52,6 +52,11 @@ final class NodeStore implements AutoCloseable, Scrubber.Files {
         return RocksStore.open(directory);
     }
 
+    /** The store until it is made anew. */
+    RocksStore present() {
+        return present;
+    }
+
     ShardStore of(ShardId shard) {
         return present.shardStore(shard);
     }

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   <li>{@code snapshot} (1): writes snapshots; blocks for the disk
  *   <li>{@code fetch} (1): asks whether replicas that moved away can go; blocks for the network
  *   <li>{@code backfill} (up to 4): fetches older entries after a snapshot; blocks for the network and the rate limit
+ *   <li>{@code store} (1): flushes and compacts the store; blocks for the disk
  *   <li>{@code scrub} (1): reads everything again, slowly; blocks for the disk and to rest
  *   <li>{@code mend} (1): mends what readers found damaged; blocks for the network
  *   <li>{@code join} (1): joining and registering; blocks for the network, idle afterwards
@@ -30,6 +31,7 @@ final class NodeThreads implements AutoCloseable {
 
     final ScheduledExecutorService host;
     final ScheduledExecutorService linger;
+    final ScheduledExecutorService store;
     final ScheduledExecutorService scrub;
     final ScheduledExecutorService mend;
     final ExecutorService snapshots;
@@ -42,6 +44,7 @@ final class NodeThreads implements AutoCloseable {
     NodeThreads(String node) {
         host = scheduled(node, "host");
         linger = scheduled(node, "linger");
+        store = scheduled(node, "store");
         scrub = scheduled(node, "scrub");
         mend = scheduled(node, "mend");
         snapshots = single(node, "snapshot");
@@ -93,6 +96,7 @@ final class NodeThreads implements AutoCloseable {
     void stopHost() {
         closing = true;
         host.shutdownNow();
+        store.shutdown();
         scrub.shutdown();
         mend.shutdown();
         try {

@@ -5,13 +5,16 @@ import dev.skein.core.ShardId;
 import dev.skein.replication.group.ShardLog.Settled;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.NodeLog;
+import dev.skein.replication.raft.CheckedSnapshotStorage;
 import dev.skein.replication.raft.GroupNames;
 import dev.skein.replication.raft.SavedTerm;
 import dev.skein.replication.raft.Tombstone;
 import dev.skein.replication.raft.Tombstone.Stage;
+import dev.skein.replication.shard.IndexFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -72,7 +75,9 @@ final class ReplicaDeletion {
 
     private void finish(ShardId shard, Tombstone begun) {
         try {
-            FileTree.delete(directory(shard).resolve("snapshot"));
+            for (String name : List.of("snapshot", IndexFiles.DIRECTORY, CheckedSnapshotStorage.INCOMING_DIRECTORY)) {
+                FileTree.delete(directory(shard).resolve(name));
+            }
             store.drop(shard);
             log.find(GroupNames.of(shard)).ifPresent(GroupLog::drop);
             begun.at(Stage.DELETED).write(directory(shard));

@@ -31,6 +31,7 @@ import dev.skein.replication.raft.Members;
 import dev.skein.replication.raft.NodeLogArchive;
 import dev.skein.replication.raft.RaftTiming;
 import dev.skein.replication.raft.Tombstone;
+import dev.skein.replication.shard.IndexFiles;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
 import dev.skein.wire.Errors;
@@ -132,6 +133,8 @@ final class ShardHost {
                 config.time(),
                 new ClusterClock(config.time()),
                 threads.linger,
+                threads.snapshots,
+                catchUpRate,
                 ByteBudget.ofHeap(),
                 config.snapshotEntries(),
                 config.snapshotBytes(),
@@ -182,7 +185,13 @@ final class ShardHost {
         GroupLog groupLog = nodeLog.group(group);
         NodeLogArchive archive =
                 new NodeLogArchive(groupLog, runtime, backfiller.of(groupLog, () -> plan.candidates(config.self())));
-        ShardMachine machine = new ShardMachine(shard, store.of(shard), archive, environment.clock(), shardMetrics);
+        ShardMachine machine = new ShardMachine(
+                shard,
+                store.of(shard),
+                archive,
+                environment.clock(),
+                shardMetrics,
+                Optional.of(new IndexFiles(shard, directory(shard))));
         machine.beforeFeatureLevel(storage::raiseFeatureLevel);
         HostedShard hosted = new HostedShard(shard, machine, archive, environment);
         JRaftShardLog log = JRaftShardLog.start(runtime, setup(shard, placed, tombstone), hosted);
@@ -374,6 +383,14 @@ final class ShardHost {
                 .start(threads.host, config.metrics());
     }
 
+    /** Size of the largest snapshot here. */
+    long snapshotBytesMax() {
+        return shards.values().stream()
+                .mapToLong(HostedShard::snapshotBytes)
+                .max()
+                .orElse(0);
+    }
+
     /** Reads the last snapshot of every replica again. */
     ScrubResult scrubSnapshots(LongConsumer pace) throws IOException {
         ScrubResult all = ScrubResult.NOTHING;
@@ -382,6 +399,8 @@ final class ShardHost {
             all = all.plus(
                     new SnapshotScrub(GroupNames.of(shard), directory(shard), hosted::verifySnapshot, hosted::snapshot)
                             .scrub(pace));
+            all = all.plus(SnapshotScrub.indexFiles(
+                    hosted.snapshotParts().orElseThrow().files(), pace));
         }
         return all;
     }

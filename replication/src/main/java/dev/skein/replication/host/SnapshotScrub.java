@@ -2,11 +2,14 @@ package dev.skein.replication.host;
 
 import dev.skein.replication.nodelog.ScrubResult;
 import dev.skein.replication.raft.CheckedSnapshotStorage;
+import dev.skein.replication.shard.IndexFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -49,6 +52,16 @@ record SnapshotScrub(
         return ScrubResult.clean(bytes);
     }
 
+    /** Reads a shard's index files again. The shard writes corrupt or missing ones anew from its store. */
+    static ScrubResult indexFiles(IndexFiles files, LongConsumer pace) throws IOException {
+        AtomicLong bytes = new AtomicLong();
+        int found = files.scrub(read -> {
+            bytes.addAndGet(read);
+            pace.accept(read);
+        });
+        return new ScrubResult(bytes.get(), found, found, Optional.empty());
+    }
+
     private void renew(IOException damaged) {
         LOG.warn("group {}: snapshot is damaged, another is taken: {}", group, damaged.getMessage());
         renew.get().exceptionally(failed -> {
@@ -64,7 +77,8 @@ record SnapshotScrub(
         }
         try (Stream<Path> each = Files.list(snapshots)) {
             return each.filter(path -> path.getFileName().toString().startsWith("snapshot_"))
-                    .max(Path::compareTo);
+                    .max(Comparator.comparingLong(
+                            path -> Long.parseLong(path.getFileName().toString().substring("snapshot_".length()))));
         }
     }
 

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
@@ -24,7 +25,9 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
 import dev.skein.proto.replication.v1.HandOver;
 import dev.skein.proto.replication.v1.LinkFrame;
+import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.disk.DiskFitness;
+import dev.skein.replication.raft.GroupNames;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Map;
@@ -152,7 +155,7 @@ final class RaftRequests {
         if (!gate.admitsLeader(node, leader)) {
             throw stranger(leader, frame);
         }
-        if (!disk.takesEntries() && holdsData(request)) {
+        if (!disk.takesEntries() && holdsData(request) && !mayFreeSpace(frame, request)) {
             throw noRoom();
         }
         FrameReply reply = new FrameReply(leader.toString(), response -> {
@@ -320,7 +323,8 @@ final class RaftRequests {
         if (!gate.admitsLeader(node, leader)) {
             throw stranger(leader, frame);
         }
-        if (!disk.takesEntries()) {
+        // A snapshot is how a full replica that fell behind learns what it may delete.
+        if (!disk.hasRoomToMakeRoom(0)) {
             throw noRoom();
         }
         return node.handleInstallSnapshot(request, done);
@@ -358,6 +362,29 @@ final class RaftRequests {
     /** Raft's own entries are small and few, and without them nobody could be elected. */
     private static boolean holdsData(AppendEntriesRequest request) {
         return request.getEntriesList().stream().anyMatch(entry -> entry.getType() == EntryType.ENTRY_TYPE_DATA);
+    }
+
+    /** Shorter retention reaches a full disk as control commands, and as shard entries without messages. */
+    private boolean mayFreeSpace(LinkFrame frame, AppendEntriesRequest request) throws IOException {
+        if (!disk.hasRoomToMakeRoom(request.getData().size())) {
+            return false;
+        }
+        return frame.getGroup().equals(GroupNames.CONTROL) || !holdsSections(request);
+    }
+
+    private static boolean holdsSections(AppendEntriesRequest request) throws IOException {
+        int offset = 0;
+        for (EntryMeta entry : request.getEntriesList()) {
+            int end = offset + (int) entry.getDataLen();
+            if (entry.getType() == EntryType.ENTRY_TYPE_DATA
+                    && ShardEntry.parseFrom(request.getData().substring(offset, end))
+                                    .getSectionsCount()
+                            > 0) {
+                return true;
+            }
+            offset = end;
+        }
+        return false;
     }
 
     private static Refused noRoom() {

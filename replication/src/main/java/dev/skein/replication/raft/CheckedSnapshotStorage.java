@@ -1,5 +1,7 @@
 package dev.skein.replication.raft;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
@@ -9,7 +11,9 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
-import com.google.protobuf.Message;
+import com.alipay.sofa.jraft.util.Endpoint;
+import dev.skein.replication.group.GroupMachine;
+import dev.skein.replication.group.SnapshotParts;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,10 +21,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Snapshots as JRaft keeps them, with a checksum of what JRaft says of each: the index, the term and the group's members. JRaft believes that
@@ -29,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 
+    /** Beside the snapshots: at most one partly copied state and one partly copied index file. */
+    public static final String INCOMING_DIRECTORY = "incoming";
+
+    private static final Logger LOG = LoggerFactory.getLogger(CheckedSnapshotStorage.class);
     private static final String CHECKSUM_FILE = Snapshot.JRAFT_SNAPSHOT_META_FILE + ".crc32c";
 
     /** The leader offers a damaged snapshot again and again until it has another. */
@@ -37,8 +48,9 @@ public final class CheckedSnapshotStorage extends LocalSnapshotStorage {
     private final Path directory;
     private final String group;
     private final RaftOptions options;
-    private final Check state;
+    private final GroupMachine machine;
     private final Consumer<Throwable> onFailure;
+    private volatile String address = "";
     private volatile long copyAgainNanos = System.nanoTime();
 
     /**
@@ -46,15 +58,15 @@ public final class CheckedSnapshotStorage extends LocalSnapshotStorage {
      *
      * @param group its name
      * @param options with the directory of all its snapshots
-     * @param state reads what a snapshot holds
+     * @param machine reads what a snapshot holds
      * @param onFailure told when the last snapshot can't be believed
      */
-    CheckedSnapshotStorage(String group, NodeOptions options, Check state, Consumer<Throwable> onFailure) {
+    CheckedSnapshotStorage(String group, NodeOptions options, GroupMachine machine, Consumer<Throwable> onFailure) {
         super(options.getSnapshotUri(), options.getSnapshotTempUri(), options.getRaftOptions());
         this.directory = Path.of(options.getSnapshotUri());
         this.group = group;
         this.options = options.getRaftOptions();
-        this.state = state;
+        this.machine = machine;
         this.onFailure = onFailure;
     }
 
@@ -105,7 +117,17 @@ public final class CheckedSnapshotStorage extends LocalSnapshotStorage {
                 return open();
             }
         }
-        return super.open();
+        SnapshotReader snapshot = super.open();
+        Optional<SnapshotParts> parts = machine.snapshotParts();
+        return snapshot == null || parts.isEmpty()
+                ? snapshot
+                : new SnapshotSource(snapshot, parts.get().files(), options, address);
+    }
+
+    @Override
+    public void setServerAddr(Endpoint endpoint) {
+        super.setServerAddr(endpoint);
+        address = endpoint.toString();
     }
 
     @Override
@@ -118,50 +140,64 @@ public final class CheckedSnapshotStorage extends LocalSnapshotStorage {
         return checking.init(null) ? checking : null;
     }
 
-    /** JRaft's copiers take the storage's throttle when they are made; its readers, which serve others, are to have none. */
     @Override
     public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copierOptions) {
         if (System.nanoTime() - copyAgainNanos < 0) {
             return null;
         }
-        setSnapshotThrottle(new CopyPace(System::nanoTime));
         try {
-            return super.startToCopyFrom(uri, copierOptions);
-        } finally {
-            setSnapshotThrottle(null);
+            SnapshotDownload download = new SnapshotDownload(
+                    new RemoteFiles(copierOptions.getRaftClientService(), uri),
+                    new SnapshotDownload.Target(
+                            directory.toAbsolutePath().getParent(), options, machine.snapshotParts(), this::install));
+            download.start();
+            return download;
+        } catch (IOException malformed) {
+            LOG.warn("group {}: {}", group, malformed.getMessage());
+            return null;
         }
+    }
+
+    /** A corrupt copy never takes the place of this node's own snapshot. */
+    private SnapshotReader install(SnapshotMeta meta, Path state) throws IOException {
+        Path copy = state.toAbsolutePath().getParent();
+        copyAgainNanos = System.nanoTime() + COPY_AGAIN_NANOS;
+        machine.verifySnapshot(copy);
+        Optional<SnapshotParts> parts = machine.snapshotParts();
+        if (parts.isPresent()) {
+            parts.get().files().namesFor(copy);
+        }
+        copyAgainNanos = System.nanoTime();
+        try (SnapshotWriter writer = required(create(true))) {
+            writer.setError(RaftError.EAGAIN, "not complete");
+            Files.move(state, Path.of(writer.getPath(), MachineAdapter.SNAPSHOT_FILE));
+            writer.addFile(MachineAdapter.SNAPSHOT_FILE);
+            writer.saveMeta(meta);
+            writer.reset();
+        }
+        return required(open());
+    }
+
+    private <T> T required(@Nullable T made) throws IOException {
+        if (made == null) {
+            throw new IOException("snapshot directory " + directory + ": cannot be used");
+        }
+        return made;
     }
 
     /** JRaft syncs a snapshot before it makes it the last one. */
     private final class Writer extends LocalSnapshotWriter {
 
-        /** A file came from another node and hasn't been read yet. */
-        private boolean copied;
-
         Writer(String path) {
             super(path, CheckedSnapshotStorage.this, options);
         }
 
-        /** Only files that are copied have a description already. */
-        @Override
-        public boolean addFile(String name, @Nullable Message description) {
-            copied |= description != null;
-            return super.addFile(name, description);
-        }
-
-        /** @throws IOException when a copy is damaged: JRaft then gives this copy up, and the leader offers another */
         @Override
         public boolean sync() throws IOException {
             if (!super.sync()) {
                 return false;
             }
             Path snapshot = Path.of(getPath());
-            if (copied) {
-                copyAgainNanos = System.nanoTime() + COPY_AGAIN_NANOS;
-                state.verify(snapshot);
-                copyAgainNanos = System.nanoTime();
-                copied = false;
-            }
             ByteBuffer checksum = checksum(snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE));
             try (FileChannel file = FileChannel.open(
                     snapshot.resolve(CHECKSUM_FILE),

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * groups, waits for it. So pieces grow while they come back hardly later than the quickest did, and shrink when they come much later: the delay
  * over the quickest is what this copy, and others beside it, add for everybody.
  *
- * <p>JRaft asks once before each piece, on one thread at a time. One for each copy: ways differ.
+ * <p>The copy asks once before each piece, on one thread at a time. One for each copy: ways differ.
  */
 final class CopyPace implements SnapshotThrottle {
 

@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
-import dev.skein.replication.group.GroupMachine;
+import dev.skein.core.Directories;
 import dev.skein.replication.link.ElectionTiming;
 import dev.skein.replication.link.LinkedNodeOptions;
 import dev.skein.replication.link.RaftLinks;
@@ -21,10 +21,10 @@ import dev.skein.replication.nodelog.ReadRepair;
 import dev.skein.replication.nodelog.SlotFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -79,11 +79,13 @@ public record JRaftRuntime(
         options.setRaftMetaUri(
                 prepare(setup.directory()).resolve(SavedTerm.FILE).toString());
         options.setSnapshotUri(setup.directory().resolve("snapshot").toString());
-        options.setServiceFactory(new Storage(nodeLog.group(setup.group()), setup, machine.machine(), this));
+        options.setServiceFactory(new Storage(nodeLog.group(setup.group()), setup, machine, this));
         options.setDisableCli(true);
         options.setRaftOptions(raftOptions(setup.timing(), links));
         options.setRpcConnectTimeoutMs(200);
         options.setRpcDefaultTimeout(2_000);
+        // Covers loading a long history. A broken link ends the call sooner, and a copy resumes where it stopped.
+        options.setRpcInstallSnapshotTimeout((int) TimeUnit.HOURS.toMillis(1));
         // The transport has its own threads; JRaft divides this by three for its core threads.
         options.setRpcProcessorThreadPoolSize(3);
         return options;
@@ -120,7 +122,7 @@ public record JRaftRuntime(
 
     private static Path prepare(Path directory) {
         try {
-            return Files.createDirectories(directory);
+            return Directories.create(directory);
         } catch (IOException failed) {
             throw new UncheckedIOException("group directory " + directory, failed);
         }
@@ -130,10 +132,10 @@ public record JRaftRuntime(
     private static final class Storage extends DefaultJRaftServiceFactory {
 
         private final GroupLog log;
-        private final GroupMachine machine;
+        private final MachineAdapter machine;
         private final JRaftRuntime runtime;
 
-        Storage(GroupLog log, GroupSetup setup, GroupMachine machine, JRaftRuntime runtime) {
+        Storage(GroupLog log, GroupSetup setup, MachineAdapter machine, JRaftRuntime runtime) {
             this.log = log;
             this.machine = machine;
             this.runtime = runtime;
@@ -142,12 +144,12 @@ public record JRaftRuntime(
 
         @Override
         public LogStorage createLogStorage(String group, RaftOptions options) {
-            return new NodeLogStorage(log, runtime.onStorageFailure(), runtime.repair());
+            return new NodeLogStorage(log, runtime.onStorageFailure(), runtime.repair(), machine.applied());
         }
 
         @Override
         public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-            return new CheckedSnapshotStorage(log.name(), options, machine::verifySnapshot, runtime.onStorageFailure());
+            return new CheckedSnapshotStorage(log.name(), options, machine.machine(), runtime.onStorageFailure());
         }
 
         @Override

@@ -40,6 +40,7 @@ final class MachineAdapter extends StateMachineAdapter {
     private final GroupMachine machine;
     private final Executor snapshotWriter;
     private final NodeId self;
+    private final AppliedEntries applied = new AppliedEntries();
 
     private volatile long leadingTerm;
     private volatile long electedTerm;
@@ -59,6 +60,10 @@ final class MachineAdapter extends StateMachineAdapter {
     /** JRaft has loaded the snapshot that was here already: whichever it loads from now on came from a leader. */
     void started() {
         started = true;
+    }
+
+    AppliedEntries applied() {
+        return applied;
     }
 
     GroupMachine machine() {
@@ -207,9 +212,10 @@ final class MachineAdapter extends StateMachineAdapter {
     }
 
     /** JRaft's iterator, which starts on the first entry, as ours, which starts before it. */
-    private static final class Entries implements GroupMachine.CommittedEntries {
+    private final class Entries implements GroupMachine.CommittedEntries {
 
         private final Iterator iterator;
+        private final long appliedIndex = machine.appliedIndex();
         private boolean started;
 
         Entries(Iterator iterator) {
@@ -219,7 +225,11 @@ final class MachineAdapter extends StateMachineAdapter {
         @Override
         public boolean next() {
             if (started && iterator.hasNext()) {
-                iterator.next();
+                if (iterator.getIndex() < appliedIndex) {
+                    applied.skipping(appliedIndex, iterator::next);
+                } else {
+                    iterator.next();
+                }
             }
             started = true;
             return iterator.hasNext();

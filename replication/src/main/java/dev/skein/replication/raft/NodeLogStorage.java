@@ -57,6 +57,7 @@ final class NodeLogStorage implements LogStorage {
     private final GroupLog log;
     private final Consumer<Throwable> onStorageFailure;
     private final ReadRepair repair;
+    private final AppliedEntries applied;
     private @Nullable LogEntryEncoder encoder;
     private @Nullable LogEntryDecoder decoder;
 
@@ -66,7 +67,8 @@ final class NodeLogStorage implements LogStorage {
      * @param onStorageFailure told when stored bytes aren't what was written, or can't be read: the whole node must stop, not only this group
      * @param repair asked first when such an entry was read: without it JRaft would put the group into its error state for good
      */
-    NodeLogStorage(GroupLog log, Consumer<Throwable> onStorageFailure, ReadRepair repair) {
+    NodeLogStorage(GroupLog log, Consumer<Throwable> onStorageFailure, ReadRepair repair, AppliedEntries applied) {
+        this.applied = applied;
         this.log = log;
         this.onStorageFailure = onStorageFailure;
         this.repair = repair;
@@ -116,6 +118,10 @@ final class NodeLogStorage implements LogStorage {
         LogEntry last = newest;
         if (last != null && last.getId().getIndex() == index) {
             return last;
+        }
+        long term = applied.isSkipped(index) ? log.termAt(index) : 0;
+        if (term != 0 && !log.configurationIndexes().contains(index)) {
+            return toEntry(new LogRecord(Kind.DATA, index, term, ByteBuffer.allocate(0)));
         }
         try {
             return read(index).map(this::toEntry).orElse(null);

@@ -207,6 +207,10 @@ final class ChannelTable {
             return head.open.runs();
         }
         byte[] row = writes.get(Keys.run(head.key(), head.firstBlock));
+        if (row == null && head.firstBlock < head.firstSerial) {
+            // Index files omit a block of which every run is trimmed.
+            return List.of();
+        }
         if (row == null) {
             throw new StateBrokenException("channel " + head.channel() + " has no block of runs at " + head.firstBlock);
         }

@@ -217,6 +217,11 @@ final class Keys {
         return new String(key, HEAD_NAME_AT, key.length - HEAD_NAME_AT - 1, StandardCharsets.UTF_8);
     }
 
+    /** Channel of a {@link #RUNS} key. */
+    static String runChannel(byte[] key) {
+        return new String(key, HEAD_NAME_AT, key.length - HEAD_NAME_AT - 1 - Long.BYTES, StandardCharsets.UTF_8);
+    }
+
     /** Whether a key of {@link #HEADS} is this channel's. */
     static boolean isHeadOf(byte[] key, ChannelKey channel) {
         return channel.isAt(key, HEAD_NAME_AT, key.length - 1);

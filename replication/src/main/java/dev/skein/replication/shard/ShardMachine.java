@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -46,7 +47,7 @@ public final class ShardMachine implements AutoCloseable {
     private final ShardMetrics metrics;
     private final Followers followers = new Followers();
     private final ChannelReader reader;
-    private final SnapshotFile snapshots;
+    private final StateSnapshots snapshots;
     private final LoadGuard guard = new LoadGuard();
     private final StatePoints points = new StatePoints();
     private final PresenceWatches watches = new PresenceWatches();
@@ -68,12 +69,23 @@ public final class ShardMachine implements AutoCloseable {
      * @param time for time to live at reads
      */
     public ShardMachine(ShardId shard, ShardStore store, EntrySource entries, TimeSource time, ShardMetrics metrics) {
+        this(shard, store, entries, time, metrics, Optional.empty());
+    }
+
+    /** The same with a place for the message index, which snapshots leave out from feature level 2 on. */
+    public ShardMachine(
+            ShardId shard,
+            ShardStore store,
+            EntrySource entries,
+            TimeSource time,
+            ShardMetrics metrics,
+            Optional<IndexFiles> index) {
         this.store = store;
         this.metrics = metrics;
         this.reader = new ChannelReader(store, entries, time, guard);
         this.housekeeping = new Housekeeping(store, guard);
         this.presence = new PresenceReader(store, guard);
-        this.snapshots = new SnapshotFile(shard, SnapshotSections.all());
+        this.snapshots = new StateSnapshots(shard, store, guard, index, this::trimmedRuns);
         if (store.get(Keys.meta()) == null) {
             // A load that was cut off leaves rows without progress: they mean nothing.
             store.clear();
@@ -125,6 +137,11 @@ public final class ShardMachine implements AutoCloseable {
      */
     public void verifySnapshot(Path directory) throws IOException {
         snapshots.verify(directory);
+    }
+
+    /** The upkeep of snapshots and their index files. */
+    public StateSnapshots snapshots() {
+        return snapshots;
     }
 
     /** Size of a snapshot's file; 0 when there is none. */
@@ -205,11 +222,11 @@ public final class ShardMachine implements AutoCloseable {
         if (found.index() <= applied.index()) {
             return false;
         }
+        StateSnapshots.Load load = snapshots.prepareLoad(directory, found, applied.index());
         housekeeping.pause();
         guard.begin();
         try {
-            store.clear();
-            snapshots.load(directory, store);
+            load.run();
         } catch (RuntimeException | IOException e) {
             broke(new StateBrokenException("snapshot load was cut off", e));
             throw e;

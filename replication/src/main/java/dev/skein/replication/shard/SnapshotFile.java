@@ -2,6 +2,7 @@ package dev.skein.replication.shard;
 
 import dev.skein.core.ShardId;
 import dev.skein.replication.Mutation;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreView;
@@ -19,12 +20,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * A shard's whole state in one file: magic, version, shard, applied point; then per table its rows and their count; then the count
+ * A shard's state in one file, from version 3 on without its {@link IndexFiles}:
+ * magic, version, shard, applied point; then per table its rows and their count; then the count
  * of all rows, the length of everything so far, and its CRC32C.
  *
  * <p>The checksum is checked over the whole file before a single field is believed.
@@ -38,6 +42,7 @@ final class SnapshotFile {
     private static final int VERSION_WITHOUT_PRESENCE = 1;
 
     private static final int VERSION = 2;
+    private static final int VERSION_WITHOUT_INDEX = 3;
     private static final byte END_OF_TABLES = 0;
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int KEY_BYTES_MAX = 4 << 10;
@@ -54,14 +59,37 @@ final class SnapshotFile {
     }
 
     void write(Path directory, StoreView view, AppliedPoint point) throws IOException {
+        write(directory, view, point, hasPresence(view) ? VERSION : VERSION_WITHOUT_PRESENCE, sections.tables());
+    }
+
+    /** Leaves the message index out. */
+    void writeWithoutIndex(Path directory, StoreView view, AppliedPoint point) throws IOException {
+        write(directory, view, point, VERSION_WITHOUT_INDEX, SnapshotSections.withoutIndex(sections.tables()));
+    }
+
+    /** The index of a snapshot that leaves the message index out, by its unverified header; empty for any other. */
+    static OptionalLong indexedUpTo(Path directory) {
+        try (DataInputStream in = new DataInputStream(Files.newInputStream(directory.resolve(NAME)))) {
+            if (in.readLong() != MAGIC || in.readInt() != VERSION_WITHOUT_INDEX) {
+                return OptionalLong.empty();
+            }
+            in.readUTF();
+            return OptionalLong.of(in.readLong());
+        } catch (IOException goneOrCorrupt) {
+            return OptionalLong.empty();
+        }
+    }
+
+    private void write(Path directory, StoreView view, AppliedPoint point, int version, List<Byte> tables)
+            throws IOException {
         try (FileOutputStream file =
                 new FileOutputStream(directory.resolve(NAME).toFile())) {
             CheckedOutputStream checked =
                     new CheckedOutputStream(new BufferedOutputStream(file, BUFFER_BYTES), new CRC32C());
             CountingOutput counting = new CountingOutput(checked);
             DataOutputStream out = new DataOutputStream(counting);
-            writeHeader(out, point, hasPresence(view) ? VERSION : VERSION_WITHOUT_PRESENCE);
-            out.writeLong(writeTables(out, view));
+            writeHeader(out, point, version);
+            out.writeLong(writeTables(out, view, tables));
             out.writeLong(counting.bytes());
             out.flush();
             out.writeInt((int) checked.getChecksum().getValue());
@@ -94,11 +122,16 @@ final class SnapshotFile {
 
     /** Fills an empty store. The progress row comes last: without it the rows mean nothing. */
     void load(Path directory, ShardStore store) throws IOException {
+        SnapshotLoad load = new SnapshotLoad(store);
+        read(directory, load);
+        load.finish();
+    }
+
+    /** Hands out the rows of a verified file. */
+    void read(Path directory, SnapshotRows rows) throws IOException {
         try (DataInputStream in = open(directory.resolve(NAME))) {
             readHeader(in);
-            SnapshotLoad load = new SnapshotLoad(store);
-            readRows(in, load);
-            load.finish();
+            readRows(in, rows);
         }
     }
 
@@ -120,9 +153,9 @@ final class SnapshotFile {
         out.writeLong(point.shardSerial());
     }
 
-    private long writeTables(DataOutputStream out, StoreView view) throws IOException {
+    private static long writeTables(DataOutputStream out, StoreView view, List<Byte> tables) throws IOException {
         long rows = writeTable(out, view, Keys.META);
-        for (byte table : sections.tables()) {
+        for (byte table : tables) {
             rows += writeTable(out, view, table);
         }
         out.writeByte(END_OF_TABLES);
@@ -173,9 +206,13 @@ final class SnapshotFile {
     private AppliedPoint readHeader(DataInputStream in) throws IOException {
         boolean known = in.readLong() == MAGIC;
         int version = in.readInt();
-        if (!known || version < VERSION_WITHOUT_PRESENCE || version > VERSION) {
-            throw new SnapshotDamagedException(
-                    "snapshot: unknown format (expected: version " + VERSION_WITHOUT_PRESENCE + " to " + VERSION + ")");
+        if (known && version > VERSION_WITHOUT_INDEX) {
+            throw new UnsupportedFormatException("snapshot version of shard " + shard + ": " + version
+                    + " (expected: at most " + VERSION_WITHOUT_INDEX + ")");
+        }
+        if (!known || version < VERSION_WITHOUT_PRESENCE) {
+            throw new SnapshotDamagedException("snapshot: unknown format (expected: version " + VERSION_WITHOUT_PRESENCE
+                    + " to " + VERSION_WITHOUT_INDEX + ")");
         }
         String group = in.readUTF();
         if (!group.equals(shard.group())) {

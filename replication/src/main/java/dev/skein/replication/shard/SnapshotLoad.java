@@ -3,7 +3,7 @@ package dev.skein.replication.shard;
 import dev.skein.replication.store.ShardStore;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a snapshot's rows into an empty store, a bounded amount at a time, the progress row last of all. */
+/** Writes a snapshot's rows into a store, a bounded amount at a time, the progress row last of all. */
 final class SnapshotLoad implements SnapshotFile.SnapshotRows {
 
     private static final long CHUNK_BYTES = 1 << 20;
@@ -25,7 +25,21 @@ final class SnapshotLoad implements SnapshotFile.SnapshotRows {
             return;
         }
         chunk.put(key, value);
-        chunkBytes += key.length + value.length;
+        count(key.length + value.length);
+    }
+
+    void remove(byte[] key) {
+        chunk.remove(key);
+        count(key.length);
+    }
+
+    /** What the snapshot's progress row says, once it was read. */
+    Progress progress() {
+        return Progress.read(progress);
+    }
+
+    private void count(int bytes) {
+        chunkBytes += bytes;
         if (chunkBytes >= CHUNK_BYTES) {
             writeChunk();
         }
@@ -40,7 +54,7 @@ final class SnapshotLoad implements SnapshotFile.SnapshotRows {
         writeChunk();
     }
 
-    private void writeChunk() {
+    void writeChunk() {
         store.write(chunk);
         chunk.clear();
         chunkBytes = 0;

@@ -11,7 +11,7 @@ import java.util.List;
 record SnapshotSections(List<Byte> tables) {
 
     static final List<Byte> MESSAGES = List.of(Keys.HEADS, Keys.RUNS, Keys.ENTRIES);
-    private static final List<Byte> ALL = List.of(
+    static final List<Byte> ALL = List.of(
             Keys.HEADS,
             Keys.RUNS,
             Keys.ENTRIES,
@@ -29,5 +29,12 @@ record SnapshotSections(List<Byte> tables) {
     /** Everything; the switch is for checking that the checkers notice when something is missing. */
     static SnapshotSections all() {
         return new SnapshotSections(Mutation.SNAPSHOT_WITHOUT_DEDUP.isOn() ? MESSAGES : ALL);
+    }
+
+    /** Without the two tables that grow with the history. */
+    static List<Byte> withoutIndex(List<Byte> tables) {
+        return tables.stream()
+                .filter(table -> table != Keys.RUNS && table != Keys.ENTRIES)
+                .toList();
     }
 }

@@ -10,13 +10,14 @@ import java.nio.file.Path;
 /** A consistent picture of the state, waiting to be written. Made on the apply thread, written on any one thread. */
 public final class SnapshotTask implements AutoCloseable {
 
-    private final SnapshotFile file;
+    private final StateSnapshots snapshots;
     private final ShardStore store;
     private final StoreView view;
     private final AppliedPoint point;
+    private RetainedEntries retained = RetainedEntries.from(0);
 
-    SnapshotTask(SnapshotFile file, ShardStore store, AppliedPoint point) {
-        this.file = file;
+    SnapshotTask(StateSnapshots snapshots, ShardStore store, AppliedPoint point) {
+        this.snapshots = snapshots;
         this.store = store;
         this.view = store.view();
         this.point = point;
@@ -28,11 +29,11 @@ public final class SnapshotTask implements AutoCloseable {
     }
 
     /**
-     * The entries that the snapshot's state still needs; reads the picture. Once the snapshot is durable, others may go from the
+     * The entries that the snapshot's state still needs; known after {@link #write}. Once the snapshot is durable, others may go from the
      * log; not by a later state's word, because after a crash this snapshot may be what the replica starts from.
      */
     public RetainedEntries retained() {
-        return RetainedEntries.of(view, point.index() + 1);
+        return retained;
     }
 
     /**
@@ -42,7 +43,12 @@ public final class SnapshotTask implements AutoCloseable {
      * @return its bytes
      */
     public long write(Path directory) throws IOException {
-        file.write(directory, view, point);
+        return write(directory, 0);
+    }
+
+    /** The same for a log that has released what it could below Raft's first index: gaps are sought from there on. */
+    public long write(Path directory, long raftFirstIndex) throws IOException {
+        retained = snapshots.write(directory, view, point, raftFirstIndex);
         // These defects show only in who starts from a snapshot.
         if (!Mutation.SNAPSHOT_WITHOUT_DEDUP.isOn() && !Mutation.SNAPSHOT_LACKS_A_RUN.isOn()) {
             store.persist();

@@ -7,11 +7,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
@@ -58,6 +62,15 @@ public final class RocksStore implements AutoCloseable {
 
     /** What gathers writes, by shard number. */
     private final Map<Integer, GatheringShardStore> gathering = new ConcurrentHashMap<>();
+
+    /** A smaller store is not worth a compaction. */
+    private static final long COMPACTED_BYTES_MIN = 256 << 10;
+
+    /** The compaction under way, so that closing can cancel it. */
+    private final List<CompactRangeOptions> compactions = Collections.synchronizedList(new ArrayList<>());
+
+    private volatile boolean droppedShard;
+    private volatile boolean closing;
 
     private RocksStore(RocksOptions options, RocksDB db) {
         this.options = options;
@@ -124,6 +137,39 @@ public final class RocksStore implements AutoCloseable {
         return inside(() -> db.getLongProperty("rocksdb.live-sst-files-size"));
     }
 
+    /** About the bytes that a compaction would write; empty unless it would free at least half of the store. */
+    public OptionalLong compactedBytes() {
+        long bytes = 0;
+        long rows = 0;
+        long deletions = 0;
+        for (LiveFileMetaData file : inside(db::getLiveFilesMetaData)) {
+            bytes += file.size();
+            rows += file.numEntries();
+            deletions += file.numDeletions();
+        }
+        // A deletion is a row itself, and makes one more useless.
+        boolean worthIt = bytes >= COMPACTED_BYTES_MIN && (3 * deletions >= rows || droppedShard);
+        return worthIt
+                ? OptionalLong.of((long) (bytes * Math.max(0, 1 - 2.0 * deletions / rows)))
+                : OptionalLong.empty();
+    }
+
+    /** Rewrites all table files without deleted rows. Blocks until that is done or the store closes. */
+    public void compact() {
+        droppedShard = false;
+        inside(() -> {
+            try (CompactRangeOptions all = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
+                compactions.add(all);
+                try {
+                    db.compactRange(db.getDefaultColumnFamily(), null, null, all.setCanceled(closing));
+                } finally {
+                    compactions.remove(all);
+                }
+            }
+            return null;
+        });
+    }
+
     /** Of one shard; fewer shards gather more each. */
     private long gatheredBytesMax() {
         long share = GATHERED_BYTES / Math.max(gathering.size(), 1);
@@ -137,6 +183,7 @@ public final class RocksStore implements AutoCloseable {
             if (known != null) {
                 int number = ByteBuffer.wrap(known).getInt();
                 gathering.remove(number);
+                droppedShard = true;
                 try (WriteBatch batch = new WriteBatch()) {
                     batch.delete(numberKey(shard));
                     batch.deleteRange(prefix(number), prefix(number + 1));
@@ -212,6 +259,8 @@ public final class RocksStore implements AutoCloseable {
 
     @Override
     public void close() {
+        closing = true;
+        compactions.forEach(compaction -> compaction.setCanceled(true));
         try {
             gathering.values().forEach(GatheringShardStore::flush);
         } catch (RuntimeException e) {

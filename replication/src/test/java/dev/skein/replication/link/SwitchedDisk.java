@@ -32,4 +32,9 @@ final class SwitchedDisk implements DiskFitness {
     public boolean wantsLeadership() {
         return !stalled && !full;
     }
+
+    @Override
+    public boolean hasRoomToMakeRoom(long bytes) {
+        return !full;
+    }
 }

@@ -33,7 +33,7 @@ class NodeLogStorageTest {
         options.setGroupId("chat--1");
         options.setConfigurationManager(configurations);
         options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
-        storage = new NodeLogStorage(log, damage -> {}, (damage, wait) -> false);
+        storage = new NodeLogStorage(log, damage -> {}, (damage, wait) -> false, new AppliedEntries());
         assertTrue(storage.init(options));
     }
 

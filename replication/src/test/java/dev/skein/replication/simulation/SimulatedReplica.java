@@ -10,6 +10,7 @@ import dev.skein.core.testing.VirtualTime;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.ReplicaRole;
+import dev.skein.replication.catchup.CatchUpRate;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.group.ClusterClock;
 import dev.skein.replication.group.GroupMachine.CommittedEntries;
@@ -104,6 +105,8 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
                 time,
                 new ClusterClock(time),
                 new VirtualTimer(time),
+                Runnable::run,
+                new CatchUpRate(CatchUpRate.BYTES_PER_SECOND_DEFAULT, time),
                 ByteBudget.ofHeap(),
                 6 + random.nextInt(20),
                 1 << 20,

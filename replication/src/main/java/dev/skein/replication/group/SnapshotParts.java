@@ -1,0 +1,12 @@
+package dev.skein.replication.group;
+
+import dev.skein.replication.catchup.CatchUpRate;
+import dev.skein.replication.shard.IndexFiles;
+
+/**
+ * What a snapshot transfer needs besides the snapshot's own directory.
+ *
+ * @param files the message index that belongs to the snapshots
+ * @param rate limits copying it from another replica
+ */
+public record SnapshotParts(IndexFiles files, CatchUpRate rate) {}

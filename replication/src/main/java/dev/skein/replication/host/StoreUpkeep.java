@@ -1,0 +1,75 @@
+package dev.skein.replication.host;
+
+import dev.skein.core.TimeSource;
+import dev.skein.replication.disk.DiskWatch;
+import dev.skein.replication.store.RocksStore;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Flushes the store so that a crash leaves little of the log to apply again, and compacts it when retention has
+ * deleted much of it. RocksDB would do either only after more writes. Also tells the disk watch how much
+ * free space that takes. Runs once a second on the store thread.
+ */
+final class StoreUpkeep implements Runnable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreUpkeep.class);
+
+    /** Bytes of log after which the store is flushed. */
+    private static final long FLUSH_LOG_BYTES = 32 << 20;
+
+    /** Each is followed by a pause of so many times its duration. */
+    private static final int FLUSH_REST = 30;
+
+    private static final int COMPACTION_REST = 10;
+
+    private final NodeStore store;
+    private final LongSupplier logBytesWritten;
+    private final LongSupplier otherReserve;
+    private final DiskWatch disk;
+    private final TimeSource time;
+
+    private long flushedLogBytes;
+    private long flushAgainNanos;
+    private long compactAgainNanos;
+
+    /** {@code otherReserve} gives the bytes that snapshots and the log index may need at once. */
+    StoreUpkeep(
+            NodeStore store, LongSupplier logBytesWritten, LongSupplier otherReserve, DiskWatch disk, TimeSource time) {
+        this.store = store;
+        this.logBytesWritten = logBytesWritten;
+        this.otherReserve = otherReserve;
+        this.disk = disk;
+        this.time = time;
+        this.flushAgainNanos = time.nanoTime();
+        this.compactAgainNanos = flushAgainNanos;
+    }
+
+    @Override
+    public void run() {
+        try {
+            RocksStore present = store.present();
+            disk.reserve(present.bytesOnDisk() + otherReserve.getAsLong());
+            long written = logBytesWritten.getAsLong();
+            if (written - flushedLogBytes >= FLUSH_LOG_BYTES && time.nanoTime() - flushAgainNanos >= 0) {
+                flushAgainNanos = restAfter(present::flush, FLUSH_REST);
+                flushedLogBytes = written;
+            }
+            boolean due = !disk.hasRoom() || time.nanoTime() - compactAgainNanos >= 0;
+            if (due && present.compactedBytes().stream().anyMatch(disk::hasRoomToMakeRoom)) {
+                compactAgainNanos = restAfter(present::compact, COMPACTION_REST);
+            }
+        } catch (RuntimeException failed) {
+            // Whoever uses the store next meets the same failure and acts on it.
+            LOG.warn("store: not flushed or compacted: {}", failed.getMessage());
+        }
+    }
+
+    private long restAfter(Runnable work, int factor) {
+        long start = time.nanoTime();
+        work.run();
+        long end = time.nanoTime();
+        return end + factor * (end - start);
+    }
+}

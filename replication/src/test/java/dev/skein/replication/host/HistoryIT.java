@@ -1,0 +1,207 @@
+package dev.skein.replication.host;
+
+import static dev.skein.replication.host.TestCluster.eventually;
+import static dev.skein.replication.host.TestCluster.section;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.skein.core.FileTree;
+import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.AlterNamespaceRequest;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.Retention;
+import dev.skein.proto.admin.v1.SurvivalGoal;
+import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.replication.DiskReport.Condition;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How a long history is copied, repaired and removed, on real Raft and RocksDB. */
+@Timeout(180)
+class HistoryIT {
+
+    private static final ShardId SHARD = new ShardId("chat", 0);
+    private static final ByteString PRODUCER = ByteString.copyFromUtf8("0123456789abcdef");
+    private static final List<String> NODES = List.of("us-a", "eu-a", "ap-a");
+    private static final String FAR = "ap-a";
+    private static final int CHANNELS = 500;
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void allowDiskFaults() {
+        System.setProperty("skein.disk.faults", "true");
+    }
+
+    @AfterAll
+    static void forbidDiskFaults() {
+        System.clearProperty("skein.disk.faults");
+    }
+
+    private TestCluster cluster() throws IOException {
+        return new TestCluster(directory, "us/a", "eu/a", "ap/a");
+    }
+
+    private static void create(TestCluster cluster, String name) {
+        cluster.createNamespace(NamespaceSpec.newBuilder()
+                .setName(name)
+                .setShards(1)
+                .setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_REGION)
+                .setHomeRegion("us")
+                .build());
+        eventually("feature level 2", () -> cluster.node("us-a").control().getFeatureLevel() == 2);
+    }
+
+    /** Entries that make much index: every message goes to another channel with a long name. */
+    private static void fill(TestCluster cluster, int entries) {
+        for (int entry = 0; entry < entries; entry++) {
+            PublishSection.Builder section =
+                    PublishSection.newBuilder().setProducer(PRODUCER).setFirstSequence(entry * (long) CHANNELS + 1);
+            for (int channel = 0; channel < CHANNELS; channel++) {
+                String name = "chat:" + "room".repeat(40) + channel;
+                section.addChannels(section(name, PRODUCER, 0, "text").getChannels(0));
+            }
+            cluster.publish(SHARD, section.build());
+        }
+        cluster.awaitEqualReplicas(SHARD);
+        for (String node : NODES) {
+            // The second call releases the Raft log.
+            cluster.node(node).replica(SHARD).orElseThrow().snapshot().join();
+            cluster.node(node).replica(SHARD).orElseThrow().snapshot().join();
+        }
+    }
+
+    private static Path group(TestCluster cluster, String node) {
+        return cluster.directoryOf(node).resolve("groups").resolve("chat--0");
+    }
+
+    private static List<File> files(Path parent, String ending) {
+        File[] all = parent.toFile().listFiles(file -> file.getName().endsWith(ending));
+        return all == null ? List.of() : Arrays.asList(all);
+    }
+
+    private static long partialBytes(TestCluster cluster) {
+        return files(group(cluster, FAR).resolve("incoming"), ".idx").stream()
+                .mapToLong(File::length)
+                .sum();
+    }
+
+    @Test
+    void theCopyOfASnapshotResumesWhereItStopped() throws IOException {
+        try (TestCluster cluster = cluster().startAll()) {
+            create(cluster, "chat");
+            fill(cluster, 50);
+            cluster.stop(FAR);
+            cluster.wipe(FAR);
+
+            // At this rate each start copies one piece.
+            long copied = 0;
+            for (int start = 0; start < 3; start++) {
+                long before = copied;
+                cluster.catchUpRate(1).start(FAR);
+                eventually("another piece arrives", () -> partialBytes(cluster) > before);
+                cluster.stop(FAR);
+                copied = partialBytes(cluster);
+            }
+            cluster.catchUpRate(1 << 30).start(FAR);
+
+            eventually("everything is here", () -> cluster.holds(FAR, SHARD, 50 * CHANNELS));
+            cluster.awaitEqualReplicas(SHARD);
+            assertFalse(Files.exists(group(cluster, FAR).resolve("incoming")));
+        }
+    }
+
+    @Test
+    void corruptIndexFilesAreRepairedWhileTheNodeRuns() throws IOException {
+        try (TestCluster cluster = cluster().scrubbing().startAll()) {
+            create(cluster, "chat");
+            fill(cluster, 40);
+            Path logIndex = cluster.directoryOf(FAR).resolve("log").resolve("index");
+            Path messageIndex = group(cluster, FAR).resolve("index");
+            eventually(
+                    "the log index is on disk", () -> !files(logIndex, ".sst").isEmpty());
+
+            for (File file : List.of(
+                    files(logIndex, ".sst").get(0), files(messageIndex, ".idx").get(0))) {
+                byte[] bytes = Files.readAllBytes(file.toPath());
+                bytes[30] ^= 1;
+                Files.write(file.toPath(), bytes);
+            }
+
+            eventually("both are found", () -> cluster.node(FAR).scrubbed().found() >= 2);
+            eventually(
+                    "the log index is rebuilt", () -> files(logIndex, "corrupt").isEmpty());
+            eventually("the message index is written again", () -> !files(messageIndex, ".idx")
+                    .isEmpty());
+            NODES.forEach(cluster::stop);
+            FileTree.delete(cluster.directoryOf(FAR).resolve("store"));
+            cluster.start(FAR);
+            eventually("the store is rebuilt without help", () -> cluster.holds(FAR, SHARD, 40 * CHANNELS));
+            assertEquals(List.of(), List.copyOf(cluster.fatal()));
+        }
+    }
+
+    @Test
+    void shorterRetentionFreesFullDisksWithoutTrafficAndAcrossARestart() throws IOException {
+        ShardId kept = new ShardId("kept", 0);
+        try (TestCluster cluster = cluster().startAll()) {
+            create(cluster, "chat");
+            create(cluster, "kept");
+            for (int i = 1; i <= 30; i++) {
+                cluster.publish(kept, section("kept:room", PRODUCER, i, "k".repeat(i <= 10 ? 300_000 : 100)));
+                cluster.publish(SHARD, section("chat:room", PRODUCER, i, i <= 10 ? "first" : "expiring".repeat(9_000)));
+            }
+            cluster.awaitEqualReplicas(SHARD);
+            cluster.awaitEqualReplicas(kept);
+            for (String node : NODES) {
+                cluster.disk(node, "free=" + (40 << 20));
+                eventually("full", () -> cluster.node(node).disk().condition() == Condition.FULL);
+            }
+            assertTrue(hasExpiring(cluster, FAR));
+
+            cluster.alterNamespace(AlterNamespaceRequest.newBuilder()
+                    .setName("chat")
+                    .setRetention(Retention.newBuilder().setAgeMs(1_000)));
+            eventually("trimmed", () -> cluster.holds(FAR, SHARD, 0));
+            cluster.stop(FAR);
+            cluster.disk(FAR, "");
+            cluster.start(FAR);
+
+            for (String node : NODES) {
+                eventually(node + " has no expired message in its log", () -> !hasExpiring(cluster, node));
+                assertEquals(30, cluster.dump(node, kept).size());
+            }
+        }
+    }
+
+    private static boolean hasExpiring(TestCluster cluster, String node) {
+        for (File segment : files(cluster.directoryOf(node).resolve("log"), ".log")) {
+            try {
+                if (new String(Files.readAllBytes(segment.toPath()), StandardCharsets.ISO_8859_1)
+                        .contains("expiring")) {
+                    return true;
+                }
+            } catch (NoSuchFileException reclaimed) {
+                return true;
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+        return false;
+    }
+}
