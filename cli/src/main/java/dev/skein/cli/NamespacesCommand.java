@@ -127,6 +127,8 @@ final class NamespacesCommand implements Runnable {
                 "retentionAgeMs", spec.retention().age().toMillis(),
                 "retentionBytesPerChannel", spec.retention().bytesPerChannel(),
                 "retentionMessagesPerChannel", spec.retention().messagesPerChannel(),
+                "retentionForgetChannelsAfterMs",
+                        spec.retention().forgetChannelsAfter().toMillis(),
                 "dedupWindowMs", spec.dedupWindow().toMillis(),
                 "messageBytesMax", spec.messageBytesMax(),
                 "presence", spec.presence().enabled(),
@@ -164,6 +166,12 @@ final class NamespacesCommand implements Runnable {
 
         @Option(names = "--retention-messages", paramLabel = "N", description = "Messages per channel; 0: unlimited.")
         private @Nullable Long messages;
+
+        @Option(
+                names = "--forget-channels-after",
+                paramLabel = "DURATION",
+                description = "Idle time after which an empty channel is forgotten; 0ms: never. Part of retention.")
+        private @Nullable String forget;
 
         @Option(names = "--dedup-window", paramLabel = "DURATION", description = "How long message ids are remembered.")
         private @Nullable String dedup;
@@ -227,13 +235,14 @@ final class NamespacesCommand implements Runnable {
 
         /** Retention is replaced as a whole: what isn't given becomes unlimited. */
         Optional<Retention> retention() {
-            if (age == null && bytes == null && messages == null) {
+            if (age == null && bytes == null && messages == null && forget == null) {
                 return Optional.empty();
             }
             return Optional.of(new Retention(
                     age == null ? Duration.ZERO : Durations.parse("--retention-age", age),
                     bytes == null ? 0 : bytes,
-                    messages == null ? 0 : messages));
+                    messages == null ? 0 : messages,
+                    forget == null ? Duration.ZERO : Durations.parse("--forget-channels-after", forget)));
         }
 
         Optional<Duration> dedup() {

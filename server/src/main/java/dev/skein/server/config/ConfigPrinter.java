@@ -113,6 +113,11 @@ public final class ConfigPrinter {
         option(in + "  ", "bytes", Units.text(namespace.retentionBytes()), "Of message bodies.");
         option(in + "  ", "messages", namespace.retentionMessages(), "Messages.");
         option(
+                in + "  ",
+                "forgetChannelsAfter",
+                text(namespace.forgetChannelsAfter()),
+                "Empty channels idle for so long are forgotten; new channels then start above serial 1.");
+        option(
                 in,
                 "dedupWindow",
                 text(namespace.dedupWindow()),

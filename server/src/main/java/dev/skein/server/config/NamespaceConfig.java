@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  * @param retentionAge 0 means for ever
  * @param retentionBytes per channel, 0 means unlimited
  * @param retentionMessages per channel, 0 means unlimited
+ * @param forgetChannelsAfter how long after its last message an empty channel is forgotten, 0 means never
  * @param dedupWindow how long message ids are remembered, in log time
  * @param messageSizeMax bytes of the largest message
  * @param presence whether its channels know who is in them
@@ -39,6 +40,7 @@ public record NamespaceConfig(
         Duration retentionAge,
         long retentionBytes,
         long retentionMessages,
+        Duration forgetChannelsAfter,
         Duration dedupWindow,
         long messageSizeMax,
         PresenceConfig presence,
@@ -79,6 +81,9 @@ public record NamespaceConfig(
                 kept ? retention.duration("age", Duration.ZERO, Duration.ZERO, TEN_YEARS) : Duration.ZERO,
                 kept ? retention.size("bytes", 0, 0, 1L << 50) : 0,
                 kept ? retention.number("messages", 0, 0, Long.MAX_VALUE) : 0,
+                kept
+                        ? retention.duration("forgetChannelsAfter", Duration.ZERO, Duration.ZERO, TEN_YEARS)
+                        : Duration.ZERO,
                 section.duration("dedupWindow", ClusterDefaults.DEDUP_WINDOW, DEDUP_WINDOW_MIN, Duration.ofDays(7)),
                 section.size("messageSizeMax", ClusterDefaults.MESSAGE_BYTES, 1, Limits.MESSAGE_BYTES_CEILING),
                 section.optionalSection("presence").map(PresenceConfig::read).orElse(PresenceConfig.OFF),
@@ -105,7 +110,8 @@ public record NamespaceConfig(
                 .setRetention(Retention.newBuilder()
                         .setAgeMs(retentionAge.toMillis())
                         .setBytesPerChannel(retentionBytes)
-                        .setMessagesPerChannel(retentionMessages))
+                        .setMessagesPerChannel(retentionMessages)
+                        .setForgetChannelsAfterMs(forgetChannelsAfter.toMillis()))
                 .setDedupWindowMs(dedupWindow.toMillis())
                 .setMessageBytesMax(messageSizeMax)
                 .setEdge(edge);
@@ -126,6 +132,7 @@ public record NamespaceConfig(
                 Duration.ZERO,
                 0,
                 0,
+                Duration.ZERO,
                 ClusterDefaults.DEDUP_WINDOW,
                 ClusterDefaults.MESSAGE_BYTES,
                 PresenceConfig.OFF,

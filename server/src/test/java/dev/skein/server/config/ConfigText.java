@@ -16,7 +16,7 @@ final class ConfigText {
               namespaces:
                 - {name: default, shards: 24, survivalGoal: REGION, homeRegion: us}
                 - name: chat
-                  retention: {age: 7d, bytes: 64MiB, messages: 1000}
+                  retention: {age: 7d, bytes: 64MiB, messages: 1000, forgetChannelsAfter: 30d}
                   dedupWindow: 2m
                   messageSizeMax: 64KiB
                   fsync: interval

@@ -53,6 +53,7 @@ class SkeinConfigTest {
         assertEquals(Duration.ofDays(7).toMillis(), spec.getRetention().getAgeMs());
         assertEquals(64L << 20, spec.getRetention().getBytesPerChannel());
         assertEquals(1_000, spec.getRetention().getMessagesPerChannel());
+        assertEquals(Duration.ofDays(30).toMillis(), spec.getRetention().getForgetChannelsAfterMs());
         assertEquals(120_000, spec.getDedupWindowMs());
         assertEquals(64 << 10, spec.getMessageBytesMax());
         assertEquals(

@@ -204,6 +204,7 @@ final class AdminValues {
                 .setAgeMs(retention.age().toMillis())
                 .setBytesPerChannel(retention.bytesPerChannel())
                 .setMessagesPerChannel(retention.messagesPerChannel())
+                .setForgetChannelsAfterMs(retention.forgetChannelsAfter().toMillis())
                 .build();
     }
 
@@ -211,7 +212,8 @@ final class AdminValues {
         return new Retention(
                 Duration.ofMillis(retention.getAgeMs()),
                 retention.getBytesPerChannel(),
-                retention.getMessagesPerChannel());
+                retention.getMessagesPerChannel(),
+                Duration.ofMillis(retention.getForgetChannelsAfterMs()));
     }
 
     private static dev.skein.proto.admin.v1.SurvivalGoal goal(SurvivalGoal goal) {
