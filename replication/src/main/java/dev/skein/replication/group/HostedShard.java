@@ -401,6 +401,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
             machine.oldestRetainedIndex().ifPresent(oldest -> archive.fetchMissing(oldest, machine::holdsMessages));
         }
         lookBehind(attached);
+        machine.housekeeping().tidy();
         snapshots.tick(attached);
         long term = leadingTerm;
         if (term != 0) {
