@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.CreateNamespaceRequest;
@@ -86,6 +87,11 @@ class ClusterAdminIT {
                     "the control group is led, maybe after a move home",
                     () -> !status(node).getControl().getLeader().isEmpty());
             assertTrue(status.getClusterId().startsWith("test-"));
+            eventually("the newest level", () -> status(node).getFeatureLevel() == FeatureLevel.SUPPORTED);
+            for (NodeStatus each : status(node).getNodesList()) {
+                assertEquals(FeatureLevel.SUPPORTED, each.getFeatureLevel());
+                assertFalse(each.getVersion().isEmpty());
+            }
         }
     }
 

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +80,22 @@ class SkeinServerMainTest {
 
         assertTrue(err.toString().startsWith("node.tls: missing (expected: certificate, key and trust"), err::toString);
         assertTrue(err.toString().contains("node.transport: plaintext, if all nodes are on loopback"), err::toString);
+    }
+
+    @Test
+    void aDataDirectoryOfALaterLevelEndsWithSixAndStaysUnchanged() throws IOException {
+        String lines = "skein-storage 99\nsomething new\n";
+        CRC32C crc = new CRC32C();
+        crc.update(lines.getBytes(StandardCharsets.UTF_8));
+        String identity = lines + String.format("crc32c %08x\n", crc.getValue());
+        Path data = Files.createDirectory(directory.resolve("us-a"));
+        Files.writeString(data.resolve("identity"), identity);
+
+        assertEquals(6, run("--config", file(new TestNodes(directory, "[]", "us").text("us"))));
+
+        assertTrue(err.toString().startsWith("feature level of data directory " + data + ": 99 (expected: at most"));
+        assertEquals(identity, Files.readString(data.resolve("identity")));
+        assertEquals(Set.of("identity", "lock"), Set.of(data.toFile().list()));
     }
 
     @Test

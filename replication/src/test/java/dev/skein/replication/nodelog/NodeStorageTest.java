@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.nodelog.StorageRefusedException.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,6 +71,19 @@ class NodeStorageTest {
         }
         try (NodeStorage storage = open("demo", NODE)) {
             assertEquals(Optional.of("segment 3 offset 96: invalid record"), storage.quarantined());
+        }
+    }
+
+    @Test
+    void keepsItsFeatureLevelAndNeverLowersIt() {
+        try (NodeStorage storage = open("demo", NODE)) {
+            assertEquals(1, storage.featureLevel());
+            storage.raiseFeatureLevel(2);
+            storage.raiseFeatureLevel(1);
+            assertThrows(UnsupportedFormatException.class, () -> storage.raiseFeatureLevel(FeatureLevel.SUPPORTED + 1));
+        }
+        try (NodeStorage storage = open("demo", NODE)) {
+            assertEquals(2, storage.featureLevel());
         }
     }
 

@@ -649,6 +649,14 @@ class MessagingIT {
             sameId.subscribe(1, Start.newBuilder().setLatest(true), 1);
             assertEquals(Reason.REASON_PROTOCOL_VIOLATION, sameId.endReason());
 
+            ScriptedClient later = cluster.stranger(0);
+            later.send(ClientFrame.newBuilder()
+                    .setHello(Hello.newBuilder().setVersion(1).setVersionMax(9)));
+            assertEquals(
+                    1,
+                    later.await("welcome", ServerFrame::hasWelcome, ServerFrame::getWelcome)
+                            .getVersion());
+
             ScriptedClient version = cluster.stranger(0);
             version.send(ClientFrame.newBuilder().setHello(Hello.newBuilder().setVersion(9)));
             assertEquals(Reason.REASON_PROTOCOL_VIOLATION, version.endReason());
