@@ -22,7 +22,7 @@ public final class ReplicaBudget {
     /** The budget of a node that sets none: four namespaces of the largest size. */
     public static final int REPLICAS_DEFAULT = 4_096;
 
-    /** Half of the largest gRPC message. The rest is for token revocations and node records, which are never refused. */
+    /** Half of the largest gRPC message. Token revocations and node registrations may go beyond it. */
     static final int STATE_BYTES_MAX = Limits.GRPC_MESSAGE_BYTES_MAX / 2;
 
     private ReplicaBudget() {}

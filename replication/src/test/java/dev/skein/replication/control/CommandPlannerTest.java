@@ -81,7 +81,8 @@ final class CommandPlannerTest {
                 .toList();
 
         assertEquals(
-                "replicas on node ap-a: 12 (expected: at most 10); use fewer shards, add nodes, or raise its node.replicasMax",
+                "replicas on node ap-a: 12 (expected: at most 10); use fewer shards, add nodes, "
+                        + "or raise its node.replicasMax",
                 refusal(all.get(7)));
         assertEquals(2, machine.state().getNamespacesCount());
     }

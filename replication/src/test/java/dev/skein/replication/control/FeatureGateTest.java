@@ -37,7 +37,8 @@ final class FeatureGateTest {
                 .error();
         assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, refusal.getReason());
         assertEquals(
-                "feature level of the cluster: 1 (expected: 2 for idle); held back by eu-a: upgrade, or raise node.featureLevelMax",
+                "feature level of the cluster: 1 (expected: 2 for idle); "
+                        + "held back by eu-a: upgrade, or raise node.featureLevelMax",
                 refusal.getText());
     }
 
