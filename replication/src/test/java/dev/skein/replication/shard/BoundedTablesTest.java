@@ -3,7 +3,6 @@ package dev.skein.replication.shard;
 import static dev.skein.replication.shard.TestShard.ALICE;
 import static dev.skein.replication.shard.TestShard.ROOM;
 import static dev.skein.replication.shard.TestShard.duplicates;
-import static dev.skein.replication.shard.TestShard.from;
 import static dev.skein.replication.shard.TestShard.refusal;
 import static dev.skein.replication.shard.TestShard.serials;
 import static dev.skein.replication.shard.TestShard.to;
@@ -17,6 +16,7 @@ import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.Cleanup;
+import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.UnsupportedFormatException;
@@ -41,7 +41,7 @@ final class BoundedTablesTest {
         long step = Limits.PRODUCER_IDLE_MS_MAX / 100;
         for (int i = 0; i < 500; i++) {
             shard.now += step;
-            shard.publish(from(producer(i), 1, "hello"));
+            shard.publish(sent(producer(i), 1, "hello"));
         }
 
         assertEquals(101, rows(Keys.PRODUCERS));
@@ -55,7 +55,7 @@ final class BoundedTablesTest {
             shard.now += Limits.PRODUCER_IDLE_MS_MAX + 1;
             ShardEntry.Builder sections = ShardEntry.newBuilder();
             for (int i = 0; i < 20; i++) {
-                sections.addSections(from(producer(20 * entry + i), 1, "hello"));
+                sections.addSections(sent(producer(20 * entry + i), 1, "hello"));
             }
             shard.apply(sections);
         }
@@ -66,25 +66,25 @@ final class BoundedTablesTest {
     @Test
     void confirmedSequencesAreForgottenAndUnconfirmedOnesFindTheirOriginal() {
         raiseLevel();
-        shard.publish(from(ALICE, 1, "a", "b"));
-        shard.publish(from(ALICE, 3, "c", "d"));
-        shard.publish(from(ALICE, 5, "e").setConfirmedSequence(3));
+        shard.publish(sent(ALICE, 1, "a", "b"));
+        shard.publish(sent(ALICE, 3, "c", "d"));
+        shard.publish(sent(ALICE, 5, "e").setConfirmedSequence(3));
         shard.restart();
 
         assertEquals(2, rows(Keys.SEQUENCES));
-        assertEquals(List.of(true, true), duplicates(shard.publish(from(ALICE, 4, "d", "e"))));
+        assertEquals(List.of(true, true), duplicates(shard.publish(sent(ALICE, 4, "d", "e"))));
         assertEquals(
                 Reason.REASON_SEQUENCE_TOO_OLD,
-                refusal(shard.publish(from(ALICE, 1, "a", "b"))).getReason());
+                refusal(shard.publish(sent(ALICE, 1, "a", "b"))).getReason());
         assertEquals(List.of("a", "b", "c", "d", "e"), shard.texts(ROOM));
     }
 
     @Test
     void aSectionCannotConfirmItself() {
         raiseLevel();
-        shard.publish(from(ALICE, 1, "a").setConfirmedSequence(-1));
+        shard.publish(sent(ALICE, 1, "a").setConfirmedSequence(-1));
 
-        assertEquals(List.of(true), duplicates(shard.publish(from(ALICE, 1, "a"))));
+        assertEquals(List.of(true), duplicates(shard.publish(sent(ALICE, 1, "a"))));
     }
 
     @Test
@@ -179,12 +179,16 @@ final class BoundedTablesTest {
 
     private void publishConfirming(int first, int last) {
         for (int sequence = first; sequence <= last; sequence++) {
-            shard.publish(from(ALICE, sequence, "hello").setConfirmedSequence(sequence - 1));
+            shard.publish(sent(ALICE, sequence, "hello").setConfirmedSequence(sequence - 1));
         }
     }
 
     private void raiseLevel() {
         shard.policy(policy -> policy.setFeatureLevel(FeatureLevel.BOUNDED_STATE));
+    }
+
+    private static PublishSection.Builder sent(ByteString producer, long sequence, String... texts) {
+        return TestShard.from(producer, sequence, texts);
     }
 
     private static ByteString producer(int number) {
