@@ -111,7 +111,7 @@ final class RemoteFiles {
         try {
             return result.join();
         } catch (CompletionException failed) {
-            throw new IOException(String.valueOf(failed.getCause()), failed);
+            throw failed.getCause() instanceof IOException cause ? cause : new IOException("no response in time", failed);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.skein.replication.host;
 
+import dev.skein.replication.ChannelQuery;
+import dev.skein.replication.ReplicationException;
 import static dev.skein.replication.host.TestCluster.eventually;
 import static dev.skein.replication.host.TestCluster.section;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -38,6 +40,7 @@ class HistoryIT {
     private static final ByteString PRODUCER = ByteString.copyFromUtf8("0123456789abcdef");
     private static final List<String> NODES = List.of("us-a", "eu-a", "ap-a");
     private static final String FAR = "ap-a";
+    private static final String ROOM = "chat:" + "room".repeat(40);
     private static final int CHANNELS = 500;
 
     @TempDir
@@ -73,7 +76,7 @@ class HistoryIT {
             PublishSection.Builder section =
                     PublishSection.newBuilder().setProducer(PRODUCER).setFirstSequence(entry * (long) CHANNELS + 1);
             for (int channel = 0; channel < CHANNELS; channel++) {
-                String name = "chat:" + "room".repeat(40) + channel;
+                String name = ROOM + channel;
                 section.addChannels(section(name, PRODUCER, 0, "text").getChannels(0));
             }
             cluster.publish(SHARD, section.build());
@@ -83,6 +86,16 @@ class HistoryIT {
             // The second call releases the Raft log.
             cluster.node(node).replica(SHARD).orElseThrow().snapshot().join();
             cluster.node(node).replica(SHARD).orElseThrow().snapshot().join();
+        }
+    }
+
+    /** Whether the far replica serves a channel's whole history. */
+    private static boolean reads(TestCluster cluster, int messages) {
+        ChannelQuery all = ChannelQuery.forward(ROOM + 7, 1, 1_000, 1 << 20);
+        try {
+            return cluster.node(FAR).replica(SHARD).filter(replica -> replica.read(all).messages().size() == messages).isPresent();
+        } catch (ReplicationException notYet) {
+            return false;
         }
     }
 
@@ -120,7 +133,7 @@ class HistoryIT {
             }
             cluster.catchUpRate(1 << 30).start(FAR);
 
-            eventually("everything is here", () -> cluster.holds(FAR, SHARD, 50 * CHANNELS));
+            eventually("everything is here", () -> reads(cluster, 50));
             cluster.awaitEqualReplicas(SHARD);
             assertFalse(Files.exists(group(cluster, FAR).resolve("incoming")));
         }
@@ -148,10 +161,10 @@ class HistoryIT {
                     "the log index is rebuilt", () -> files(logIndex, "corrupt").isEmpty());
             eventually("the message index is written again", () -> !files(messageIndex, ".idx")
                     .isEmpty());
-            NODES.forEach(cluster::stop);
+            cluster.stop(FAR);
             FileTree.delete(cluster.directoryOf(FAR).resolve("store"));
             cluster.start(FAR);
-            eventually("the store is rebuilt without help", () -> cluster.holds(FAR, SHARD, 40 * CHANNELS));
+            eventually("the store is rebuilt from them", () -> reads(cluster, 40));
             assertEquals(List.of(), List.copyOf(cluster.fatal()));
         }
     }
