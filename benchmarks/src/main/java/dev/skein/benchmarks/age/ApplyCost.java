@@ -14,6 +14,7 @@ import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
 import dev.skein.replication.store.RocksStore;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +30,11 @@ final class ApplyCost {
     private static final long PRODUCER_MILLIS = 10_000;
     private static final int ENTRIES_PER_DAY = 8_640;
 
-    /** From day 8 on each entry also removes a producer. */
-    private static final double FACTOR_MAX = 3;
+    /** From day 8 on each entry also removes a producer, which is a step in cost. After this day it must stay level. */
+    private static final int STEADY_DAY = 9;
+
+    private static final double STEP_MAX = 10;
+    private static final double GROWTH_MAX = 1.5;
 
     /** A cost that explodes ends the simulation early. */
     private static final double SECONDS_MAX = 60;
@@ -58,21 +62,25 @@ final class ApplyCost {
     private void simulate(Run run) {
         apply(Entries.policy());
         long started = System.nanoTime();
-        double baseline = 0;
-        double last = 0;
-        int day = 0;
-        while (day < DAYS && (day <= BASELINE_DAY || secondsSince(started) < SECONDS_MAX)) {
-            last = microsPerEntryOfNextDay();
-            day++;
-            baseline = day == BASELINE_DAY ? last : baseline;
+        List<Double> days = new ArrayList<>();
+        while (days.size() < DAYS && (days.size() < STEADY_DAY || secondsSince(started) < SECONDS_MAX)) {
+            days.add(microsPerEntryOfNextDay());
         }
-        run.found(new Finding(
+        run.say("us per entry, day by day: " + days.stream().map(Math::round).toList());
+        run.found(finding(days));
+    }
+
+    private static Finding finding(List<Double> days) {
+        double baseline = days.get(BASELINE_DAY - 1);
+        double steady = days.get(STEADY_DAY - 1);
+        double last = days.get(days.size() - 1);
+        return new Finding(
                 Part.APPLY,
                 "processor time to apply an entry, with a new producer every 10 s",
-                text("%.0f us on day 7, %.0f us on day %d: %.2f times", baseline, last, day, last / baseline),
-                text("flat: day 30 at most %.0f times day 7", FACTOR_MAX),
-                Verdict.of(day == DAYS && last <= FACTOR_MAX * baseline),
-                Map.of("day7Micros", baseline, "lastDayMicros", last, "lastDay", day)));
+                text("%.0f us on day 7, %.0f us on day 9, %.0f us on day %d", baseline, steady, last, days.size()),
+                text("flat: day 30 at most %.1f times day 9 and %.0f times day 7", GROWTH_MAX, STEP_MAX),
+                Verdict.of(days.size() == DAYS && last <= GROWTH_MAX * steady && last <= STEP_MAX * baseline),
+                Map.of("day7Micros", baseline, "day9Micros", steady, "lastMicros", last, "lastDay", days.size()));
     }
 
     private double microsPerEntryOfNextDay() {

@@ -12,6 +12,7 @@ import dev.skein.replication.nodelog.FsyncMode;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.LogRecord;
 import dev.skein.replication.shard.ApplyBatch;
+import dev.skein.replication.shard.IndexFiles;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
 import dev.skein.replication.shard.SnapshotTask;
@@ -38,21 +39,22 @@ final class DrivenShard {
 
     private final GroupLog log;
     private final ShardMachine machine;
-    private final Path snapshot;
     private final long snapshotEntries;
+    private Path snapshot;
     private long snapshotIndex;
     private long snapshotBytes;
 
-    DrivenShard(ShardId shard, GroupLog log, RocksStore store, Path snapshot, long snapshotEntries) {
+    DrivenShard(ShardId shard, GroupLog log, RocksStore store, Path directory, long snapshotEntries) {
         this.log = log;
-        this.snapshot = snapshot;
+        this.snapshot = directory.resolve("snapshot").resolve("snapshot_0");
         this.snapshotEntries = snapshotEntries;
         this.machine = new ShardMachine(
                 shard,
                 store.shardStore(shard),
                 this::entry,
                 TimeSource.system(),
-                new ShardMetrics(new MetricRegistry()));
+                new ShardMetrics(new MetricRegistry()),
+                Optional.of(new IndexFiles(shard, directory)));
         log.fsync(FsyncMode.INTERVAL);
     }
 
@@ -96,13 +98,16 @@ final class DrivenShard {
     }
 
     private void takeSnapshot() throws IOException {
-        FileTree.delete(snapshot);
+        Path replaced = snapshot;
+        snapshot = replaced.resolveSibling("snapshot_" + log.lastIndex());
         try (SnapshotTask task = machine.prepareSnapshot()) {
-            snapshotBytes = task.write(Files.createDirectories(snapshot));
+            snapshotBytes = task.write(Files.createDirectories(snapshot), log.firstIndex());
             log.truncatePrefix(snapshotIndex + 1);
             log.retainFrom(task.retained().from());
             snapshotIndex = task.point().index();
         }
+        FileTree.delete(replaced);
+        machine.snapshots().deleteUnused();
     }
 
     /** After a restart: applies what the state has lost. */

@@ -54,6 +54,10 @@ record Finding(
         return String.format(Locale.ROOT, format, arguments);
     }
 
+    static double mebibytes(long bytes) {
+        return mebibytes((double) bytes);
+    }
+
     static double mebibytes(double bytes) {
         return bytes / (1 << 20);
     }

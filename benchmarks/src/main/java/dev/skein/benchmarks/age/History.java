@@ -60,10 +60,9 @@ final class History {
         try (RestartableSkein cluster = Clusters.configure(run, Map.of(), settings)) {
             cluster.start(run.plan().jvmFlags());
             cluster.awaitLedAtHome();
-            long emptyBytes = Gauges.diskBytes(cluster.data(cluster.nodes().get(0)));
             new History(run, cluster).grow();
             if (run.plan().has(Part.WIPE)) {
-                WipedReplica.measure(run, cluster, emptyBytes);
+                WipedReplica.measure(run, cluster);
             }
             if (run.plan().has(Part.FULL_DISK)) {
                 FullDisk.measure(run, cluster);

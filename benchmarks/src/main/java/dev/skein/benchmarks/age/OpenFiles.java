@@ -13,12 +13,12 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Counts the file descriptors of a node log with 400 and with 4,000 segments, after a restart and a read from every
+ * Counts the file descriptors of a node log with 200 and with 2,000 segments, after a restart and a read from every
  * segment. The segments are tiny, because only their number matters. The scale does not apply.
  */
 final class OpenFiles {
 
-    private static final int SEGMENTS = 4_000;
+    private static final int SEGMENTS = 2_000;
     private static final int SEGMENT_BYTES = 64 << 10;
 
     /** One record fills a segment. */

@@ -57,8 +57,8 @@ public final class StorageMain {
         List<DrivenShard> shards = new ArrayList<>();
         for (int number = 0; number < Clusters.SHARDS; number++) {
             ShardId shard = new ShardId("bench", number);
-            Path snapshot = directory.resolve("snapshots").resolve(Integer.toString(number));
-            shards.add(new DrivenShard(shard, log.group(shard.group()), store, snapshot, snapshotEntries));
+            Path own = directory.resolve("groups").resolve(Integer.toString(number));
+            shards.add(new DrivenShard(shard, log.group(shard.group()), store, own, snapshotEntries));
         }
         return shards;
     }

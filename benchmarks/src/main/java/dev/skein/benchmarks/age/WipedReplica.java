@@ -55,19 +55,19 @@ final class WipedReplica {
         this.node = cluster.nodes().get(2);
     }
 
-    static void measure(Run run, RestartableSkein cluster, long emptyBytes) throws IOException {
+    static void measure(Run run, RestartableSkein cluster) throws IOException {
         run.say("restarting behind the WAN emulator");
         cluster.kill();
         try (WanRemote wan = cluster.startOverWan(run.plan().jvmFlags())) {
             cluster.awaitLedAtHome();
             try (Publisher publisher = new Publisher(
                     cluster.connect(IN_FLIGHT_MAX), Clusters.CHANNELS, History.PAYLOAD_BYTES, IN_FLIGHT_MAX)) {
-                new WipedReplica(run, cluster, wan).measure(publisher, emptyBytes);
+                new WipedReplica(run, cluster, wan).measure(publisher);
             }
         }
     }
 
-    private void measure(Publisher publisher, long emptyBytes) throws IOException {
+    private void measure(Publisher publisher) throws IOException {
         publisher.go(PER_SECOND);
         Waiting.pass(WARMUP);
         publisher.startMeasuring();
@@ -76,7 +76,9 @@ final class WipedReplica {
 
         ServerProcess server = cluster.servers().get(2);
         server.kill();
-        long held = Gauges.diskBytes(cluster.data(node)) - emptyBytes;
+        // The store is rebuilt from the other two, and is not transferred.
+        long held = Gauges.diskBytes(cluster.data(node).resolve("log"))
+                + Gauges.diskBytes(cluster.data(node).resolve("groups"));
         FileTree.delete(cluster.data(node));
         long receivedBefore = received();
         long ackedBefore = publisher.acked();
