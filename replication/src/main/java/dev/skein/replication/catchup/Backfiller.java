@@ -1,5 +1,6 @@
 package dev.skein.replication.catchup;
 
+import dev.skein.replication.disk.DiskFitness;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
@@ -28,6 +29,7 @@ public final class Backfiller {
     private final RaftLinks links;
     private final Executor threads;
     private final CatchUpRate rate;
+    private final DiskFitness disk;
     private final TimeSource time;
     private final MetricRegistry metrics;
     /** One for each node that was ever a candidate. */
@@ -38,7 +40,8 @@ public final class Backfiller {
      *
      * @param threads {@link #THREADS} threads with one first-in, first-out queue; tasks block
      */
-    public Backfiller(RaftLinks links, Executor threads, CatchUpRate rate, TimeSource time, MetricRegistry metrics) {
+    public Backfiller(RaftLinks links, Executor threads, CatchUpRate rate, DiskFitness disk, TimeSource time, MetricRegistry metrics) {
+        this.disk = disk;
         this.links = links;
         this.threads = threads;
         this.rate = rate;
@@ -61,6 +64,11 @@ public final class Backfiller {
             route(each.node()).awaitProbe();
         }
         return up;
+    }
+
+    /** Whether the disk takes more entries. */
+    boolean hasSpace() {
+        return disk.takesEntries();
     }
 
     Route route(NodeId node) {

@@ -100,7 +100,7 @@ public final class ShardBackfill {
     }
 
     private boolean isPaused() {
-        return stopped || time.nanoTime() - pausedUntilNanos < 0;
+        return stopped || !node.hasSpace() || time.nanoTime() - pausedUntilNanos < 0;
     }
 
     private synchronized void pause() {

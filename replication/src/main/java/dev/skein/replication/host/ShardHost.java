@@ -126,7 +126,7 @@ final class ShardHost {
         this.shardMetrics = new ShardMetrics(config.metrics());
         this.catchUpRate = new CatchUpRate(config.catchUpBytesPerSecond(), config.time());
         this.backfiller =
-                new Backfiller(runtime.links(), threads.backfill, catchUpRate, config.time(), config.metrics());
+                new Backfiller(runtime.links(), threads.backfill, catchUpRate, disk, config.time(), config.metrics());
         config.metrics().gauge("catchup.entriesMissing", () -> (Gauge<Long>) this::entriesMissing);
         this.environment = new ShardEnvironment(
                 self,

@@ -84,6 +84,9 @@ final class ClusterHash {
                 namespace.dedupWindow().toMillis(),
                 namespace.messageSizeMax());
         // Only where they say something: a cluster that was there before they could be said keeps its hash.
+        if (!namespace.forgetChannelsAfter().isZero()) {
+            line(out, "forgetChannelsAfter", namespace.forgetChannelsAfter().toMillis());
+        }
         PresenceConfig presence = namespace.presence();
         if (!presence.equals(PresenceConfig.OFF)) {
             line(

@@ -30,6 +30,7 @@ public final class MetricHelp {
             Map.entry("skein_disk_stalled", "1 while a write or sync of this node doesn't end, else 0."),
             Map.entry("skein_disk_stalls", "Times that the disk stood still."),
             Map.entry("skein_disk_free_bytes", "Room on the disk of the data directory; -1 while unknown."),
+            Map.entry("skein_disk_reserve_bytes", "Free space kept for compactions and snapshots."),
             Map.entry("skein_disk_busy_seconds", "Age of the oldest write or sync under way."),
             Map.entry("skein_catchup_entries_missing", "Older entries that replicas on this node have yet to fetch."),
             Map.entry("skein_scrub_waiting", "Damaged places that are known and not mended yet."));
