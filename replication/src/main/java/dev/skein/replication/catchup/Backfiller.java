@@ -1,9 +1,9 @@
 package dev.skein.replication.catchup;
 
-import dev.skein.replication.disk.DiskFitness;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
+import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.link.EntryFetch;
 import dev.skein.replication.link.RaftLinks;
 import dev.skein.replication.nodelog.GroupLog;
@@ -40,7 +40,13 @@ public final class Backfiller {
      *
      * @param threads {@link #THREADS} threads with one first-in, first-out queue; tasks block
      */
-    public Backfiller(RaftLinks links, Executor threads, CatchUpRate rate, DiskFitness disk, TimeSource time, MetricRegistry metrics) {
+    public Backfiller(
+            RaftLinks links,
+            Executor threads,
+            CatchUpRate rate,
+            DiskFitness disk,
+            TimeSource time,
+            MetricRegistry metrics) {
         this.disk = disk;
         this.links = links;
         this.threads = threads;

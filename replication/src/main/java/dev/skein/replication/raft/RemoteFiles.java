@@ -111,7 +111,9 @@ final class RemoteFiles {
         try {
             return result.join();
         } catch (CompletionException failed) {
-            throw failed.getCause() instanceof IOException cause ? cause : new IOException("no response in time", failed);
+            throw failed.getCause() instanceof IOException cause
+                    ? cause
+                    : new IOException("no response in time", failed);
         }
     }
 

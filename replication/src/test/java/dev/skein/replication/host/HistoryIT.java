@@ -1,7 +1,5 @@
 package dev.skein.replication.host;
 
-import dev.skein.replication.ChannelQuery;
-import dev.skein.replication.ReplicationException;
 import static dev.skein.replication.host.TestCluster.eventually;
 import static dev.skein.replication.host.TestCluster.section;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,7 +14,9 @@ import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DiskReport.Condition;
+import dev.skein.replication.ReplicationException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -93,7 +93,10 @@ class HistoryIT {
     private static boolean reads(TestCluster cluster, int messages) {
         ChannelQuery all = ChannelQuery.forward(ROOM + 7, 1, 1_000, 1 << 20);
         try {
-            return cluster.node(FAR).replica(SHARD).filter(replica -> replica.read(all).messages().size() == messages).isPresent();
+            return cluster.node(FAR)
+                    .replica(SHARD)
+                    .filter(replica -> replica.read(all).messages().size() == messages)
+                    .isPresent();
         } catch (ReplicationException notYet) {
             return false;
         }
