@@ -71,8 +71,10 @@ final class SnapshotDownload extends SnapshotCopier {
             try {
                 reader = target.installer().install(meta, state);
             } finally {
-                FileTree.delete(incoming);
+                // A corrupt copy must not be resumed.
+                FileTree.delete(snapshot);
             }
+            FileTree.delete(incoming);
         } catch (IOException | RuntimeException failed) {
             String group = String.valueOf(target.directory().getFileName());
             LOG.info("group {}: copying a snapshot from {} stopped: {}", group, remote.source(), failed.toString());

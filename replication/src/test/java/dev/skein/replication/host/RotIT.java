@@ -260,8 +260,8 @@ class RotIT {
             flipAt(files(groupAt(cluster, leader).resolve("snapshot"), "state").get(0), 100);
 
             cluster.start(NODE);
-            Path copy = group(cluster).resolve("snapshot").resolve("temp").resolve("state");
-            eventually("a copy is made", () -> Files.exists(copy));
+            Path copies = group(cluster).resolve("incoming");
+            eventually("a copy is made", () -> Files.exists(copies));
             publishAndSnapshot(cluster, leader, MESSAGES + 3);
 
             eventually("all there", () -> cluster.holds(NODE, SHARD, MESSAGES + 3));
