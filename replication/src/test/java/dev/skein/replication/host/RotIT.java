@@ -429,7 +429,7 @@ class RotIT {
 
     /** A sealed segment of the node in which the text is. */
     private static Path segmentWith(TestCluster cluster, String node, String text) {
-        List<Path> segments = files(cluster.directoryOf(node).resolve("log"), ".log");
+        List<Path> segments = segments(cluster.directoryOf(node));
         return segments.subList(0, segments.size() - 1).stream()
                 .filter(segment -> last(bytes(segment), text) >= 0)
                 .findFirst()
@@ -471,13 +471,13 @@ class RotIT {
         cluster.stop(NODE);
         cluster.wipe(NODE);
         Files.move(image, node);
-        List<Path> segments = files(node.resolve("log"), ".log");
+        List<Path> segments = segments(node);
         return segments.get(segments.size() - 1);
     }
 
     /** The floor's value holds, after the storage's id, the place that is durable: the newest segment's end. */
     private static boolean settled(Path node) {
-        List<Path> segments = files(node.resolve("log"), ".log");
+        List<Path> segments = segments(node);
         byte[] newest = bytes(segments.get(segments.size() - 1));
         ByteBuffer floor = ByteBuffer.wrap(bytes(node.resolve("log").resolve("floor")));
         long place = Math.max(floor.getLong(32), floor.getLong(4096 + 32));
@@ -498,6 +498,14 @@ class RotIT {
     private static void copy(Path from, Path to) throws IOException {
         Files.createDirectories(to.getParent());
         Files.copy(from, to);
+    }
+
+    /** The log index, in a directory below, has files with the same ending. */
+    private static List<Path> segments(Path node) {
+        Path log = node.resolve("log");
+        return files(log, ".log").stream()
+                .filter(file -> file.getParent().equals(log))
+                .toList();
     }
 
     private static List<Path> files(Path root, String end) {
