@@ -219,13 +219,8 @@ final class RunningNode {
         ControlTicker ticker = new ControlTicker(group, birth, self(), present.links(), config.time());
         ticker.start(threads.host);
         host.compareStates();
-        SegmentedNodeLog segments = required(nodeLog, "node log");
         StoreUpkeep upkeep = new StoreUpkeep(
-                required(store, "store"),
-                config.metrics().meter("nodelog.bytes-written")::getCount,
-                () -> segments.indexBytesOnDisk() + 2 * host.snapshotBytesMax(),
-                watch,
-                config.time());
+                required(store, "store"), required(nodeLog, "node log"), host::snapshotBytesMax, watch, config.time());
         threads.store.scheduleWithFixedDelay(upkeep, 1, 1, TimeUnit.SECONDS);
         required(scrubber, "scrubber")
                 .start(Map.of(

@@ -2,6 +2,7 @@ package dev.skein.replication.host;
 
 import dev.skein.core.TimeSource;
 import dev.skein.replication.disk.DiskWatch;
+import dev.skein.replication.nodelog.SegmentedNodeLog;
 import dev.skein.replication.store.RocksStore;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -25,8 +26,8 @@ final class StoreUpkeep implements Runnable {
     private static final int COMPACTION_REST = 10;
 
     private final NodeStore store;
-    private final LongSupplier logBytesWritten;
-    private final LongSupplier otherReserve;
+    private final SegmentedNodeLog log;
+    private final LongSupplier snapshotBytesMax;
     private final DiskWatch disk;
     private final TimeSource time;
 
@@ -34,12 +35,10 @@ final class StoreUpkeep implements Runnable {
     private long flushAgainNanos;
     private long compactAgainNanos;
 
-    /** {@code otherReserve} gives the bytes that snapshots and the log index may need at once. */
-    StoreUpkeep(
-            NodeStore store, LongSupplier logBytesWritten, LongSupplier otherReserve, DiskWatch disk, TimeSource time) {
+    StoreUpkeep(NodeStore store, SegmentedNodeLog log, LongSupplier snapshotBytesMax, DiskWatch disk, TimeSource time) {
         this.store = store;
-        this.logBytesWritten = logBytesWritten;
-        this.otherReserve = otherReserve;
+        this.log = log;
+        this.snapshotBytesMax = snapshotBytesMax;
         this.disk = disk;
         this.time = time;
         this.flushAgainNanos = time.nanoTime();
@@ -50,8 +49,8 @@ final class StoreUpkeep implements Runnable {
     public void run() {
         try {
             RocksStore present = store.present();
-            disk.reserve(present.bytesOnDisk() + otherReserve.getAsLong());
-            long written = logBytesWritten.getAsLong();
+            disk.reserve(present.bytesOnDisk() + log.indexBytesOnDisk() + 2 * snapshotBytesMax.getAsLong());
+            long written = log.bytesWritten();
             if (written - flushedLogBytes >= FLUSH_LOG_BYTES && time.nanoTime() - flushAgainNanos >= 0) {
                 flushAgainNanos = restAfter(present::flush, FLUSH_REST);
                 flushedLogBytes = written;
@@ -59,6 +58,9 @@ final class StoreUpkeep implements Runnable {
             boolean due = !disk.hasRoom() || time.nanoTime() - compactAgainNanos >= 0;
             if (due && present.compactedBytes().stream().anyMatch(disk::hasRoomToMakeRoom)) {
                 compactAgainNanos = restAfter(present::compact, COMPACTION_REST);
+            }
+            if (disk.hasRoomToMakeRoom(log.indexBytesOnDisk())) {
+                log.compactIndex();
             }
         } catch (RuntimeException failed) {
             // Whoever uses the store next meets the same failure and acts on it.

@@ -145,6 +145,7 @@ final class Groups {
     }
 
     synchronized void saved() {
+        dropped.forEach(GroupIndex::saved);
         dropped.clear();
         byNumber.values().forEach(GroupIndex::saved);
     }

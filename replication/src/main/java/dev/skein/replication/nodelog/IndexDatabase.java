@@ -111,6 +111,14 @@ final class IndexDatabase implements AutoCloseable {
         return call(0L, RocksStore::bytesOnDisk);
     }
 
+    /** Compacts the database if it is mostly deleted rows. Takes no lock, because that may take long. */
+    void compactIfWasteful() {
+        RocksStore store = rocks;
+        if (store != null && !corrupt && store.compactedBytes().isPresent()) {
+            store.compact();
+        }
+    }
+
     /** Reads every file again; {@link #isCorrupt} has the result. Takes no lock, because the pace may block. */
     void verify(LongConsumer pace) {
         RocksStore store = rocks;

@@ -53,7 +53,7 @@ final class IndexStore {
         return new IndexStore(IndexDatabase.none());
     }
 
-    /** Pages of all groups that are on the heap because they changed. */
+    /** Pages of all groups that the next save writes or deletes. */
     int unsavedPages() {
         return unsaved.get();
     }

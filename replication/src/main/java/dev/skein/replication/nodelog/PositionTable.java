@@ -34,6 +34,9 @@ final class PositionTable {
     /** Pages that are empty now and that the store may still have. */
     private final IndexRanges deleted = new IndexRanges();
 
+    /** Pages changed or deleted since the last save. */
+    private int unsaved;
+
     /** No page above this one is in the store, so an append never reads. */
     private long lastStored = -1;
 
@@ -131,7 +134,6 @@ final class PositionTable {
         if (page.isEmpty()) {
             resident.remove(number);
             changed.remove(number);
-            store.countUnsaved(-1);
             deleted.add(number);
         }
     }
@@ -158,7 +160,8 @@ final class PositionTable {
             resident.put(tail.getKey(), tail.getValue());
             lastStored = Math.max(lastStored, tail.getKey());
         }
-        store.countUnsaved(-changed.size());
+        store.countUnsaved(-unsaved);
+        unsaved = 0;
         changed.clear();
         deleted.remove(Long.MIN_VALUE, Long.MAX_VALUE);
     }
@@ -173,6 +176,7 @@ final class PositionTable {
             resident.put(number, page);
             store.evict(group, number);
             store.countUnsaved(1);
+            unsaved++;
         }
         return page;
     }

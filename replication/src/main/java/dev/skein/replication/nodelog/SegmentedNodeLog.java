@@ -156,9 +156,19 @@ public final class SegmentedNodeLog implements NodeLog {
         reclaimer.follow(conditions);
     }
 
+    /** Bytes written to segments since the log was opened. */
+    public long bytesWritten() {
+        return tail.writtenBytes();
+    }
+
     /** Bytes that the log index takes on disk. */
     public long indexBytesOnDisk() {
         return logIndex.database.bytesOnDisk();
+    }
+
+    /** Compacts the log index if retention has deleted most of it. Blocks for the disk. */
+    public void compactIndex() {
+        logIndex.database.compactIfWasteful();
     }
 
     /** Waits for the rebuild of a corrupt log index; returns whether the index can be used. */

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard;
 
+import com.google.common.collect.Iterables;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
@@ -21,6 +22,10 @@ final class IndexExport {
 
         Span(long first) {
             this.first = first;
+        }
+
+        boolean holds(Run run) {
+            return first <= run.firstSerial() && run.firstSerial() <= last;
         }
     }
 
@@ -75,17 +80,22 @@ final class IndexExport {
         return to;
     }
 
-    /** Each closed block with one of these runs. An open block is in the head, and in the file that closes it. */
+    /** The blocks that these runs closed. A block that is still open is in the head. */
     private void writeBlocks(IndexFileFormat.Writer out, String channel, Span span) throws IOException {
         byte[] head = Keys.head(channel);
         try (Cursor blocks = view.descending(Keys.run(head, 0), Keys.run(head, span.last + 1))) {
             if (Mutation.SNAPSHOT_LACKS_A_RUN.isOn()) {
                 blocks.next();
             }
-            for (long start = Long.MAX_VALUE; start > span.first && blocks.next(); ) {
+            for (long next = Long.MAX_VALUE; next > span.first && blocks.next(); ) {
                 byte[] key = blocks.key();
-                out.row(key, blocks.value());
-                start = Keys.lastNumber(key);
+                byte[] value = blocks.value();
+                long start = Keys.lastNumber(key);
+                boolean inner = next != Long.MAX_VALUE && start >= span.first;
+                if (inner || span.holds(Iterables.getLast(RunBlock.runs(start, value)))) {
+                    out.row(key, value);
+                }
+                next = start;
             }
         }
     }

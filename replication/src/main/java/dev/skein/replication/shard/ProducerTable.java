@@ -38,18 +38,12 @@ final class ProducerTable {
     private final Progress progress;
     private final RecentRows<ByteString, Producer> producers = new RecentRows<>(() -> RECENT_MAX, this::stored);
 
-    /** No check is due before this log time; found anew after a restart. */
-    private long nextCheckTime;
-
-    /** Where the sweep resumes, past the tombstones it left. New checks always have a later time. */
-    private byte[] nextCheckKey = Keys.start(Keys.PRODUCER_CHECKS);
+    private final ProducerChecks checks;
 
     ProducerTable(PendingWrites writes, Progress progress) {
         this.writes = writes;
         this.progress = progress;
-        try (Cursor checks = checks()) {
-            nextCheckTime = checks.next() ? dueTime(checks.key()) : Long.MAX_VALUE;
-        }
+        this.checks = new ProducerChecks(writes);
     }
 
     SequenceVerdict check(SectionView section, int[] marks) {
@@ -101,7 +95,8 @@ final class ProducerTable {
 
     /** No producer can be removed before this log time. */
     long nextCheckTime() {
-        return nextCheckTime;
+        byte[] first = checks.first();
+        return first == null ? Long.MAX_VALUE : dueTime(first);
     }
 
     /**
@@ -110,23 +105,13 @@ final class ProducerTable {
      * @param rowsMax the budget, in rows
      */
     void sweep(long rowsMax) {
-        if (progress.logTime < nextCheckTime) {
-            return;
-        }
-        try (Cursor checks = checks()) {
-            for (long i = 0, rows = 0; i < CHECKS_PER_ENTRY || rows < rowsMax; i++) {
-                nextCheckTime = checks.next() ? dueTime(checks.key()) : Long.MAX_VALUE;
-                if (nextCheckTime == Long.MAX_VALUE || progress.logTime < nextCheckTime) {
-                    return;
-                }
-                nextCheckKey = Keys.after(checks.key());
-                rows += checkSilence(Keys.checkedProducer(checks.key()), checks.key());
+        for (long i = 0, rows = 0; i < CHECKS_PER_ENTRY || rows < rowsMax; i++) {
+            byte[] first = checks.first();
+            if (first == null || progress.logTime < dueTime(first)) {
+                return;
             }
+            rows += checkSilence(Keys.checkedProducer(first), first);
         }
-    }
-
-    private Cursor checks() {
-        return writes.ascending(nextCheckKey, Keys.end(Keys.PRODUCER_CHECKS));
     }
 
     private static long dueTime(byte[] checkKey) {
@@ -212,8 +197,7 @@ final class ProducerTable {
         Producer producer = producers.get(id);
         if (producer.last == 0) {
             producer.checkTime = progress.logTime;
-            writes.put(Keys.producerCheck(producer.checkTime, id), new byte[0]);
-            nextCheckTime = Math.min(nextCheckTime, producer.checkTime + Limits.PRODUCER_IDLE_MS_MAX + 1);
+            checks.add(producer.checkTime, id);
         } else {
             removeSections(producer, producer.last);
         }
@@ -229,11 +213,11 @@ final class ProducerTable {
 
     /** Looks at a producer again later, or removes it. Returns how many of its rows that took, at least 1. */
     private int checkSilence(ByteString id, byte[] checkKey) {
-        writes.remove(checkKey);
+        checks.remove(checkKey);
         Producer producer = producers.get(id);
         if (producer.last != 0 && !isSilent(producer)) {
             producer.checkTime = producer.lastTime;
-            writes.put(Keys.producerCheck(producer.checkTime, id), new byte[0]);
+            checks.add(producer.checkTime, id);
             producers.changed(producer);
             return 1;
         }

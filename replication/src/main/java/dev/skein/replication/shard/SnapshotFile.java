@@ -1,7 +1,6 @@
 package dev.skein.replication.shard;
 
 import dev.skein.core.ShardId;
-import dev.skein.replication.Mutation;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.ShardStore;
@@ -164,24 +163,17 @@ final class SnapshotFile {
 
     private static long writeTable(DataOutputStream out, StoreView view, byte table) throws IOException {
         out.writeByte(table);
-        long count = 0;
-        try (Cursor rows = view.ascending(Keys.start(table), Keys.end(table))) {
-            if (table == Keys.RUNS && Mutation.SNAPSHOT_LACKS_A_RUN.isOn()) {
-                rows.next();
-            }
-            while (rows.next()) {
-                byte[] key = rows.key();
-                byte[] value = rows.value();
-                out.writeInt(key.length);
-                out.write(key);
-                out.writeInt(value.length);
-                out.write(value);
-                count++;
-            }
-        }
+        long[] count = new long[1];
+        LiveRows.forEach(view, table, (key, value) -> {
+            out.writeInt(key.length);
+            out.write(key);
+            out.writeInt(value.length);
+            out.write(value);
+            count[0]++;
+        });
         out.writeInt(0);
-        out.writeLong(count);
-        return count;
+        out.writeLong(count[0]);
+        return count[0];
     }
 
     private static void verifyChecksum(Path file) throws IOException {

@@ -186,6 +186,9 @@ class IndexFilesTest {
             for (Replica replica : List.of(source, behind)) {
                 assertEquals(reference.machine.applied(), replica.machine.applied(), "round " + round);
                 assertEquals(reference.dump(), replica.dump(), "round " + round);
+                for (byte table : SnapshotSections.withoutIndex(SnapshotSections.ALL)) {
+                    assertEquals(reference.rows(table), replica.rows(table), "table " + (char) table);
+                }
                 assertTrue(replica.rows(Keys.RUNS) <= reference.rows(Keys.RUNS), "round " + round);
             }
         }
@@ -201,6 +204,29 @@ class IndexFilesTest {
 
         assertTrue(leader.machine.snapshotBytes(leader.snapshot) <= small * 1.2);
         assertTrue(leader.indexFiles().containsAll(first), "earlier files are not written again");
+    }
+
+    @Test
+    void aSnapshotPassesNoTombstonesOfSequencesOrMessageIds() throws IOException {
+        TombstoneStore store = new TombstoneStore();
+        TestShard shard = new TestShard(store);
+        shard.policy(POLICY.toBuilder().setDedupWindowMs(10).build());
+        for (int sequence = 1; sequence <= 500; sequence++) {
+            shard.now += 5;
+            shard.publish(TestShard.withIds(TestShard.ROOM, sequence + "=text")
+                    .setProducer(TestShard.ALICE)
+                    .setFirstSequence(sequence)
+                    .setConfirmedSequence(sequence - 1));
+        }
+        long before = store.tombstonesPassed();
+        List<byte[]> keys = new ArrayList<>();
+
+        for (byte table : List.of(Keys.SEQUENCES, Keys.MESSAGE_IDS, Keys.ID_EXPIRY)) {
+            LiveRows.forEach(store, table, (key, value) -> keys.add(key));
+        }
+
+        assertEquals(before, store.tombstonesPassed());
+        assertEquals(1 + 2 + 2, keys.size());
     }
 
     @Test
