@@ -84,6 +84,7 @@ final class SliceSink implements EntrySink {
         }
     }
 
+    @SuppressWarnings("EnumOrdinal") // The order of the kinds is the wire format.
     private LogRecord record(FetchedEntry entry) {
         if (entry.getIndex() < range.from() || entry.getIndex() > range.to()) {
             throw new IllegalStateException(

@@ -7,10 +7,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -137,10 +139,8 @@ final class IndexStore {
     /** Changes that are written atomically. */
     final class Batch {
 
-        private record Row(ByteBuffer key, @Nullable ByteBuffer value) {}
-
         private final int firstNewSegment;
-        private final List<Row> rows = new ArrayList<>();
+        private final Map<byte[], byte @Nullable []> rows = new TreeMap<>(Arrays::compareUnsigned);
         private final Map<Integer, ByteArrayOutputStream> pagesBySegment = new HashMap<>();
 
         /** Begins a batch for what was written from a segment on. */
@@ -178,14 +178,11 @@ final class IndexStore {
         void write(byte[] head) {
             pagesBySegment.forEach((segment, ids) -> put(segmentKey(SEGMENT_PAGES, segment), ids.toByteArray()));
             put(HEAD, head);
-            database.write(change -> rows.forEach(row -> {
-                ByteBuffer value = row.value();
-                change.accept(row.key().array(), value == null ? null : value.array());
-            }));
+            database.write(rows::forEach);
         }
 
         private void put(byte[] key, byte @Nullable [] value) {
-            rows.add(new Row(ByteBuffer.wrap(key), value == null ? null : ByteBuffer.wrap(value)));
+            rows.put(key, value);
         }
     }
 }

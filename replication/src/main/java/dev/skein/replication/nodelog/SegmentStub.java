@@ -58,7 +58,7 @@ record SegmentStub(int last, long checkpointHash) {
             file.resize(BYTES);
         }
         Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Segments.sync(path.toAbsolutePath().getParent());
+        Segments.sync(path.resolveSibling("."));
         segment.replacedBy(this);
     }
 }

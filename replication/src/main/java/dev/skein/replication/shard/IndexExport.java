@@ -1,12 +1,12 @@
 package dev.skein.replication.shard;
 
-import com.google.common.collect.Iterables;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Writes the rows of a range of entries from one view of the store into index files. Used by one thread. */
@@ -24,8 +24,9 @@ final class IndexExport {
             this.first = first;
         }
 
-        boolean holds(Run run) {
-            return first <= run.firstSerial() && run.firstSerial() <= last;
+        boolean closes(List<Run> block) {
+            long closing = block.get(block.size() - 1).firstSerial();
+            return first <= closing && closing <= last;
         }
     }
 
@@ -92,7 +93,7 @@ final class IndexExport {
                 byte[] value = blocks.value();
                 long start = Keys.lastNumber(key);
                 boolean inner = next != Long.MAX_VALUE && start >= span.first;
-                if (inner || span.holds(Iterables.getLast(RunBlock.runs(start, value)))) {
+                if (inner || span.closes(RunBlock.runs(start, value))) {
                     out.row(key, value);
                 }
                 next = start;

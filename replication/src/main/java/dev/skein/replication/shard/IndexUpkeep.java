@@ -90,7 +90,7 @@ final class IndexUpkeep {
         int small = 0;
         for (int i = 0; i < pieces.size(); i++) {
             Optional<IndexFile> file = pieces.get(i).file();
-            if (file.isEmpty() || pieces.get(i).to() < oldest && entries(file.get()) > 0) {
+            if (file.isEmpty() || (pieces.get(i).to() < oldest && entries(file.get()) > 0)) {
                 outdated.set(i);
             }
             small = file.isPresent() && files.bytes(file.get()) < SMALL_FILE_BYTES ? small + 1 : 0;
