@@ -1,5 +1,6 @@
 package dev.skein.replication.host;
 
+import java.util.List;
 import static dev.skein.replication.host.TestCluster.eventually;
 import static dev.skein.replication.host.TestCluster.section;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -75,15 +76,15 @@ class BackfillIT {
         String text = "x".repeat(4_000);
         for (int sequence = 1; sequence <= MESSAGES; sequence++) {
             cluster.publish(SHARD, section("chat:room", PRODUCER, sequence, text));
-            // The second snapshot cuts the Raft log at the first, so that a wiped replica needs a snapshot.
-            if (sequence >= MESSAGES - 1) {
-                cluster.leader(SHARD).snapshot().join();
-            }
         }
-        eventually("the neighbour has everything", () -> cluster.holds("ap-b", SHARD, MESSAGES));
-        eventually(
-                "the leader has to send a snapshot",
-                () -> cluster.leader(SHARD).report().firstIndex() > 200);
+        cluster.awaitEqualReplicas(SHARD);
+        // Any of them may lead later. The second call releases the Raft log, so that a wiped replica needs a snapshot.
+        for (String node : List.of("us-a", "us-b", "ap-b", "eu-a")) {
+            ShardReplica replica = cluster.node(node).replica(SHARD).orElseThrow();
+            replica.snapshot().join();
+            replica.snapshot().join();
+            eventually(node + " has to send a snapshot", () -> replica.report().firstIndex() > 200);
+        }
     }
 
     private static ChannelQuery one(long serial) {

@@ -141,7 +141,7 @@ class SkeinConfigTest {
                 "name: chat | name: control | cluster.namespaces[1].name: control",
                 "age: 7d | age: 7w | cluster.namespaces[1].retention.age: 7w (expected: a duration such as",
                 "bytes: 64MiB | bytes: 64MB | cluster.namespaces[1].retention.bytes: 64MB (expected: a size such as",
-                "bytes: 64MiB | size: 64MiB | cluster.namespaces[1].retention.size: unknown key (expected: one of age, bytes, messages)",
+                "bytes: 64MiB | size: 64MiB | cluster.namespaces[1].retention.size: unknown key (expected: one of age, bytes, messages, forgetChannelsAfter)",
                 "messageSizeMax: 64KiB | messageSizeMax: 1MiB | cluster.namespaces[1].messageSizeMax: 1MiB (expected: 1B to 512KiB)",
                 "lease: 20s | lease: 1s | cluster.namespaces[1].presence.lease: 1s (expected: 3s to 10m)",
                 "lease: 20s | enabled: yes | cluster.namespaces[1].presence.enabled: yes (expected: true or false)",
