@@ -77,7 +77,9 @@ final class Bootstrap {
         }
     }
 
-    /** Lets a new cluster's shards start at the newest level. A founding node that is absent delays them only briefly. */
+    /**
+     * Lets a new cluster's shards start at the newest level. A founding node that is absent delays them only briefly.
+     */
     private boolean awaitsFeatureLevel() {
         return FeatureGate.isAboutToRise(replication.control()) && levelWaits++ < LEVEL_WAITS_MAX;
     }

@@ -98,7 +98,9 @@ final class ShardSnapshots {
         }
     }
 
-    /** Takes one now. If nothing was applied since the last one, Raft releases the entries that it kept for followers. */
+    /**
+     * Takes one now. If nothing was applied since the last one, Raft releases the entries that it kept for followers.
+     */
     CompletableFuture<Void> take(ShardLog log) {
         raftFirstIndex = log.status().firstIndex();
         return log.snapshot()

@@ -12,7 +12,8 @@ import java.util.TreeSet;
  * in the same order, so that a replay ends in the same state; read from anywhere. Every method holds the object's monitor.
  *
  * <p>Invariants: the Raft log is {@code first..last}, empty when {@code first == last + 1}. {@code retained <= first}. Each index
- * of {@code retained..last} is in {@code positions}, in {@code holes} or in a gap; both are below {@code first}. Of a gap one record is left,
+ * of {@code retained..last} is in {@code positions}, in {@code holes} or in a gap; both are below {@code first}. Of a
+ * gap one record is left,
  * at its last index, so that a replay finds it; it moves as others do.
  */
 final class GroupIndex {
@@ -114,7 +115,9 @@ final class GroupIndex {
         return positions.unsavedPages();
     }
 
-    /** The end of a stretch from {@code from} towards {@code to} that the writer can clear without holding up others. */
+    /**
+     * The end of a stretch from {@code from} towards {@code to} that the writer can clear without holding up others.
+     */
     synchronized long step(long from, long to) {
         return positions.reach(from, to, PAGES_PER_STEP);
     }

@@ -17,7 +17,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/** The node's log on disk: preallocated segments, one writer, an index of positions. See the package for how it is put together. */
+/**
+ * The node's log on disk: preallocated segments, one writer, an index of positions. See the package for how it is put
+ * together.
+ */
 public final class SegmentedNodeLog implements NodeLog {
 
     /** Reads of one record that may find its segment just deleted; each retry sees the record's newer place. */

@@ -66,7 +66,9 @@ final class DeadEntries {
         return removedSome || uncheckedFrom() != 0;
     }
 
-    /** Checks suspects, and returns what is left of the budget of rows. Opens no cursor, which would flush the store. */
+    /**
+     * Checks suspects, and returns what is left of the budget of rows. Opens no cursor, which would flush the store.
+     */
     long check(long rowsMax) {
         long left = rowsMax;
         while (left > 0 && !suspects.isEmpty()) {

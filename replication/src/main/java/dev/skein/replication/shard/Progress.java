@@ -16,7 +16,10 @@ final class Progress {
     long shardSerial;
     ShardPolicy policy = ShardPolicy.getDefaultInstance();
 
-    /** Messages older than this are to go; never beyond the log time, so that no later message falls under it. 0 from level 2 on. */
+    /**
+     * Messages older than this are to go; never beyond the log time, so that no later message falls under it. 0 from
+     * level 2 on.
+     */
     long trimBefore;
     /** No entry below this index has a retained message: where the sweep by age goes on. */
     long trimmedBelow;

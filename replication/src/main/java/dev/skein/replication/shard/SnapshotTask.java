@@ -29,7 +29,8 @@ public final class SnapshotTask implements AutoCloseable {
     }
 
     /**
-     * The entries that the snapshot's state still needs; known after {@link #write}. Once the snapshot is durable, others may go from the
+     * The entries that the snapshot's state still needs; known after {@link #write}. Once the snapshot is durable,
+     * others may go from the
      * log; not by a later state's word, because after a crash this snapshot may be what the replica starts from.
      */
     public RetainedEntries retained() {

@@ -9,7 +9,9 @@ import java.util.Arrays;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A store in memory that counts the removed keys in the ranges of apply's cursors: an LSM tree would walk over them. */
+/**
+ * A store in memory that counts the removed keys in the ranges of apply's cursors: an LSM tree would walk over them.
+ */
 final class TombstoneStore implements ShardStore {
 
     private final ShardStore rows = new InMemoryShardStore();

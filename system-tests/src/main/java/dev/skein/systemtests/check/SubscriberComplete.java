@@ -6,7 +6,8 @@ import dev.skein.systemtests.history.Source;
 import java.util.BitSet;
 
 /**
- * A full subscriber gets every serial from 1 to the channel's last. Retention is off in a run, so only expiry explains a gap. Counts missing
+ * A full subscriber gets every serial from 1 to the channel's last. Retention is off in a run, so only expiry explains
+ * a gap. Counts missing
  * serials, gap events and subscriptions that ended.
  */
 final class SubscriberComplete implements Checker {
