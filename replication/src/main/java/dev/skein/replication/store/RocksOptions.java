@@ -58,7 +58,12 @@ final class RocksOptions implements AutoCloseable {
     /** All of a store of up to 32 GiB. Opening one costs as much as many reads. */
     private static final int OPEN_FILES_MAX = 1_024;
 
-    private static final int BACKGROUND_JOBS = 2;
+    /**
+     * One flush and up to three compactions; RocksDB uses more than one only when sorted runs pile up. Merging the
+     * largest runs takes time in proportion to the store, and writes would stall if small merges had to wait for it.
+     */
+    private static final int BACKGROUND_JOBS = 4;
+
     private static final int BLOOM_BITS = 10;
 
     final Options options;
@@ -88,8 +93,8 @@ final class RocksOptions implements AutoCloseable {
                 // The index is a twentieth of the log and less: half of that isn't worth the processor time.
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setLevelZeroFileNumCompactionTrigger(RUNS_MAX)
-                .setLevelZeroSlowdownWritesTrigger(2 * RUNS_MAX)
-                .setLevelZeroStopWritesTrigger(3 * RUNS_MAX)
+                .setLevelZeroSlowdownWritesTrigger(3 * RUNS_MAX)
+                .setLevelZeroStopWritesTrigger(5 * RUNS_MAX)
                 // The index is written far more than it is read: fewer times over, at the price of room on disk.
                 .setCompactionStyle(CompactionStyle.UNIVERSAL)
                 .setCompactionOptionsUniversal(keep(new CompactionOptionsUniversal())
