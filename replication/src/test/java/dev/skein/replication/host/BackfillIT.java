@@ -1,6 +1,5 @@
 package dev.skein.replication.host;
 
-import java.util.List;
 import static dev.skein.replication.host.TestCluster.eventually;
 import static dev.skein.replication.host.TestCluster.section;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,6 +18,7 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
