@@ -59,7 +59,7 @@ final class ShardSnapshots {
     /** Whether the entries of trimmed messages may be left in the log. After a start nobody knows. */
     private final AtomicBoolean leftToRelease = new AtomicBoolean(true);
 
-    private long releasedTrims = -1;
+    private volatile long releasedTrims = -1;
 
     ShardSnapshots(ShardId shard, ShardMachine machine, MessageArchive archive, ShardEnvironment environment) {
         this.shard = shard;
@@ -92,6 +92,8 @@ final class ShardSnapshots {
         if (disk.hasRoom() && distance.takeIfDue() || releasesSpace(log)) {
             take(log).exceptionally(failed -> {
                 LOG.warn("shard {}: no snapshot: {}", shard, failed.getMessage());
+                // Both snapshots that a trim needs are taken again.
+                releasedTrims = -1;
                 leftToRelease.set(true);
                 return null;
             });
