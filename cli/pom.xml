@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

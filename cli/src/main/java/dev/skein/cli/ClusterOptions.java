@@ -2,6 +2,7 @@ package dev.skein.cli;
 
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinClientBuilder;
+import dev.skein.core.text.Durations;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;

@@ -8,6 +8,7 @@ import dev.skein.client.admin.CreatedKey;
 import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
+import dev.skein.core.text.Durations;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;

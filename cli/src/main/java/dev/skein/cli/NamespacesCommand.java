@@ -9,6 +9,7 @@ import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Presence;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.SurvivalGoal;
+import dev.skein.core.text.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import dev.skein.client.OutgoingMessage;
 import dev.skein.client.PublishOptions;
 import dev.skein.client.Receipt;
 import dev.skein.client.SkeinClient;
+import dev.skein.core.text.Durations;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -3,6 +3,7 @@ package dev.skein.cli;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.Admin;
+import dev.skein.core.text.Durations;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -14,6 +14,7 @@ import dev.skein.client.StartPoint;
 import dev.skein.client.SubscribeOptions;
 import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
+import dev.skein.core.text.Durations;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
