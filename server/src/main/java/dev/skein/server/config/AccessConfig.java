@@ -45,7 +45,7 @@ public record AccessConfig(Optional<Path> rootKey, Optional<Tokens> tokens, Conn
 
     private static AccessConfig readPresent(Section section) {
         AccessConfig access = new AccessConfig(
-                section.optionalText("rootKey", NodeConfig::isPath, "a file").map(AccessConfig::path),
+                section.optionalPath("rootKey", "a file"),
                 section.optionalSection("tokens").map(AccessConfig::tokens),
                 new ConnectionQuota(
                         section.number("connectionMessagesPerSecond", 0, 0, RATE_MAX),
@@ -57,7 +57,7 @@ public record AccessConfig(Optional<Path> rootKey, Optional<Tokens> tokens, Conn
 
     private static Tokens tokens(Section section) {
         Tokens tokens = new Tokens(
-                path(section.text("jwks", NodeConfig::isPath, "a file with a JWK set")),
+                section.path("jwks", "a file with a JWK set"),
                 section.text("audience", text -> !text.isBlank(), "what the tokens' aud holds"),
                 section.optionalText("issuer", text -> !text.isBlank(), "what the tokens' iss is"),
                 section.duration(
@@ -67,9 +67,5 @@ public record AccessConfig(Optional<Path> rootKey, Optional<Tokens> tokens, Conn
                         Duration.ofMillis(Limits.TOKEN_LIFETIME_MS_MAX)));
         section.refuseUnknownKeys();
         return tokens;
-    }
-
-    private static Path path(String text) {
-        return Path.of(text).toAbsolutePath().normalize();
     }
 }

@@ -1,5 +1,8 @@
 package dev.skein.server.config;
 
+import dev.skein.core.text.Durations;
+import dev.skein.core.text.Printable;
+import dev.skein.core.text.Sizes;
 import dev.skein.replication.DiskRules;
 import dev.skein.server.elastic.ShedRules;
 import java.nio.file.Path;
@@ -29,7 +32,7 @@ public final class ConfigPrinter {
     }
 
     private void cluster(ClusterConfig cluster) {
-        comment("", "The same on every node; a node whose part means something else isn't let in.");
+        comment("", "Must be the same on every node. A node with a different cluster part cannot join.");
         comment("", "Hash of this part: " + cluster.hash());
         line("", "cluster:");
         option("  ", "name", cluster.name(), "Name of the cluster.");
@@ -48,35 +51,34 @@ public final class ConfigPrinter {
     }
 
     private void timing(Timing timing) {
-        comment("  ", "How patient Raft is. A preset (" + Timing.presets() + ") or these values.");
+        comment("  ", "Raft timeouts: a preset (" + Timing.presets() + ") or these values.");
         line("  ", "timing:");
-        String higher = "Higher: slower failover. Lower: elections without need.";
+        String higher = "Higher: slower failover. Lower: needless elections.";
         option(
                 "    ",
                 "zoneElectionTimeout",
                 text(timing.zone().timeout()),
-                "Silence of a leader after which voters of one region elect another. " + higher);
+                "Election timeout for voters in one region. " + higher);
         option(
                 "    ",
                 "zoneElectionSpread",
                 text(timing.zone().spread()),
-                "Random addition to it. Higher: slower failover. Lower: candidates collide.");
+                "Random jitter added to it. Higher: slower failover. Lower: candidates collide.");
         option(
                 "    ",
                 "regionElectionTimeout",
                 text(timing.region().timeout()),
-                "The same for voters in several regions; at least a heartbeat's interval, the largest round trip and 200ms together. "
-                        + higher);
+                "The same across regions; at least the heartbeat interval + the largest round trip + 200ms. " + higher);
         option(
                 "    ",
                 "regionElectionSpread",
                 text(timing.region().spread()),
-                "Random addition to it; about 2 times the largest round trip.");
+                "Random jitter added to it; about 2 times the largest round trip.");
         option(
                 "    ",
                 "heartbeatDivisor",
                 timing.heartbeatDivisor(),
-                "Heartbeats per election timeout. Higher: more idle load. Lower: one lost packet weighs more.");
+                "Heartbeats per election timeout. Higher: more idle load. Lower: less tolerance of packet loss.");
     }
 
     private void namespace(NamespaceConfig namespace) {
@@ -110,13 +112,13 @@ public final class ConfigPrinter {
         comment(in, "How long messages are kept, per channel; 0 means without limit. Higher costs disk.");
         line(in, "retention:");
         option(in + "  ", "age", text(namespace.retentionAge()), "In log time.");
-        option(in + "  ", "bytes", Units.text(namespace.retentionBytes()), "Of message bodies.");
+        option(in + "  ", "bytes", Sizes.format(namespace.retentionBytes()), "Of message bodies.");
         option(in + "  ", "messages", namespace.retentionMessages(), "Messages.");
         option(
                 in + "  ",
                 "forgetChannelsAfter",
                 text(namespace.forgetChannelsAfter()),
-                "Empty channels idle for so long are forgotten; new channels then start above serial 1.");
+                "Empty channels idle for this long are deleted; new channels then start above serial 1.");
         option(
                 in,
                 "dedupWindow",
@@ -125,33 +127,33 @@ public final class ConfigPrinter {
         option(
                 in,
                 "messageSizeMax",
-                Units.text(namespace.messageSizeMax()),
+                Sizes.format(namespace.messageSizeMax()),
                 "Largest message. Higher: others wait longer behind it.");
         presence(in, namespace.presence());
-        comment(in, "What clients of the edge may do, as far as their credentials allow it too.");
+        comment(in, "What gateway clients may do, if their credentials also allow it.");
         line(in, "edge:");
         EdgeRuleWords.print(namespace.edge()).forEach((key, value) -> line(in + "  ", key + ": " + value));
     }
 
     private void presence(String in, PresenceConfig presence) {
-        comment(in, "Whether channels know who is in them.");
+        comment(in, "Whether channels track their members.");
         line(in, "presence:");
-        option(in + "  ", "enabled", presence.enabled(), "Costs an entry for whoever comes and goes, many together.");
+        option(in + "  ", "enabled", presence.enabled(), "Joins and leaves are written to the log.");
         option(
                 in + "  ",
                 "lease",
                 text(presence.lease()),
-                "How long members of a lost node are seen. Lower: shorter cuts throw them out.");
+                "How long members of a failed node stay listed. Lower: short outages remove them.");
         option(in + "  ", "membersMax", presence.membersMax(), "In one channel. Higher: costs memory.");
         option(
                 in + "  ",
                 "joinLeave",
                 word(presence.joinLeave()),
-                "none, asked or all: subscribers that are told who comes and goes. Costly in large channels.");
+                "none, asked or all: subscribers that get join and leave events. Costly in large channels.");
     }
 
     private void node(NodeConfig node) {
-        comment("", "This node's own.");
+        comment("", "Settings of this node.");
         line("", "node:");
         option("  ", "id", quote(node.self().id().value()), "Unique in the cluster, stable over restarts.");
         option(
@@ -168,7 +170,7 @@ public final class ConfigPrinter {
         option(
                 "  ",
                 "dataDirectory",
-                quote(node.dataDirectory().toString()),
+                file(node.dataDirectory()),
                 "Everything it stores. Belongs to this node of this cluster only.");
         if (node.metrics().isPresent()) {
             option("  ", "metrics", quote(node.metrics().get()), "Where /metrics and /health are served.");
@@ -180,34 +182,30 @@ public final class ConfigPrinter {
                 "snapshotEntries",
                 node.snapshotEntries(),
                 "Entries after which a shard takes a snapshot. Higher: longer restarts. Lower: more disk work.");
-        option("  ", "snapshotBytes", Units.text(node.snapshotBytes()), "The same by bytes.");
+        option("  ", "snapshotBytes", Sizes.format(node.snapshotBytes()), "The same by bytes.");
         option(
                 "  ",
                 "logSegmentBytes",
-                Units.text(node.logSegmentBytes()),
+                Sizes.format(node.logSegmentBytes()),
                 "Size of the log's files. Higher: space is freed later. Lower: more files.");
         disk(node.disk());
         option(
                 "  ",
                 "scrubBytesPerSecond",
-                Units.text(node.scrub().bytesPerSecond()),
-                "How fast stored bytes are read again to find rot, less what clients write meanwhile; 0B: never.");
-        option("  ", "scrubPause", text(node.scrub().pause()), "Rest between one pass over everything and the next.");
+                Sizes.format(node.scrub().bytesPerSecond()),
+                "Read rate of the background check for corruption, minus what clients write; 0B: off.");
+        option("  ", "scrubPause", text(node.scrub().pause()), "Pause between two passes of that check.");
         option(
                 "  ",
                 "catchUpBytesPerSecond",
-                Units.text(node.catchUpBytesPerSecond()),
-                "How fast new replicas copy history, all shards together. Higher: whole sooner. Lower: less load.");
+                Sizes.format(node.catchUpBytesPerSecond()),
+                "How fast new replicas copy history, all shards together. Higher: done sooner. Lower: less load.");
         option(
                 "  ",
                 "eventLoopThreads",
                 node.eventLoopThreads(),
-                "Threads that serve applications and other nodes; browsers have as many of their own. More than cores is of no use.");
-        option(
-                "  ",
-                "sessionsMax",
-                node.sessionsMax(),
-                "Client sessions; more are sent elsewhere. Higher: more memory.");
+                "Threads for gRPC connections; the gateway has as many again. At most one for each core is useful.");
+        option("  ", "sessionsMax", node.sessionsMax(), "Client sessions; more are redirected. Higher: more memory.");
         option(
                 "  ",
                 "replicasMax",
@@ -222,24 +220,23 @@ public final class ConfigPrinter {
     }
 
     private void shedding(ShedRules rules) {
-        comment("  ", "How sessions are sent from node to node.");
+        comment("  ", "How sessions move between nodes, for drains and load balancing.");
         line("  ", "shedding:");
         option(
                 "    ",
                 "takesPerSecond",
                 rules.takesPerSecond(),
-                "Sessions it takes over in a second from all that send theirs away. Higher: drains end sooner. Lower: those"
-                        + " who are here already notice less.");
+                "Moved sessions that this node accepts per second. Higher: faster drains. Lower: smoother load.");
         option(
                 "    ",
                 "tolerancePercent",
                 rules.tolerancePercent(),
-                "More above its fair share of the region's sessions it sends away. Lower: evener, and more moves.");
+                "Sessions above its share that the node tolerates. Lower: better balance, more moves.");
         option(
                 "    ",
                 "settled",
                 text(rules.settled()),
-                "Younger sessions aren't moved for evenness. Higher: fewer moves, and evening out takes longer.");
+                "Younger sessions are not moved for balance. Higher: fewer moves, slower balancing.");
     }
 
     private void disk(DiskRules disk) {
@@ -247,19 +244,18 @@ public final class ConfigPrinter {
                 "  ",
                 "diskStall",
                 text(disk.stallAfter()),
-                "A write or sync that takes so long makes the node give its leaderships up. Higher: longer standstills."
-                        + " Lower: a busy disk costs leaderships.");
+                "After a write or fsync this slow, the node gives up its leaderships. Higher: longer stalls.");
         option(
                 "  ",
                 "diskStallEnd",
                 text(disk.stallEnd()),
-                "One that takes so long ends the process; 0s: none does. Higher: a disk that comes back finds it running.");
+                "After a write or fsync this slow, the process exits; 0s: never.");
         option(
                 "  ",
                 "diskFreeMin",
-                Units.text(disk.freeBytesMin()),
-                "With less room the node hands its leaderships over or refuses publishes; with a quarter of it, it adds"
-                        + " nothing to its log. Higher: more time to make room.");
+                Sizes.format(disk.freeBytesMin()),
+                "With less free space, the node transfers its leaderships or refuses publishes. At a quarter of it,"
+                        + " it stops writing.");
     }
 
     private void transport(TransportConfig transport) {
@@ -268,9 +264,7 @@ public final class ConfigPrinter {
             return;
         }
         option("  ", "transport", "tls", "tls or plaintext, the latter on loopback addresses only.");
-        comment(
-                "  ",
-                "Files of this node's own and of the authorities; scripts/certificates makes some to try it with.");
+        comment("  ", "The node's certificate and key, and the CA certificates; scripts/certificates creates a set.");
         line("  ", "tls:");
         String in = "    ";
         option(
@@ -278,18 +272,14 @@ public final class ConfigPrinter {
                 "certificate",
                 file(tls.files().certificate()),
                 "PEM: names this node, skein://CLUSTER/node/REGION/NODE.");
-        option(in, "key", file(tls.files().key()), "PEM: its private key, PKCS #8, not encrypted.");
-        option(
-                in,
-                "trust",
-                file(Objects.requireNonNull(tls.files().trust())),
-                "PEM: the authorities whose certificates are believed.");
+        option(in, "key", file(tls.files().key()), "PEM: its private key, not encrypted.");
+        option(in, "trust", file(Objects.requireNonNull(tls.files().trust())), "PEM: the trusted CA certificates.");
         option(
                 in,
                 "clientCertificates",
                 word(tls.clientCertificates()),
-                "optional or required: whether clients must have certificates of these authorities.");
-        option(in, "reload", text(tls.reload()), "How often the files are looked at; new ones need no restart.");
+                "optional or required: whether clients must have a certificate from one of these CAs.");
+        option(in, "reload", text(tls.reload()), "How often the files are checked for changes; no restart is needed.");
     }
 
     private void access(Optional<AccessConfig> access) {
@@ -312,7 +302,7 @@ public final class ConfigPrinter {
         option(
                 in,
                 "connectionBytesPerSecond",
-                Units.text(most.bytesPerSecond()),
+                Sizes.format(most.bytesPerSecond()),
                 "Of one connection; 0B: without limit.");
         option(in, "connectionStreams", most.streams(), "Sessions of one connection at once; 0: without limit.");
         access.get().tokens().ifPresent(this::tokens);
@@ -351,20 +341,20 @@ public final class ConfigPrinter {
                     "certificate",
                     file(tls.files().certificate()),
                     "PEM: what clients see, and who signed it.");
-            option("      ", "key", file(tls.files().key()), "PEM: its private key, PKCS #8, not encrypted.");
+            option("      ", "key", file(tls.files().key()), "PEM: its private key, not encrypted.");
             option(
                     "      ",
                     "reload",
                     text(tls.reload()),
-                    "How often the files are looked at; new ones need no restart.");
+                    "How often the files are checked for changes; no restart is needed.");
         });
         String origins =
                 edge.get().origins().stream().map(ConfigPrinter::quote).collect(Collectors.joining(", ", "[", "]"));
-        option("    ", "origins", origins, "Web pages that may connect; other clients aren't asked.");
+        option("    ", "origins", origins, "Allowed browser origins; other clients are not checked.");
     }
 
     private static String file(Path path) {
-        return quote(path.toString());
+        return yamlString(path.toString().replace("$", "$$"));
     }
 
     private static String entry(NodeEntry node) {
@@ -391,11 +381,15 @@ public final class ConfigPrinter {
 
     /** Quoted, because YAML reads some words and numbers as something else. */
     private static String quote(String text) {
-        return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+        return yamlString(text.replace("${", "$${"));
+    }
+
+    private static String yamlString(String text) {
+        return "\"" + Printable.escape(text.replace("\\", "\\\\").replace("\"", "\\\"")) + "\"";
     }
 
     private static String text(Duration duration) {
-        return Units.text(duration);
+        return Durations.format(duration);
     }
 
     private static String word(Enum<?> value) {

@@ -2,7 +2,6 @@ package dev.skein.server.config;
 
 import dev.skein.core.tls.CredentialFiles;
 import dev.skein.core.tls.Loopback;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -31,16 +30,12 @@ public record EdgeConfig(String listen, List<String> origins, Optional<Tls> tls,
 
         private static Tls read(Section section) {
             Tls tls = new Tls(
-                    new CredentialFiles(file(section, "certificate"), file(section, "key"), null),
+                    new CredentialFiles(
+                            section.path("certificate", "a PEM file"), section.path("key", "a PEM file"), null),
                     section.duration(
                             "reload", TransportConfig.RELOAD_DEFAULT, Duration.ofMillis(100), Duration.ofDays(1)));
             section.refuseUnknownKeys();
             return tls;
-        }
-
-        private static Path file(Section section, String key) {
-            String text = section.text(key, NodeConfig::isPath, "a PEM file");
-            return Path.of(text).toAbsolutePath().normalize();
         }
     }
 

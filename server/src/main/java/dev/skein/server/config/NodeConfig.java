@@ -3,12 +3,12 @@ package dev.skein.server.config;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
+import dev.skein.core.text.Durations;
 import dev.skein.replication.DiskRules;
 import dev.skein.replication.ScrubConfig;
 import dev.skein.replication.catchup.CatchUpRate;
 import dev.skein.replication.control.ReplicaBudget;
 import dev.skein.server.elastic.ShedRules;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -74,7 +74,7 @@ public record NodeConfig(
                 TransportConfig.read(section, self, cluster),
                 AccessConfig.read(section),
                 EdgeConfig.read(section),
-                directory(section),
+                section.path("dataDirectory", "a directory"),
                 section.optionalText("metrics", Address::isValid, Address.EXPECTED),
                 section.number("snapshotEntries", SNAPSHOT_ENTRIES_DEFAULT, 10, 100_000_000),
                 section.size("snapshotBytes", SNAPSHOT_BYTES_DEFAULT, 1 << 10, 1L << 40),
@@ -116,7 +116,7 @@ public record NodeConfig(
         Duration end = section.duration("diskStallEnd", standard.stallEnd(), Duration.ZERO, Duration.ofHours(24));
         long free = section.size("diskFreeMin", standard.freeBytesMin(), 1 << 20, 1L << 40);
         if (!end.isZero() && end.compareTo(stall) <= 0) {
-            section.problems().add(section.name("diskStallEnd"), Units.text(end), "more than diskStall, or 0s");
+            section.problems().add(section.name("diskStallEnd"), Durations.format(end), "more than diskStall, or 0s");
             return standard;
         }
         return new DiskRules(stall, end, free);
@@ -145,19 +145,5 @@ public record NodeConfig(
                 section.text("zone", place, NodeEntry.PLACE_EXPECTED + why),
                 section.text("peer", Address::isReachable, Address.REACHABLE + why),
                 section.text("client", Address::isReachable, Address.REACHABLE + why));
-    }
-
-    private static Path directory(Section section) {
-        String text = section.text("dataDirectory", NodeConfig::isPath, "a directory");
-        return Path.of(text).toAbsolutePath().normalize();
-    }
-
-    static boolean isPath(String text) {
-        try {
-            Path.of(text);
-            return !text.isBlank();
-        } catch (InvalidPathException notAPath) {
-            return false;
-        }
     }
 }

@@ -1,8 +1,11 @@
 package dev.skein.server.config;
 
 import dev.skein.core.Checks;
+import dev.skein.core.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Collects what is wrong with a configuration, so that one run tells all of it. */
 final class Problems {
@@ -18,9 +21,19 @@ final class Problems {
 
     void add(String line) {
         if (lines.size() < LINES_MAX) {
-            lines.add(line);
+            lines.add(Printable.escape(line));
         } else {
             notShown++;
+        }
+    }
+
+    /** The result of a step, or empty after adding the message of its {@link IllegalArgumentException}. */
+    <T> Optional<T> attempt(Supplier<T> step) {
+        try {
+            return Optional.of(step.get());
+        } catch (IllegalArgumentException refused) {
+            add(String.valueOf(refused.getMessage()));
+            return Optional.empty();
         }
     }
 

@@ -3,7 +3,6 @@ package dev.skein.server.config;
 import dev.skein.core.Checks;
 import dev.skein.core.tls.CredentialFiles;
 import dev.skein.core.tls.Loopback;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -69,16 +68,14 @@ public sealed interface TransportConfig {
 
     private static Tls tls(Section section) {
         Tls tls = new Tls(
-                new CredentialFiles(file(section, "certificate"), file(section, "key"), file(section, "trust")),
+                new CredentialFiles(
+                        section.path("certificate", "a PEM file"),
+                        section.path("key", "a PEM file"),
+                        section.path("trust", "a PEM file")),
                 section.word("clientCertificates", ClientCertificates.class, ClientCertificates.OPTIONAL),
                 section.duration("reload", RELOAD_DEFAULT, Duration.ofMillis(100), Duration.ofDays(1)));
         section.refuseUnknownKeys();
         return tls;
-    }
-
-    private static Path file(Section section, String key) {
-        String text = section.text(key, NodeConfig::isPath, "a PEM file");
-        return Path.of(text).toAbsolutePath().normalize();
     }
 
     private static void refuseOffLoopback(Section node, NodeEntry self, ClusterConfig cluster) {

@@ -38,7 +38,7 @@ class AccessConfigTest {
 
     @Test
     void namesWhatIsWrong() {
-        refused("node.access.rootkey: unknown key", "  access: {rootkey: /k}\n");
+        refused("node.access.rootkeys: unknown key", "  access: {rootkeys: /k}\n");
         refused("node.access.tokens.audience: missing", "  access: {tokens: {jwks: /j}}\n");
         refused(
                 "node.access.tokens.lifetimeMax: 32d",

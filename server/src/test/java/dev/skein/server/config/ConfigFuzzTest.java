@@ -2,6 +2,7 @@ package dev.skein.server.config;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 final class ConfigFuzzTest {
 
@@ -12,5 +13,15 @@ final class ConfigFuzzTest {
         } catch (ConfigException refused) {
             return;
         }
+    }
+
+    @FuzzTest(maxDuration = "1m")
+    void anyValueIsExpandedOrRefused(byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        Variables variables = new Variables(Map.of("A", "${A}", "E", "", "HOME", "/home/a"));
+        Problems problems = new Problems();
+        problems.attempt(() -> variables.expand("key", text));
+        problems.attempt(() -> variables.expandPath("key", text));
+        problems.attempt(() -> Scalars.number("key", text, 0, 100));
     }
 }
