@@ -2,12 +2,14 @@ package dev.skein.replication.store;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
-import org.rocksdb.CompactionOptionsUniversal;
-import org.rocksdb.CompactionStopStyle;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
@@ -40,18 +42,17 @@ final class RocksOptions implements AutoCloseable {
     private static final int CACHE_SHARD_BITS = 2;
 
     /**
-     * Sorted runs of about one size that are merged together. The more, the less often a row is written again, and the more runs a read looks through.
+     * The fewest sorted runs that are merged: the more, the less often a row is written again, and the more runs a read
+     * looks through. A merge also takes the next older run whenever that is no larger than all that it has so far, so
+     * both costs grow with the logarithm of the store.
      */
     private static final int RUNS_MERGED = 6;
 
-    /** Sizes count as alike up to this difference, in percent. Left to itself RocksDB compares with the sum of those before, and takes large runs along with small ones. */
-    private static final int SIZES_ALIKE_PERCENT = 200;
+    /** Above this RocksDB merges the newest runs whatever their sizes, and so the same rows after each flush. */
+    private static final int RUNS_MAX = 24;
 
-    /**
-     * Sorted runs from which on some are merged. When none are alike RocksDB merges the newest whatever their sizes, the same rows after each write buffer; so there
-     * is room for several sizes.
-     */
-    private static final int RUNS_MAX = 20;
+    /** Of a write buffer: a Bloom filter that spares most lookups the search through it. */
+    private static final double WRITE_BUFFER_FILTER_SHARE = 0.02;
 
     private static final long TABLE_FILE_BYTES = 32L << 20;
 
@@ -78,12 +79,15 @@ final class RocksOptions implements AutoCloseable {
         bloom = keep(new BloomFilter(BLOOM_BITS, false));
         BlockBasedTableConfig table =
                 tables().setBlockCache(keep(new LRUCache(blockCacheBytes, CACHE_SHARD_BITS, false, INDEX_SHARE)));
-        options = keep(new Options());
+        options = new Options(keep(new DBOptions()), keep(merging()));
+        keep(options);
         options.setCreateIfMissing(true)
                 .setParanoidChecks(true)
                 .setTableFormatConfig(table)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
                 .setMaxWriteBufferNumber(2)
+                .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_FILTER_SHARE)
+                .setMemtableWholeKeyFiltering(true)
                 .setArenaBlockSize(WRITE_BUFFER_BYTES / 64)
                 .setTargetFileSizeBase(TABLE_FILE_BYTES)
                 .setMaxBytesForLevelBase(4 * WRITE_BUFFER_BYTES)
@@ -92,15 +96,11 @@ final class RocksOptions implements AutoCloseable {
                 .setEnableWriteThreadAdaptiveYield(false)
                 // The index is a twentieth of the log and less: half of that isn't worth the processor time.
                 .setCompressionType(CompressionType.NO_COMPRESSION)
-                .setLevelZeroFileNumCompactionTrigger(RUNS_MAX)
+                .setLevelZeroFileNumCompactionTrigger(RUNS_MERGED)
                 .setLevelZeroSlowdownWritesTrigger(3 * RUNS_MAX)
                 .setLevelZeroStopWritesTrigger(5 * RUNS_MAX)
                 // The index is written far more than it is read: fewer times over, at the price of room on disk.
                 .setCompactionStyle(CompactionStyle.UNIVERSAL)
-                .setCompactionOptionsUniversal(keep(new CompactionOptionsUniversal())
-                        .setStopStyle(CompactionStopStyle.CompactionStopStyleSimilarSize)
-                        .setMinMergeWidth(RUNS_MERGED)
-                        .setSizeRatio(SIZES_ALIKE_PERCENT))
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setMaxOpenFiles(OPEN_FILES_MAX)
                 .setTableCacheNumshardbits(CACHE_SHARD_BITS)
@@ -109,6 +109,14 @@ final class RocksOptions implements AutoCloseable {
                 .setStatsDumpPeriodSec(0);
         writes = keep(new WriteOptions().setDisableWAL(true));
         reads = keep(new ReadOptions());
+    }
+
+    /** The Java API has no setter for {@code max_read_amp}. */
+    private static ColumnFamilyOptions merging() {
+        Properties text = new Properties();
+        text.setProperty(
+                "compaction_options_universal", "{min_merge_width=" + RUNS_MERGED + ";max_read_amp=" + RUNS_MAX + "}");
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text), text::toString);
     }
 
     /** How table files are made. Index and filter are partitioned: a read that doesn't find them in the cache fetches 4 KiB of each, and not all. */
