@@ -33,7 +33,7 @@ final class ApplyCost {
     /** From day 8 on each entry also removes a producer, which is a step in cost. After this day it must stay level. */
     private static final int STEADY_DAY = 9;
 
-    private static final double STEP_MAX = 10;
+    private static final double STEP_MAX = 3;
     private static final double GROWTH_MAX = 1.5;
 
     /** A cost that explodes ends the simulation early. */

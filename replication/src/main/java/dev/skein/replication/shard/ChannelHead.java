@@ -32,6 +32,9 @@ final class ChannelHead extends RecentRow<ChannelKey> implements ChangingRow {
     long trimmedTime;
     /** Where the first block with retained runs starts, which may be {@link #open}. */
     long firstBlock = 1;
+
+    /** The serial after that block if it is full and was read, else 0. Saves a second read. Not part of the row. */
+    long firstBlockEnd;
     /** The block that still grows. */
     RunBlock open = new RunBlock(1);
 

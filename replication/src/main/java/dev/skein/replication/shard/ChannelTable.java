@@ -176,7 +176,7 @@ final class ChannelTable {
 
     /** What is left of the first block; when nothing is, the block goes and the next one is the first. */
     private Deque<Run> lookUpOldest(ChannelHead head) {
-        Deque<Run> retained = retained(head);
+        Deque<Run> retained = head.firstSerial == head.firstBlockEnd ? new ArrayDeque<>() : retained(head);
         if (retained.isEmpty()) {
             removeBlock(head);
             retained = retained(head);
@@ -214,7 +214,9 @@ final class ChannelTable {
         if (row == null) {
             throw new StateBrokenException("channel " + head.channel() + " has no block of runs at " + head.firstBlock);
         }
-        return RunBlock.runs(head.firstBlock, row);
+        List<Run> runs = RunBlock.runs(head.firstBlock, row);
+        head.firstBlockEnd = runs.get(runs.size() - 1).lastSerial() + 1;
+        return runs;
     }
 
     /** Everything in the first block is gone. */
@@ -223,5 +225,6 @@ final class ChannelTable {
             writes.remove(Keys.run(head.key(), head.firstBlock));
         }
         head.firstBlock = head.firstSerial;
+        head.firstBlockEnd = 0;
     }
 }

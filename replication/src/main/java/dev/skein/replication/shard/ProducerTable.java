@@ -250,7 +250,7 @@ final class ProducerTable {
     /** One after the first remembered section's last sequence. Never by a cursor, for which the store would write all that it has gathered. */
     private long endOfFirst(Producer producer) {
         long first = producer.rememberedFrom;
-        long known = producer.sections.startAfter(first);
+        long known = first == producer.last ? first + 1 : producer.sections.startAfter(first);
         if (known != SectionStarts.UNKNOWN) {
             return known;
         }
