@@ -6,7 +6,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,20 +35,13 @@ public final class Ballast {
     /** Lets go of the file if there is less room than it takes; before anything of the directory is opened. */
     public void releaseIfShort() {
         try {
-            if (Files.exists(file) && freeBytes() < BYTES) {
+            if (Files.exists(file) && fault.freeBytes(file) < BYTES) {
                 LOG.warn("the disk is full: letting go of {} bytes kept for this", BYTES);
                 Files.delete(file);
             }
         } catch (IOException unknown) {
             LOG.warn("{}: can't be looked at", file, unknown);
         }
-    }
-
-    private long freeBytes() throws IOException {
-        OptionalLong pretended = fault.freeBytes();
-        return pretended.isPresent()
-                ? pretended.getAsLong()
-                : Files.getFileStore(file).getUsableSpace();
     }
 
     /** Makes the file unless it is there whole. Blocks for the disk. */

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -83,12 +82,12 @@ public final class DiskFault {
         return control != null && word().equals("fail-snapshot") ? directory.resolve("missing") : directory;
     }
 
-    /** The room that the disk pretends to have, if it does. */
-    OptionalLong freeBytes() {
+    /** The free space of a file's disk, or what the disk pretends to have. */
+    long freeBytes(Path file) throws IOException {
         String word = word();
         return word.startsWith(FREE)
-                ? OptionalLong.of(Long.parseLong(word.substring(FREE.length())))
-                : OptionalLong.empty();
+                ? Long.parseLong(word.substring(FREE.length()))
+                : Files.getFileStore(file).getUsableSpace();
     }
 
     private String awaitMoving() {

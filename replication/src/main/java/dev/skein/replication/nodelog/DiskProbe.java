@@ -3,7 +3,6 @@ package dev.skein.replication.nodelog;
 import dev.skein.core.TimeSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -105,10 +104,7 @@ public final class DiskProbe implements AutoCloseable {
 
     private void look() {
         try {
-            OptionalLong pretended = fault.freeBytes();
-            long free = pretended.isPresent()
-                    ? pretended.getAsLong()
-                    : Files.getFileStore(directory).getUsableSpace();
+            long free = fault.freeBytes(directory);
             freeBytes = OptionalLong.of(free);
             if (free >= roomForBallast) {
                 ballast.restore();

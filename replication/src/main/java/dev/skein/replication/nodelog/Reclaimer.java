@@ -1,7 +1,7 @@
 package dev.skein.replication.nodelog;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 
@@ -96,7 +96,8 @@ final class Reclaimer {
     }
 
     private boolean hasSpaceFor(Segment segment) throws IOException {
-        return Files.getFileStore(segments.directory()).getUsableSpace() > segment.liveBytes() + SPARE_BYTES;
+        Path directory = segments.directory();
+        return DiskFault.below(directory).freeBytes(directory) > segment.liveBytes() + SPARE_BYTES;
     }
 
     private void removeDead(ReclaimPolicy policy) throws IOException {
