@@ -14,7 +14,10 @@
   <dependencies>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId></dependency>
+    <!-- skein token uses the server's own configuration parser and token verifier. -->
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

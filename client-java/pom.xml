@@ -16,7 +16,10 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId><scope>test</scope></dependency>
+    <!-- For PEM files. Of the 9 MB of Bouncy Castle that it brings, only these need to be bundled, below org/bouncycastle:
+         asn1/*, asn1/pkcs/PrivateKeyInfo*, asn1/sec/ECPrivateKey*, asn1/x509/AlgorithmIdentifier*,
+         asn1/x509/SubjectPublicKeyInfo*, util/*, util/encoders/*, util/io/** -->
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-api</artifactId><scope>test</scope></dependency>

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,10 +26,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "certificates",
         description = {
-            "Makes an authority and certificates of nodes and clients, to try TLS with.",
-            "An authority that is in the directory already is used again; certificates are made anew each time,",
-            "and running nodes take them without a restart. Not for production: there, keys are made where they",
-            "are used, and the authority's isn't lying beside them."
+            "Creates a certificate authority (CA) and certificates for nodes and clients, for trying TLS.",
+            "An existing CA in the directory (ca.pem, ca-key.pem) is reused. Certificates are reissued on every run, and running nodes load them without a restart.",
+            "Not for production: the CA's private key is stored beside the other files."
         },
         footer = {
             "",
@@ -54,29 +54,33 @@ final class CertificatesCommand implements Callable<Integer> {
             names = "--directory",
             required = true,
             paramLabel = "DIRECTORY",
-            description = "Where the files are and go; it is made if need be.")
+            description = "Directory for the files; created if it is missing.")
     private @Nullable Path directory;
 
-    @Option(names = "--cluster", required = true, paramLabel = "NAME", description = "As cluster.name says.")
+    @Option(names = "--cluster", required = true, paramLabel = "NAME", description = "The value of cluster.name.")
     private String cluster = "";
 
     @Option(
             names = "--node",
             paramLabel = "REGION/ID[=HOST,...]",
-            description = "A node, with the hosts by which clients reach it; default: " + LOOPBACK + ".")
+            description = "Issue a certificate for this node and its host names or addresses. Default hosts: "
+                    + LOOPBACK + ".")
     private List<String> nodes = List.of();
 
-    @Option(names = "--client", paramLabel = "NAME", description = "A client.")
+    @Option(names = "--client", paramLabel = "NAME", description = "Issue a certificate for this client.")
     private List<String> clients = List.of();
 
     @Option(
             names = "--days",
             paramLabel = "DAYS",
             defaultValue = "90",
-            description = "How long they are valid; default 90. The authority: ten years.")
+            description = "Validity of the certificates. Default: 90. The CA is valid for ten years.")
     private int days;
 
-    @Option(names = "--help", usageHelp = true, description = "Show this help.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
     private boolean help;
 
     @Spec
@@ -84,10 +88,17 @@ final class CertificatesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        check(CLUSTER.matcher(cluster).matches(), "--cluster", cluster, "a cluster's name");
+        check(
+                CLUSTER.matcher(cluster).matches(),
+                "--cluster",
+                cluster,
+                "up to 32 lower-case letters, digits and hyphens");
         check(days >= 1 && days <= 3_650, "--days", Integer.toString(days), "1 to 3650");
         nodes.forEach(node -> check(NODE.matcher(node).matches(), "--node", node, "REGION/ID or REGION/ID=HOST,..."));
-        clients.forEach(client -> check(CLIENT.matcher(client).matches(), "--client", client, "a name"));
+        clients.forEach(
+                client -> check(CLIENT.matcher(client).matches(), "--client", client, "letters, digits and ._@-"));
+        Stream.concat(nodes.stream().map(CertificatesCommand::idOf), clients.stream())
+                .forEach(name -> check(!name.equals(AUTHORITY), "name", name, "another one; ca.pem is the CA's file"));
         Path into = Objects.requireNonNull(directory);
         Files.createDirectories(into);
         Instant from = Instant.now().minus(BACKDATED);

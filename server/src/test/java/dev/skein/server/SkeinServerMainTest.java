@@ -70,7 +70,7 @@ class SkeinServerMainTest {
         assertEquals(2, run("--config", file(tls), "--check-config"));
 
         assertEquals(
-                "node.tls.certificate: " + absent + " (expected: a file that can be read)",
+                "node.tls.certificate: " + absent + ": no such file",
                 err.toString().strip());
     }
 

@@ -85,10 +85,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void theCoreKnowsOnlyTheJdk() {
+    void theCoreKnowsOnlyTheJdkOutsideItsTlsPackage() {
         classes()
                 .that()
                 .resideInAPackage("dev.skein.core..")
+                .and()
+                .resideOutsideOfPackage("dev.skein.core.tls")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage("dev.skein.core..", "java..", "javax.net.ssl..", "org.jspecify.annotations..")
@@ -107,14 +109,17 @@ class ArchitectureTest {
     }
 
     @Test
-    void theClientDependsOnTheWireOnly() {
+    void theClientDependsOnTheWireAndThePemReaderOnly() {
         noClasses()
                 .that()
                 .resideInAPackage("dev.skein.client..")
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "dev.skein.core..", "dev.skein.replication..", "dev.skein.router..", "dev.skein.server..")
+                .dependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
+                                "dev.skein.core..",
+                                "dev.skein.replication..",
+                                "dev.skein.router..",
+                                "dev.skein.server..")
+                        .and(DescribedPredicate.not(resideInAPackage("dev.skein.core.tls"))))
                 .check(skein);
     }
 

@@ -2,13 +2,10 @@ package dev.skein.core.tls;
 
 import dev.skein.core.Checks;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
@@ -43,20 +40,19 @@ record Credentials(
      * @param prefix what the options' names start with, for messages
      */
     static Credentials read(String prefix, CredentialFiles files) throws CredentialsException {
-        byte[] certificate = Pem.read(prefix + "certificate", files.certificate());
-        byte[] key = Pem.read(prefix + "key", files.key());
+        PemFile certificate = PemFile.read(prefix + "certificate", files.certificate());
+        PemFile key = PemFile.read(prefix + "key", files.key());
         Path trustFile = files.trust();
-        byte[] trust = trustFile == null ? new byte[0] : Pem.read(prefix + "trust", trustFile);
-        List<X509Certificate> chain = Pem.certificates(prefix + "certificate", files.certificate(), certificate);
-        PrivateKey privateKey = Pem.key(prefix + "key", files.key(), key, chain.get(0));
-        checkPair(prefix, files, privateKey, chain.get(0).getPublicKey());
-        List<X509Certificate> authorities =
-                trustFile == null ? List.of() : Pem.certificates(prefix + "trust", trustFile, trust);
-        int fingerprint =
-                Arrays.hashCode(new int[] {Arrays.hashCode(certificate), Arrays.hashCode(key), Arrays.hashCode(trust)});
+        PemFile trust = trustFile == null ? null : PemFile.read(prefix + "trust", trustFile);
+        KeyAndChain own = KeyAndChain.of(certificate, key);
+        int fingerprint = Arrays.hashCode(
+                new int[] {certificate.contentHash(), key.contentHash(), trust == null ? 0 : trust.contentHash()});
         try {
             return new Credentials(
-                    chain, keys(chain, privateKey), trustFile == null ? null : trust(authorities), fingerprint);
+                    own.chain(),
+                    keys(own.chain(), own.key()),
+                    trust == null ? null : trust(trust.certificates()),
+                    fingerprint);
         } catch (GeneralSecurityException | IOException unusable) {
             throw new CredentialsException(
                     Checks.text(prefix + "certificate", files.certificate(), "a certificate that TLS can use"),
@@ -70,33 +66,6 @@ record Credentials(
 
     Instant expires() {
         return own().getNotAfter().toInstant();
-    }
-
-    private static void checkPair(String prefix, CredentialFiles files, PrivateKey key, PublicKey certified)
-            throws CredentialsException {
-        String algorithm =
-                switch (key.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> "Ed25519";
-                };
-        byte[] text = "skein".getBytes(StandardCharsets.US_ASCII);
-        try {
-            Signature signature = Signature.getInstance(algorithm);
-            signature.initSign(key);
-            signature.update(text);
-            byte[] signed = signature.sign();
-            signature.initVerify(certified);
-            signature.update(text);
-            if (signature.verify(signed)) {
-                return;
-            }
-        } catch (GeneralSecurityException unfit) {
-            throw new CredentialsException(
-                    Checks.text(prefix + "key", files.key(), "an RSA, EC or Ed25519 key of " + files.certificate()),
-                    unfit);
-        }
-        throw new CredentialsException(Checks.text(prefix + "key", files.key(), "the key of " + files.certificate()));
     }
 
     private static X509ExtendedKeyManager keys(List<X509Certificate> chain, PrivateKey key)

@@ -55,24 +55,24 @@ public class PeerTrust extends X509ExtendedTrustManager {
 
     @Override
     public final void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        throw new CertificateException("connections are made by engines");
+        throw new CertificateException("only SSLEngine connections are supported");
     }
 
     @Override
     public final void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        throw new CertificateException("connections are made by engines");
+        throw new CertificateException("only SSLEngine connections are supported");
     }
 
     @Override
     public final void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        throw new CertificateException("connections are made by engines");
+        throw new CertificateException("only SSLEngine connections are supported");
     }
 
     @Override
     public final void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        throw new CertificateException("connections are made by engines");
+        throw new CertificateException("only SSLEngine connections are supported");
     }
 
     private void check(X509Certificate[] chain, String authType, SSLEngine engine, boolean client)
@@ -82,7 +82,8 @@ public class PeerTrust extends X509ExtendedTrustManager {
         try {
             credentials.checkChain(chain, authType, client);
             if (peer.isEmpty()) {
-                throw new CertificateException("it names nobody (expected: one URI skein://...)");
+                throw new CertificateException(
+                        "no Skein identity (expected: one skein:// URI among the subject alternative names)");
             }
             rule.check(peer.get(), engine);
         } catch (CertificateException no) {

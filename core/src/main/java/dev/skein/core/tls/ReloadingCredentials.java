@@ -80,7 +80,7 @@ public final class ReloadingCredentials {
     public void checkChain(X509Certificate[] chain, String authType, boolean client) throws CertificateException {
         X509ExtendedTrustManager trust = current.credentials().trust();
         if (trust == null) {
-            throw new CertificateException("nobody's certificates are believed here");
+            throw new CertificateException("no trusted certificate authority is configured");
         } else if (client) {
             trust.checkClientTrusted(chain, authType);
         } else {
@@ -97,7 +97,9 @@ public final class ReloadingCredentials {
             throws CredentialsException {
         X509Certificate own = credentials.own();
         String name = prefix + "certificate";
-        String named = PeerIdentity.of(own).map(PeerIdentity::uri).orElse("no identity");
+        String named = PeerIdentity.of(own)
+                .map(PeerIdentity::uri)
+                .orElse("no skein:// URI among its subject alternative names");
         if (self != null && !named.equals(self.uri())) {
             throw new CredentialsException(Checks.text(name, named, self.uri()));
         }
@@ -128,7 +130,7 @@ public final class ReloadingCredentials {
                     Checks.text(
                             name,
                             "not trusted by " + prefix + "trust: " + stranger.getMessage(),
-                            "one that other nodes will believe, for both ends of a connection"),
+                            "a certificate signed by a trusted authority, for both serverAuth and clientAuth"),
                     stranger);
         }
     }

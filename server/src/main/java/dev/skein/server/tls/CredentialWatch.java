@@ -38,13 +38,13 @@ final class CredentialWatch implements AutoCloseable {
     private void look() {
         try {
             if (credentials.reload(Instant.ofEpochMilli(time.wallMillis()))) {
-                log.info("{}: new certificates are in use; this node's is valid until {}", name, credentials.expires());
+                log.info("{}: loaded a new TLS certificate, valid until {}", name, credentials.expires());
             }
             lastProblem = "";
         } catch (CredentialsException unfit) {
             tell(unfit.getMessage());
         } catch (RuntimeException defect) {
-            log.error("looking at the certificates failed; it goes on", defect);
+            log.error("reloading the TLS certificates failed; it will be retried", defect);
         }
     }
 
@@ -54,7 +54,7 @@ final class CredentialWatch implements AutoCloseable {
             return;
         }
         lastProblem = problem;
-        log.warn("{}; the certificates read before stay in use", problem);
+        log.warn("{}; the previous certificates stay in use", problem);
     }
 
     @Override

@@ -59,7 +59,8 @@ class ReloadingCredentialsTest {
                 assertThrows(CredentialsException.class, () -> credentials.reload(Instant.now()));
 
         assertEquals(
-                "node.tls.key: " + files.key() + " (expected: the key of " + files.certificate() + ")",
+                "node.tls.key: " + files.key() + ": the key does not match the certificate (expected: the key of "
+                        + files.certificate() + ")",
                 refused.getMessage());
         assertEquals(before, presented(credentials));
     }
@@ -88,9 +89,9 @@ class ReloadingCredentialsTest {
     @Test
     void aMissingFileAndOneThatIsNotPemAreNamed() throws Exception {
         Files.writeString(files.trust(), "nothing");
-        assertRefused("node.tls.trust: " + files.trust() + " (expected: certificates in PEM)");
+        assertRefused("node.tls.trust: " + files.trust() + ": no PEM block (expected: certificates in PEM)");
         Files.delete(files.key());
-        assertRefused("node.tls.key: " + files.key() + " (expected: a file that can be read)");
+        assertRefused("node.tls.key: " + files.key() + ": no such file");
     }
 
     private ReloadingCredentials read() throws CredentialsException {

@@ -1,12 +1,13 @@
 package dev.skein.client.internal.grpc;
 
 import dev.skein.client.ClientTls;
+import dev.skein.core.tls.CredentialsException;
+import dev.skein.core.tls.KeyAndChain;
+import dev.skein.core.tls.PemFile;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import javax.net.ssl.SSLException;
 
 /** What connections are protected with. */
@@ -18,29 +19,22 @@ final class TlsContexts {
     static SslContext of(ClientTls tls) {
         SslContextBuilder builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
                 .protocols("TLSv1.3");
-        tls.trust().ifPresent(trust -> with("tls.trust", trust, () -> builder.trustManager(trust.toFile())));
-        tls.certificate()
-                .ifPresent(certificate -> with(
-                        "tls.certificate",
-                        certificate,
-                        () -> builder.keyManager(
-                                certificate.toFile(), tls.key().orElseThrow().toFile())));
         try {
+            if (tls.trust().isPresent()) {
+                builder.trustManager(
+                        PemFile.read("tls.trust", tls.trust().get()).certificates());
+            }
+            if (tls.certificate().isPresent()) {
+                KeyAndChain own = KeyAndChain.of(
+                        PemFile.read("tls.certificate", tls.certificate().get()),
+                        PemFile.read("tls.key", tls.key().orElseThrow()));
+                builder.keyManager(own.key(), own.chain());
+            }
             return builder.build();
+        } catch (CredentialsException unusable) {
+            throw new IllegalArgumentException(unusable.getMessage(), unusable);
         } catch (SSLException unusable) {
             throw new IllegalArgumentException("tls: " + tls + " (expected: certificates that TLS can use)", unusable);
         }
-    }
-
-    private static void with(String name, Path file, Runnable read) {
-        try {
-            if (Files.isReadable(file)) {
-                read.run();
-                return;
-            }
-        } catch (IllegalArgumentException malformed) {
-            throw new IllegalArgumentException(name + ": " + file + " (expected: PEM)", malformed);
-        }
-        throw new IllegalArgumentException(name + ": " + file + " (expected: a PEM file that can be read)");
     }
 }
