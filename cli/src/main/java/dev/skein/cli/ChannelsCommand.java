@@ -21,8 +21,7 @@ import picocli.CommandLine.Parameters;
 /** Prints which channels there are. */
 @Command(
         name = "channels",
-        description = "Prints the channels that have had messages, with their first retained and last serials. Shard by"
-                + " shard, so not in alphabetical order.")
+        description = "Lists channels with their first retained and last serials, ordered by shard.")
 final class ChannelsCommand implements Callable<Integer> {
 
     private static final Set<String> ANSWERING = Set.of("leader", "follower", "learner");
@@ -68,8 +67,8 @@ final class ChannelsCommand implements Callable<Integer> {
                 .max(Comparator.comparing((Replica replica) -> replica.role().equals("leader"))
                         .thenComparing(Replica::appliedIndex))
                 .map(replica -> endpoints.get(replica.node()))
-                .orElseThrow(() -> new IllegalStateException(
-                        "shard " + namespace.name() + "/" + shard.shard() + ": no replica answers"));
+                .orElseThrow(() -> new IllegalStateException("shard " + namespace.name() + "/" + shard.shard()
+                        + ": no replica is reachable; see skein status"));
     }
 
     private static void print(Admin node, String namespace, int shard, String prefix, Output output) {

@@ -1,20 +1,28 @@
 package dev.skein.cli;
 
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import dev.skein.core.text.Sizes;
+import dev.skein.core.text.TextFiles;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads recorded chat: UTF-8, one message a line, split on LF only, four fields separated by tabs ({@code ts_ms}, {@code channel}, {@code sender},
- * {@code text}), with the escapes {@code \\}, {@code \t}, {@code \n} and {@code \r}. Gzipped or not. Not thread-safe.
+ * Reads recorded chat: one message a line, four fields separated by tabs ({@code ts_ms}, {@code channel},
+ * {@code sender}, {@code text}), with the escapes {@code \\}, {@code \t}, {@code \n} and {@code \r}. Gzipped or not.
+ * Blank lines, a header line and spaces around the first three fields are ignored; {@link LineReader} handles encodings
+ * and line ends. Not thread-safe.
  */
 public final class ChatFile implements AutoCloseable {
 
@@ -23,22 +31,32 @@ public final class ChatFile implements AutoCloseable {
     private static final int SHOWN_MAX = 60;
     private static final int GZIP_MAGIC = 0x1f8b;
     private static final String[] FIELDS = {"ts_ms", "channel", "sender", "text"};
+    private static final Pattern HEADER = Pattern.compile("(?i) *ts_ms *\t *channel *\t *sender *\t *text\\s*");
+    private static final Pattern FIRST_SEPARATOR = Pattern.compile(" *\"?\\w+\"?(?: *([,;|])| )");
 
     private final InputStream in;
+    private final Path path;
+    private final LineReader reader;
     private long line;
 
-    private ChatFile(InputStream in) {
+    private ChatFile(Path path, InputStream in) throws IOException {
         this.in = in;
+        this.path = path;
+        this.reader = new LineReader(in, LINE_BYTES_MAX);
     }
 
     /** Opens a file. */
     public static ChatFile open(Path path) throws IOException {
-        BufferedInputStream raw = new BufferedInputStream(Files.newInputStream(path), 1 << 16);
-        raw.mark(2);
-        int magic = (raw.read() << 8) | raw.read();
-        raw.reset();
-        return new ChatFile(
-                magic == GZIP_MAGIC ? new BufferedInputStream(new GZIPInputStream(raw, 1 << 16), 1 << 16) : raw);
+        InputStream raw = TextFiles.open(path);
+        try {
+            raw.mark(2);
+            int magic = (raw.read() << 8) | raw.read();
+            raw.reset();
+            return new ChatFile(path, magic == GZIP_MAGIC ? new GZIPInputStream(raw, 1 << 16) : raw);
+        } catch (IOException failed) {
+            raw.close();
+            throw unreadable(path, failed);
+        }
     }
 
     /**
@@ -47,16 +65,15 @@ public final class ChatFile implements AutoCloseable {
      * @throws MalformedLineException when the line can't be read; the next call goes on with the line behind it
      */
     public Optional<ChatMessage> next() throws IOException, MalformedLineException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        int length = readLine(bytes);
-        if (length < 0) {
-            return Optional.empty();
+        for (byte[] bytes = readLine(); bytes != null; bytes = readLine()) {
+            // Files that were concatenated have byte order marks inside.
+            String text = decode(bytes);
+            text = text.startsWith("\ufeff") ? text.substring(1) : text;
+            if (!text.isBlank() && !HEADER.matcher(text).matches()) {
+                return Optional.of(parse(text));
+            }
         }
-        line++;
-        if (length > LINE_BYTES_MAX) {
-            throw new MalformedLineException(line, "line", length + " bytes", "at most " + LINE_BYTES_MAX);
-        }
-        return Optional.of(parse(decode(bytes.toByteArray())));
+        return Optional.empty();
     }
 
     /** Lines read so far. */
@@ -69,18 +86,23 @@ public final class ChatFile implements AutoCloseable {
         in.close();
     }
 
-    /** Gives the line's length, -1 at the end; keeps no more bytes than a line may have. */
-    private int readLine(ByteArrayOutputStream bytes) throws IOException {
-        int length = 0;
-        for (int next = in.read(); next >= 0; next = in.read()) {
-            if (next == '\n') {
-                return length;
-            }
-            if (length++ < LINE_BYTES_MAX) {
-                bytes.write(next);
-            }
+    private byte @Nullable [] readLine() throws IOException, MalformedLineException {
+        try {
+            return reader.next();
+        } catch (LineReader.TooLongException tooLong) {
+            throw new MalformedLineException(
+                    reader.number(), "line", "too long", "at most " + Sizes.format(LINE_BYTES_MAX));
+        } catch (IOException failed) {
+            throw unreadable(path, failed);
+        } finally {
+            line = reader.number();
         }
-        return length == 0 ? -1 : length;
+    }
+
+    private static IOException unreadable(Path path, IOException failed) {
+        boolean gzip = failed instanceof ZipException || failed instanceof EOFException;
+        return new IOException(
+                path + ": " + (gzip ? "the gzip data is truncated or corrupt" : failed.getMessage()), failed);
     }
 
     private String decode(byte[] bytes) throws MalformedLineException {
@@ -96,12 +118,35 @@ public final class ChatFile implements AutoCloseable {
 
     private ChatMessage parse(String text) throws MalformedLineException {
         String[] fields = text.split("\t", -1);
-        if (fields.length != FIELDS.length) {
+        if (fields.length < FIELDS.length
+                || !Arrays.stream(fields).skip(FIELDS.length).allMatch(String::isBlank)) {
             throw new MalformedLineException(
-                    line, "line", fields.length + " fields", "ts_ms, channel, sender and text, separated by tabs");
+                    line, "line", shape(text, fields.length), "ts_ms, channel, sender and text, separated by tabs");
         }
         return new ChatMessage(
-                line, time(fields[0]), room(unescape(1, fields[1])), unescape(2, fields[2]), unescape(3, fields[3]));
+                line,
+                time(fields[0].strip()),
+                room(unescape(1, fields[1].strip())),
+                unescape(2, fields[2].strip()),
+                unescape(3, fields[3]));
+    }
+
+    /** Names the likely reason for a wrong number of fields. */
+    private static String shape(String text, int fields) {
+        Matcher separator = FIRST_SEPARATOR.matcher(text);
+        if (fields < FIELDS.length && separator.lookingAt()) {
+            return "fields separated by "
+                    + switch (Objects.requireNonNullElse(separator.group(1), " ")) {
+                        case "," -> "commas";
+                        case ";" -> "semicolons";
+                        case "|" -> "vertical bars";
+                        default -> "spaces";
+                    };
+        }
+        if (text.indexOf('\0') >= 0) {
+            return "zero bytes, as in UTF-16 without a byte order mark";
+        }
+        return fields + " fields" + (text.indexOf('\r') >= 0 ? ", and CR without LF as a line end" : "");
     }
 
     private long time(String value) throws MalformedLineException {

@@ -25,10 +25,7 @@ final class ClusterOptions {
             description = "Client addresses of some nodes. Default: SKEIN_ENDPOINTS, or 127.0.0.1:7201.")
     private String endpoints = "";
 
-    @Option(
-            names = "--region",
-            paramLabel = "REGION",
-            description = "The region this client is in; default: the nearest.")
+    @Option(names = "--region", paramLabel = "REGION", description = "The region of this client. Default: the nearest.")
     private @Nullable String region;
 
     @Option(names = "--http-connect-proxy", paramLabel = "HOST:PORT", description = "Connect through this proxy.")
@@ -44,13 +41,16 @@ final class ClusterOptions {
             names = "--timeout",
             paramLabel = "DURATION",
             defaultValue = "10s",
-            description = "How long to try (250ms, 10s, 2m); default 10s.")
+            description = "Timeout of each request, with retries. Default: 10s.")
     private String timeout = "";
 
-    @Option(names = "--json", description = "Print JSON, one object a line.")
+    @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean json;
 
-    @Option(names = "--help", usageHelp = true, description = "Show this help.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
     private boolean help;
 
     @Spec(Target.MIXEE)
@@ -74,7 +74,10 @@ final class ClusterOptions {
     }
 
     List<String> endpointList() {
-        return Arrays.stream(endpoints.split(",")).map(String::trim).toList();
+        return Arrays.stream(endpoints.split(","))
+                .map(String::strip)
+                .filter(endpoint -> !endpoint.isEmpty())
+                .toList();
     }
 
     Duration timeout() {
@@ -82,7 +85,7 @@ final class ClusterOptions {
     }
 
     Output output() {
-        return new Output(spec.commandLine().getOut(), json);
+        return new Output(spec.commandLine().getOut(), spec.commandLine().getErr(), json);
     }
 
     private static InetSocketAddress address(String hostAndPort) {

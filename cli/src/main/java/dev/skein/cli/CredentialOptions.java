@@ -11,20 +11,20 @@ final class CredentialOptions {
             names = "--api-key",
             paramLabel = "ID.SECRET",
             defaultValue = "${env:SKEIN_API_KEY:-}",
-            description = "API key, for clusters that control access. Default: SKEIN_API_KEY, which is safer.")
+            description = "API key. Default: SKEIN_API_KEY, which other users cannot see.")
     private String apiKey = "";
 
     @Option(
             names = "--token",
             paramLabel = "JWT",
             defaultValue = "${env:SKEIN_TOKEN:-}",
-            description = "Signed token, in place of an API key. Default: SKEIN_TOKEN, which is safer.")
+            description = "Signed token, instead of an API key. Default: SKEIN_TOKEN, which other users cannot see.")
     private String token = "";
 
     Optional<Credential> credential() {
-        if (!token.isEmpty()) {
-            return Optional.of(Credential.token(token));
+        if (!token.isBlank()) {
+            return Optional.of(Credential.token(token.strip()));
         }
-        return apiKey.isEmpty() ? Optional.empty() : Optional.of(Credential.apiKey(apiKey));
+        return apiKey.isBlank() ? Optional.empty() : Optional.of(Credential.apiKey(apiKey.strip()));
     }
 }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Drains a node, or takes it back. */
-@Command(name = "drain", description = "Stops a node taking sessions and hands its leaderships away.")
+@Command(name = "drain", description = "Moves a node's sessions and leaderships to other nodes.")
 final class DrainCommand implements Callable<Integer> {
 
     @Mixin
@@ -19,7 +19,7 @@ final class DrainCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NODE", description = "The node.")
     private String node = "";
 
-    @Option(names = "--undo", description = "Take the drain back.")
+    @Option(names = "--undo", description = "Return the node to service.")
     private boolean undo;
 
     @Override
@@ -30,7 +30,7 @@ final class DrainCommand implements Callable<Integer> {
             cluster.output()
                     .print(
                             Json.of("node", node, "shardsLed", progress.shardsLed(), "sessions", progress.sessions()),
-                            node + (undo ? " takes part again" : " is draining") + ": leads " + progress.shardsLed()
+                            node + (undo ? " is back in service" : " is draining") + ": leads " + progress.shardsLed()
                                     + " shards, " + progress.sessions() + " sessions");
         }
         return 0;

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Prints what one replica holds. */
-@Command(name = "dump", description = "Prints a replica's own history of a shard.")
+@Command(name = "dump", description = "Prints what one replica of a shard stores, without payloads.")
 final class DumpCommand implements Callable<Integer> {
 
     @Mixin
@@ -26,7 +26,7 @@ final class DumpCommand implements Callable<Integer> {
     @Option(
             names = "--node-endpoint",
             paramLabel = "HOST:PORT",
-            description = "Client address of the node to ask; default: the one attached to.")
+            description = "Client address of the node to read. Default: the connected node.")
     private @Nullable String endpoint;
 
     @Override

@@ -32,7 +32,7 @@ final class EdgePolicy {
             names = "--edge-presence",
             paramLabel = "WHO",
             defaultValue = "DEFAULT",
-            description = "Edge clients that may see who is there: " + WHO + ".")
+            description = "Edge clients that may read presence: " + WHO + ".")
     private EdgeClients presence = EdgeClients.DEFAULT;
 
     @Option(
@@ -46,21 +46,21 @@ final class EdgePolicy {
             names = "--edge-positioning",
             paramLabel = "WHEN",
             defaultValue = "DEFAULT",
-            description = "Whether subscriptions are told where they are: ASKED, ALWAYS or NEVER.")
+            description = "Stream positions for subscriptions: ASKED, ALWAYS or NEVER.")
     private EdgeGrant positioning = EdgeGrant.DEFAULT;
 
     @Option(
             names = "--edge-recovery",
             paramLabel = "WHEN",
             defaultValue = "DEFAULT",
-            description = "Whether they may go on where they were: ASKED, ALWAYS or NEVER.")
+            description = "Recovery of missed messages after a reconnect: ASKED, ALWAYS or NEVER.")
     private EdgeGrant recovery = EdgeGrant.DEFAULT;
 
     @Option(
-            names = "--edge-differences",
+            names = {"--edge-delta", "--edge-differences"},
             paramLabel = "WHEN",
             defaultValue = "DEFAULT",
-            description = "Whether they may be sent differences: ASKED or NEVER.")
+            description = "Delta compression: ASKED or NEVER.")
     private EdgeGrant differences = EdgeGrant.DEFAULT;
 
     @Option(

@@ -9,6 +9,7 @@ import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
 import dev.skein.core.text.Durations;
+import dev.skein.core.text.Sizes;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Spec;
 /** Makes, lists and revokes API keys, and revokes tokens. */
 @Command(
         name = "keys",
-        description = "Makes, lists and revokes API keys, and revokes tokens.",
+        description = "Creates, lists and revokes API keys, and revokes tokens.",
         synopsisSubcommandLabel = "COMMAND")
 final class KeysCommand implements Runnable {
 
@@ -37,7 +38,10 @@ final class KeysCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--help", usageHelp = true, description = "Show this help.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
     private boolean help;
 
     @Override
@@ -46,7 +50,7 @@ final class KeysCommand implements Runnable {
                 spec.commandLine(), "COMMAND: none given (expected: create, list, revoke or revoke-tokens)");
     }
 
-    @Command(name = "create", description = "Makes a key and prints it. Its secret can't be had again.")
+    @Command(name = "create", description = "Creates a key and prints it. The secret is shown only once.")
     void create(
             @Mixin ClusterOptions cluster,
             @Option(
@@ -56,24 +60,40 @@ final class KeysCommand implements Runnable {
                             description = "publish, subscribe, history, presence, admin; namespace:name,"
                                     + " namespace:prefix* or *. May be given several times.")
                     List<String> allow,
-            @Option(names = "--label", defaultValue = "", description = "For people.") String label,
-            @Option(names = "--expires-in", paramLabel = "DURATION", description = "Default: never.") @Nullable
+            @Option(
+                            names = "--label",
+                            paramLabel = "TEXT",
+                            defaultValue = "",
+                            description = "A description of the key.")
+                    String label,
+            @Option(names = "--expires-in", paramLabel = "DURATION", description = "Lifetime. Default: unlimited.")
+                    @Nullable
                     String expiresIn,
-            @Option(names = "--messages-per-second", defaultValue = "0", description = "On each node; 0: unlimited.")
+            @Option(
+                            names = "--messages-per-second",
+                            paramLabel = "N",
+                            defaultValue = "0",
+                            description = "Rate limit on each node; 0: unlimited.")
                     long messages,
-            @Option(names = "--bytes-per-second", defaultValue = "0", description = "On each node; 0: unlimited.")
-                    long bytes,
+            @Option(
+                            names = "--bytes-per-second",
+                            paramLabel = "SIZE",
+                            defaultValue = "0",
+                            description = "Rate limit on each node, such as 1MiB; 0: unlimited.")
+                    String bytes,
             @Option(
                             names = "--streams",
+                            paramLabel = "N",
                             defaultValue = "0",
-                            description = "Sessions at once on each node; 0: unlimited.")
+                            description = "Concurrent sessions on each node; 0: unlimited.")
                     int streams) {
         KeySpec wanted = new KeySpec(
                 label,
                 allow.stream().map(KeysCommand::capability).toList(),
                 new Quota(
-                        notNegative("--messages-per-second", messages), notNegative("--bytes-per-second", bytes), (int)
-                                notNegative("--streams", streams)),
+                        notNegative("--messages-per-second", messages),
+                        Sizes.parseLimit("--bytes-per-second", bytes.replaceFirst("/s$", "")),
+                        (int) notNegative("--streams", streams)),
                 Optional.ofNullable(expiresIn).map(text -> Instant.now().plus(Durations.parse("--expires-in", text))));
         try (SkeinClient client = cluster.connect()) {
             CreatedKey created = BlockingClient.await(client.admin().createKey(wanted));
@@ -106,23 +126,30 @@ final class KeysCommand implements Runnable {
         }
     }
 
-    @Command(name = "revoke", description = "Ends a key for good, and its sessions on all nodes.")
-    void revoke(@Mixin ClusterOptions cluster, @Parameters(paramLabel = "ID") String id) {
+    @Command(name = "revoke", description = "Revokes a key and closes its sessions on all nodes.")
+    void revoke(
+            @Mixin ClusterOptions cluster,
+            @Parameters(paramLabel = "ID", description = "The part of the key before the dot.") String id) {
         try (SkeinClient client = cluster.connect()) {
             boolean existed = BlockingClient.await(client.admin().revokeKey(id));
             if (!existed) {
-                throw new IllegalArgumentException("ID: " + id + " (expected: a key that exists, without its secret)");
+                throw new IllegalArgumentException("ID: " + id.replaceFirst("\\..+", ".***")
+                        + " (expected: a key that exists, without its secret)");
             }
             cluster.output().print(Json.of("revoked", id), new Output.Table("REVOKED").row(id));
         }
     }
 
-    @Command(name = "revoke-tokens", description = "Ends signed tokens before they expire, and their sessions.")
+    @Command(name = "revoke-tokens", description = "Revokes signed tokens and closes their sessions.")
     void revokeTokens(
             @Mixin ClusterOptions cluster,
-            @Option(names = "--subject", description = "All tokens of this sub that were issued before now.") @Nullable
+            @Option(
+                            names = "--subject",
+                            paramLabel = "SUB",
+                            description = "All tokens of this sub that were issued before now.")
+                    @Nullable
                     String subject,
-            @Option(names = "--id", description = "The token with this jti.") @Nullable String id) {
+            @Option(names = "--id", paramLabel = "JTI", description = "The token with this jti.") @Nullable String id) {
         if (subject == null == (id == null)) {
             throw new IllegalArgumentException("--subject, --id: none or both (expected: one of them)");
         }

@@ -9,12 +9,15 @@ import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Presence;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.SurvivalGoal;
+import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
+import dev.skein.core.text.Sizes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +37,10 @@ final class NamespacesCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--help", usageHelp = true, description = "Show this help.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
     private boolean help;
 
     @Override
@@ -54,9 +60,18 @@ final class NamespacesCommand implements Runnable {
             @Mixin ClusterOptions cluster,
             @Mixin Policy policy,
             @Mixin EdgePolicy edge,
-            @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--shards", defaultValue = "0", description = "1 to 1024, fixed; default 24.") int shards,
-            @Option(names = "--voters", defaultValue = "0", description = "3 or 5; default: as the nodes allow.")
+            @Parameters(paramLabel = "NAME", description = "The namespace.") String name,
+            @Option(
+                            names = "--shards",
+                            paramLabel = "N",
+                            defaultValue = "0",
+                            description = "1 to 1024; cannot be changed. Default: 24.")
+                    int shards,
+            @Option(
+                            names = "--voters",
+                            paramLabel = "N",
+                            defaultValue = "0",
+                            description = "3 or 5; default: as the nodes allow.")
                     int voters) {
         NamespaceSpec spec = new NamespaceSpec(
                 name,
@@ -75,12 +90,14 @@ final class NamespacesCommand implements Runnable {
         }
     }
 
-    @Command(name = "alter", description = "Changes what is given; retention and presence each as a whole.")
+    @Command(
+            name = "alter",
+            description = "Changes the given options. One retention or presence option resets the others of its group.")
     void alter(
             @Mixin ClusterOptions cluster,
             @Mixin Policy policy,
             @Mixin EdgePolicy edge,
-            @Parameters(paramLabel = "NAME") String name) {
+            @Parameters(paramLabel = "NAME", description = "The namespace.") String name) {
         NamespaceChange change = new NamespaceChange(
                 name,
                 policy.goal(),
@@ -97,7 +114,7 @@ final class NamespacesCommand implements Runnable {
     }
 
     private static void print(Output output, List<Namespace> namespaces) {
-        var table = new Output.Table("NAMESPACE", "SHARDS", "GOAL", "HOME", "VOTERS", "FSYNC", "VERSION");
+        var table = new Output.Table("NAMESPACE", "SHARDS", "GOAL", "HOME", "VOTERS", "FSYNC", "VERSION", "RETENTION");
         for (Namespace namespace : namespaces) {
             NamespaceSpec spec = namespace.spec();
             table.row(
@@ -105,15 +122,33 @@ final class NamespacesCommand implements Runnable {
                     spec.shards(),
                     spec.survivalGoal(),
                     spec.homeRegion(),
-                    spec.voters(),
+                    namespace.placements().isEmpty()
+                            ? spec.voters()
+                            : namespace.placements().get(0).voters().size(),
                     spec.fsync(),
-                    namespace.version());
+                    namespace.version(),
+                    text(spec.retention()));
         }
         output.print(
                 Json.of(
                         "namespaces",
                         namespaces.stream().map(NamespacesCommand::json).toList()),
                 table);
+    }
+
+    private static String text(Retention retention) {
+        StringJoiner limits = new StringJoiner(", ").setEmptyValue("unlimited");
+        if (!retention.age().isZero()) {
+            limits.add(Durations.format(retention.age()));
+        }
+        if (retention.bytesPerChannel() != 0) {
+            limits.add(Sizes.format(retention.bytesPerChannel()) + " per channel");
+        }
+        if (retention.messagesPerChannel() != 0) {
+            limits.add(retention.messagesPerChannel() + " messages per channel");
+        }
+        Duration forget = retention.forgetChannelsAfter();
+        return limits + (forget.isZero() ? "" : "; empty channels " + Durations.format(forget));
     }
 
     private static Map<String, Object> json(Namespace namespace) {
@@ -159,11 +194,17 @@ final class NamespacesCommand implements Runnable {
         @Option(names = "--fsync", paramLabel = "MODE", description = "ALWAYS or INTERVAL.")
         private @Nullable FsyncMode fsync;
 
-        @Option(names = "--retention-age", paramLabel = "DURATION", description = "0ms: unlimited.")
+        @Option(
+                names = "--retention-age",
+                paramLabel = "DURATION",
+                description = "How long messages are kept, such as 30d; 0: unlimited.")
         private @Nullable String age;
 
-        @Option(names = "--retention-bytes", paramLabel = "N", description = "Bytes per channel; 0: unlimited.")
-        private @Nullable Long bytes;
+        @Option(
+                names = "--retention-bytes",
+                paramLabel = "SIZE",
+                description = "Size limit per channel, such as 1GiB; 0: unlimited.")
+        private @Nullable String bytes;
 
         @Option(names = "--retention-messages", paramLabel = "N", description = "Messages per channel; 0: unlimited.")
         private @Nullable Long messages;
@@ -171,26 +212,29 @@ final class NamespacesCommand implements Runnable {
         @Option(
                 names = "--forget-channels-after",
                 paramLabel = "DURATION",
-                description = "Idle time after which an empty channel is forgotten; 0ms: never. Part of retention.")
+                description = "Idle time after which an empty channel is deleted; 0: never. Part of retention.")
         private @Nullable String forget;
 
         @Option(names = "--dedup-window", paramLabel = "DURATION", description = "How long message ids are remembered.")
         private @Nullable String dedup;
 
-        @Option(names = "--message-bytes-max", paramLabel = "N", description = "Largest message.")
-        private @Nullable Long messageBytes;
+        @Option(
+                names = {"--message-size-max", "--message-bytes-max"},
+                paramLabel = "SIZE",
+                description = "Largest message, up to 512KiB. Default: 256KiB.")
+        private @Nullable String messageBytes;
 
         @Option(
                 names = "--presence",
                 arity = "1",
                 paramLabel = "true|false",
-                description = "Whether channels know who is in them.")
+                description = "Whether channels track their members.")
         private @Nullable Boolean presence;
 
         @Option(
                 names = "--presence-lease",
                 paramLabel = "DURATION",
-                description = "How long a lost node's members stay.")
+                description = "How long members of a failed node stay listed.")
         private @Nullable String lease;
 
         @Option(names = "--members-max", paramLabel = "N", description = "Members of a channel; default 50000.")
@@ -199,7 +243,7 @@ final class NamespacesCommand implements Runnable {
         @Option(
                 names = "--join-leave",
                 paramLabel = "WHO",
-                description = "NONE, ASKED or ALL are told who comes and goes.")
+                description = "Subscribers that get join and leave events: NONE, ASKED or ALL.")
         private @Nullable Told told;
 
         /** Who is told who comes and goes. */
@@ -236,14 +280,16 @@ final class NamespacesCommand implements Runnable {
 
         /** Retention is replaced as a whole: what isn't given becomes unlimited. */
         Optional<Retention> retention() {
+            Checks.check(
+                    messages == null || messages >= 0, "--retention-messages", String.valueOf(messages), "0 or more");
             if (age == null && bytes == null && messages == null && forget == null) {
                 return Optional.empty();
             }
             return Optional.of(new Retention(
-                    age == null ? Duration.ZERO : Durations.parse("--retention-age", age),
-                    bytes == null ? 0 : bytes,
+                    age == null ? Duration.ZERO : Durations.parseLimit("--retention-age", age),
+                    bytes == null ? 0 : Sizes.parseLimit("--retention-bytes", bytes),
                     messages == null ? 0 : messages,
-                    forget == null ? Duration.ZERO : Durations.parse("--forget-channels-after", forget)));
+                    forget == null ? Duration.ZERO : Durations.parseLimit("--forget-channels-after", forget)));
         }
 
         Optional<Duration> dedup() {
@@ -251,7 +297,9 @@ final class NamespacesCommand implements Runnable {
         }
 
         OptionalLong messageBytes() {
-            return messageBytes == null ? OptionalLong.empty() : OptionalLong.of(messageBytes);
+            return messageBytes == null
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(Sizes.parse("--message-bytes-max", messageBytes));
         }
     }
 }

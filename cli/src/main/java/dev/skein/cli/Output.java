@@ -2,7 +2,10 @@ package dev.skein.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.skein.core.text.Printable;
+import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,10 +18,12 @@ final class Output {
     private static final String GAP = "  ";
 
     private final PrintWriter out;
+    private final PrintWriter err;
     private final boolean json;
 
-    Output(PrintWriter out, boolean json) {
+    Output(PrintWriter out, PrintWriter err, boolean json) {
         this.out = out;
+        this.err = err;
         this.json = json;
     }
 
@@ -40,16 +45,67 @@ final class Output {
         }
     }
 
+    /**
+     * Prints a line; on a terminal, control characters are escaped.
+     *
+     * @throws OutputException if it cannot be written, like every method that prints to standard output
+     */
     void line(String text) {
         synchronized (out) {
-            out.println(text);
-            out.flush();
+            out.println(is(StandardOutput.Kind.TERMINAL) ? Printable.escape(text) : text);
+            StandardOutput.check(out);
         }
+    }
+
+    /** Prints a line that ends with a payload: escaped on a terminal, and unchanged elsewhere. */
+    void line(String prefix, byte[] payload) {
+        if (is(StandardOutput.Kind.TERMINAL)) {
+            line(prefix + Printable.escape(payload));
+        } else {
+            bytes(
+                    prefix.getBytes(StandardCharsets.UTF_8),
+                    payload,
+                    System.lineSeparator().getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Prints bytes unchanged, in one write. A writer that an embedding program has set gets them as UTF-8 text. */
+    void bytes(byte[]... parts) {
+        ByteArrayOutputStream joined = new ByteArrayOutputStream();
+        Arrays.stream(parts).forEach(joined::writeBytes);
+        synchronized (out) {
+            if (out instanceof StandardOutput standard) {
+                standard.writeBytes(joined.toByteArray());
+            } else {
+                out.print(joined.toString(StandardCharsets.UTF_8));
+            }
+            StandardOutput.check(out);
+        }
+    }
+
+    /** Prints an escaped line on standard error. */
+    void note(String text) {
+        err.println(Printable.escape(text));
+        err.flush();
+    }
+
+    /** Whether standard output is connected to this kind of file. */
+    boolean is(StandardOutput.Kind kind) {
+        return out instanceof StandardOutput standard && standard.kind() == kind;
     }
 
     private static String write(Object value) {
         try {
-            return JSON.writeValueAsString(value);
+            // JSON itself escapes only the control characters below U+0020.
+            StringBuilder safe = new StringBuilder();
+            JSON.writeValueAsString(value).codePoints().forEach(character -> {
+                if (Printable.isUnsafe(character)) {
+                    safe.append(String.format("\\u%04x", character));
+                } else {
+                    safe.appendCodePoint(character);
+                }
+            });
+            return safe.toString();
         } catch (JsonProcessingException notPlain) {
             throw new IllegalStateException("not printable as JSON: " + value, notPlain);
         }
@@ -65,7 +121,10 @@ final class Output {
         }
 
         Table row(Object... cells) {
-            rows.add(Arrays.stream(cells).map(String::valueOf).toList());
+            rows.add(Arrays.stream(cells)
+                    .map(String::valueOf)
+                    .map(Printable::escape)
+                    .toList());
             return this;
         }
 

@@ -2,15 +2,17 @@ package dev.skein.cli;
 
 import dev.skein.client.Header;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Payload;
 import dev.skein.client.PublishOptions;
 import dev.skein.client.Receipt;
 import dev.skein.client.SkeinClient;
+import dev.skein.core.Limits;
 import dev.skein.core.text.Durations;
-import java.io.BufferedReader;
+import dev.skein.core.text.TextFiles;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +28,6 @@ import picocli.CommandLine.Parameters;
 @Command(name = "publish", description = "Publishes messages and prints their receipts.")
 final class PublishCommand implements Callable<Integer> {
 
-    private static final int LINES_PER_PUBLISH = 100;
-
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -40,22 +40,31 @@ final class PublishCommand implements Callable<Integer> {
     @Parameters(
             index = "1..*",
             paramLabel = "TEXT",
-            description = "One message each; without any, each line of standard input is one.")
+            description = "One message each. Without TEXT or --file, each line of standard input is a message.")
     private List<String> texts = List.of();
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Publish the exact bytes of this file as one message; - is standard input.")
+    private @Nullable Path file;
 
     @Option(names = "--header", paramLabel = "KEY=VALUE", description = "A header of every message; may be repeated.")
     private Map<String, String> headers = Map.of();
 
-    @Option(names = "--message-id", paramLabel = "ID", description = "Makes one message safe to publish again.")
+    @Option(
+            names = "--message-id",
+            paramLabel = "ID",
+            description = "Idempotency key of a single message: publishing it again stores nothing.")
     private @Nullable String messageId;
 
-    @Option(names = "--ttl", paramLabel = "DURATION", description = "How long the messages may be read.")
+    @Option(names = "--ttl", paramLabel = "DURATION", description = "Time to live of the messages.")
     private @Nullable String ttl;
 
-    @Option(names = "--atomic", description = "All messages or none.")
+    @Option(names = "--atomic", description = "Store all messages or none.")
     private boolean atomic;
 
-    @Option(names = "--ephemeral", description = "Deliver to present subscribers only.")
+    @Option(names = "--ephemeral", description = "Deliver to current subscribers without storing.")
     private boolean ephemeral;
 
     @Option(
@@ -64,50 +73,87 @@ final class PublishCommand implements Callable<Integer> {
             description = "Publish only if this is the channel's last serial.")
     private @Nullable Long expectedLastSerial;
 
+    private long published;
+
     @Override
     public Integer call() throws IOException {
+        if (file != null && !texts.isEmpty()) {
+            throw new IllegalArgumentException("TEXT, --file: both given (expected: one of them)");
+        }
         Output output = cluster.output();
+        // Validates the options before the input is awaited.
+        OutgoingMessage template = template();
         try (SkeinClient client = cluster.connect()) {
-            if (!texts.isEmpty()) {
-                send(client, output, texts);
+            PublishBatcher batcher = new PublishBatcher(atomic, batch -> send(client, output, batch));
+            if (file != null) {
+                batcher.add(withPayload(template, readFile(file)));
+            } else if (texts.isEmpty()) {
+                addLines(batcher, template);
             } else {
-                sendLines(client, output);
+                checkMessageId(texts.size());
+                for (String text : texts) {
+                    batcher.add(withPayload(template, text.getBytes(StandardCharsets.UTF_8)));
+                }
             }
+            batcher.flush();
+        } catch (IOException | RuntimeException failure) {
+            if (published > 0) {
+                output.note("skein: stopped early; messages acknowledged: " + published);
+            }
+            throw failure;
         }
         return 0;
     }
 
-    private void sendLines(SkeinClient client, Output output) throws IOException {
-        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        List<String> batch = new ArrayList<>();
-        for (String line = in.readLine(); line != null; line = in.readLine()) {
-            batch.add(line);
-            if (!atomic && (batch.size() == LINES_PER_PUBLISH || !in.ready())) {
-                send(client, output, batch);
-                batch.clear();
-            }
+    private static byte[] readFile(Path file) throws IOException {
+        if (file.toString().equals("-")) {
+            return TextFiles.readBytes(System.in, "standard input", Limits.MESSAGE_BYTES_CEILING);
         }
-        if (!batch.isEmpty()) {
-            send(client, output, batch);
+        try (InputStream in = TextFiles.open(file)) {
+            return TextFiles.readBytes(in, file.toString(), Limits.MESSAGE_BYTES_CEILING);
         }
     }
 
-    private void send(SkeinClient client, Output output, List<String> batch) {
-        if (messageId != null && batch.size() != 1) {
-            throw new IllegalArgumentException("--message-id: " + batch.size() + " messages (expected: one)");
+    /** A batch never waits for input, unless the whole input has to be checked first. */
+    private void addLines(PublishBatcher batcher, OutgoingMessage template) throws IOException {
+        LineReader lines = new LineReader(System.in, Limits.MESSAGE_BYTES_CEILING);
+        for (byte[] line = lines.next(); line != null; line = lines.next()) {
+            checkMessageId(lines.number());
+            batcher.add(withPayload(template, line));
+            if (!atomic && messageId == null && !lines.hasBufferedLine()) {
+                batcher.flush();
+            }
         }
-        OptionalLong expected = expectedLastSerial == null ? OptionalLong.empty() : OptionalLong.of(expectedLastSerial);
+    }
+
+    private void checkMessageId(long messages) {
+        if (messageId != null && messages > 1) {
+            throw new IllegalArgumentException("--message-id: several messages (expected: one)");
+        }
+    }
+
+    private void send(SkeinClient client, Output output, List<OutgoingMessage> messages) {
+        // Each later batch must follow the one before it directly.
+        OptionalLong expected = expectedLastSerial == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(expectedLastSerial + (ephemeral ? 0 : published));
         PublishOptions options = new PublishOptions(atomic, ephemeral, expected, Optional.empty());
-        List<OutgoingMessage> messages = batch.stream().map(this::message).toList();
-        for (Receipt receipt : client.blocking().publish(channel, messages, options)) {
+        List<Receipt> receipts = client.blocking().publish(channel, messages, options);
+        published += receipts.size();
+        for (Receipt receipt : receipts) {
             output.print(
                     Json.receipt(receipt),
                     "serial " + receipt.serial() + (receipt.duplicate() ? " (was published before)" : ""));
         }
     }
 
-    private OutgoingMessage message(String text) {
-        OutgoingMessage message = OutgoingMessage.of(text);
+    private static OutgoingMessage withPayload(OutgoingMessage template, byte[] payload) {
+        return new OutgoingMessage(
+                Payload.of(payload), template.headers(), template.messageId(), template.timeToLive());
+    }
+
+    private OutgoingMessage template() {
+        OutgoingMessage message = OutgoingMessage.of("");
         for (Map.Entry<String, String> header : headers.entrySet()) {
             message = message.withHeader(Header.of(header.getKey(), header.getValue()));
         }

@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 /** Takes a node out of the cluster for good. */
 @Command(
         name = "remove",
-        description =
-                "Moves what a node holds to others and takes it out of the cluster. Stop its process when this has ended with exit code 0.")
+        description = "Moves a node's replicas to other nodes and removes it from the cluster. Stop its process after"
+                + " this command has exited with 0.")
 final class RemoveCommand implements Callable<Integer> {
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -30,12 +30,13 @@ final class RemoveCommand implements Callable<Integer> {
             names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "1h",
-            description = "How long the move may take; what has not moved by then goes on; default 1h.")
+            description = "How long to wait. The move continues afterwards. Default: 1h.")
     private String wait = "";
 
     @Override
     public Integer call() throws InterruptedException {
-        long end = System.nanoTime() + Durations.parse("--wait", wait).toNanos();
+        Duration patience = Durations.parse("--wait", wait);
+        long start = System.nanoTime();
         Output output = cluster.output();
         try (SkeinClient client = cluster.connect()) {
             Admin admin = client.admin();
@@ -51,14 +52,15 @@ final class RemoveCommand implements Callable<Integer> {
                                     "shardsLeft", now.shardsLeft(),
                                     "sessionsLeft", now.sessionsLeft()),
                             now.removed()
-                                    ? node + " is no member any more: stop its process"
+                                    ? node + " is removed; stop its process"
                                     : "still on " + node + ": " + now.shardsLeft() + " shards, " + now.sessionsLeft()
                                             + " sessions");
                 }
                 if (now.removed()) {
                     return 0;
                 }
-                if (System.nanoTime() - end > 0) {
+                if (Duration.ofNanos(System.nanoTime() - start).compareTo(patience) > 0) {
+                    output.note("skein: " + node + " is not removed yet; run the command again to finish");
                     return SkeinCli.FAILED;
                 }
                 Thread.sleep(PAUSE.toMillis());

@@ -6,11 +6,11 @@ import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinClientBuilder;
 import dev.skein.client.SkeinException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -29,10 +29,15 @@ final class Replay implements AutoCloseable {
     private static final int IN_FLIGHT_MAX = 2_000;
     private static final Duration PROGRESS_EVERY = Duration.ofSeconds(1);
     private static final int MALFORMED_SHOWN_MAX = 10;
+    /** A message takes one more permit for each of these, which bounds the bytes in flight too. */
+    private static final int PERMIT_BYTES = 2 << 10;
+    /** A file that starts with this many malformed lines is not a chat file. */
+    private static final int MALFORMED_AT_START_MAX = 1_000;
+
     private static final long MICROS_MAX = TimeUnit.MINUTES.toMicros(10);
 
     private final Plan plan;
-    private final PrintWriter err;
+    private final Output output;
     private final List<SkeinClient> clients = new ArrayList<>();
     private final Semaphore room = new Semaphore(IN_FLIGHT_MAX);
     private final ConcurrentHistogram ackMicros = new ConcurrentHistogram(MICROS_MAX, 3);
@@ -49,9 +54,9 @@ final class Replay implements AutoCloseable {
     /** What to replay. */
     record Plan(Path file, String namespace, double speed, long limit, boolean strict) {}
 
-    Replay(Plan plan, SkeinClientBuilder builder, int clientCount, PrintWriter err) {
+    Replay(Plan plan, SkeinClientBuilder builder, int clientCount, Output output) {
         this.plan = plan;
-        this.err = err;
+        this.output = output;
         for (int i = 0; i < clientCount; i++) {
             clients.add(builder.build());
         }
@@ -61,7 +66,11 @@ final class Replay implements AutoCloseable {
         startedNanos = System.nanoTime();
         progressNanos = startedNanos;
         try (ChatFile file = ChatFile.open(plan.file())) {
-            for (Optional<ChatMessage> next = next(file); next.isPresent() && read < plan.limit(); next = next(file)) {
+            while (read < plan.limit()) {
+                Optional<ChatMessage> next = next(file);
+                if (next.isEmpty()) {
+                    break;
+                }
                 read++;
                 publish(next.get());
                 progress(false);
@@ -80,38 +89,45 @@ final class Replay implements AutoCloseable {
     }
 
     private Optional<ChatMessage> next(ChatFile file) throws IOException, MalformedLineException {
-        while (true) {
+        MalformedLineException first = null;
+        while (read > 0 || malformed < MALFORMED_AT_START_MAX) {
             try {
-                return file.next();
+                Optional<ChatMessage> next = file.next();
+                if (next.isPresent() || read > 0 || first == null) {
+                    return next;
+                }
+                break;
             } catch (MalformedLineException bad) {
                 malformed++;
+                first = first == null ? bad : first;
                 if (plan.strict()) {
                     throw bad;
                 }
                 if (malformed <= MALFORMED_SHOWN_MAX) {
-                    err.println(bad.getMessage());
-                    err.flush();
+                    output.note(bad.getMessage());
                 }
             }
         }
+        throw new IOException(plan.file() + ": no valid line; " + first.getMessage());
     }
 
     private void publish(ChatMessage message) throws InterruptedException {
         waitForItsTime(message);
-        while (!room.tryAcquire(PROGRESS_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
+        OutgoingMessage outgoing = OutgoingMessage.of(message.text()).withHeader("sender", message.sender());
+        int permits = 1 + (outgoing.payload().size() + message.sender().length()) / PERMIT_BYTES;
+        while (!room.tryAcquire(permits, PROGRESS_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
             progress(false);
         }
         long sent = System.nanoTime();
         String channel = message.channelIn(plan.namespace());
         SkeinClient client = clients.get(Math.floorMod(channel.hashCode(), clients.size()));
-        OutgoingMessage outgoing = OutgoingMessage.of(message.text()).withHeader("sender", message.sender());
         client.publish(channel, outgoing).whenComplete((receipt, failure) -> {
             if (failure == null) {
                 took(receipt, sent);
             } else {
                 count(failure);
             }
-            room.release();
+            room.release(permits);
         });
     }
 
@@ -143,8 +159,7 @@ final class Replay implements AutoCloseable {
         boolean open = !(cause instanceof SkeinException known) || known.outcomeUnknown();
         (open ? unknown : failed).increment();
         if (failed.sum() + unknown.sum() == 1) {
-            err.println("first failure: " + cause.getMessage());
-            err.flush();
+            output.note("first failure: " + cause.getMessage());
         }
     }
 
@@ -162,9 +177,8 @@ final class Replay implements AutoCloseable {
                 failed.sum(),
                 unknown.sum(),
                 malformed,
-                last ? 0 : IN_FLIGHT_MAX - room.availablePermits());
-        err.println(text);
-        err.flush();
+                read - acked.sum() - failed.sum() - unknown.sum());
+        output.note(text);
     }
 
     private Result result() {
@@ -225,10 +239,10 @@ final class Replay implements AutoCloseable {
                             failed,
                             unknown,
                             malformed,
-                            String.format("%.1f", seconds),
-                            String.format("%.1f", ackP50Millis),
-                            String.format("%.1f", ackP99Millis),
-                            String.format("%.1f", ackMaxMillis));
+                            String.format(Locale.ROOT, "%.1f", seconds),
+                            String.format(Locale.ROOT, "%.1f", ackP50Millis),
+                            String.format(Locale.ROOT, "%.1f", ackP99Millis),
+                            String.format(Locale.ROOT, "%.1f", ackMaxMillis));
         }
     }
 }

@@ -1,20 +1,15 @@
 package dev.skein.cli;
 
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Replays recorded chat into a cluster. */
-@Command(
-        name = "replay",
-        description = "Publishes recorded chat, faster or slower than it was said, and prints what became of it.")
+@Command(name = "replay", description = "Publishes a recorded chat at a chosen speed, and prints counts and latencies.")
 final class ReplayCommand implements Callable<Integer> {
 
     @Mixin
@@ -27,30 +22,28 @@ final class ReplayCommand implements Callable<Integer> {
             names = "--speed",
             paramLabel = "N",
             defaultValue = "1",
-            description = "How many times faster than it was said; 0: as fast as possible. Default 1.")
+            description = "Multiple of the recorded speed; 0: as fast as possible. Default: 1.")
     private double speed;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Clients to publish with; a room always uses the same. Default 1.")
+            description = "Number of clients. Each channel stays on one client. Default: 1.")
     private int clients;
 
     @Option(
             names = "--namespace",
+            paramLabel = "NAME",
             defaultValue = "default",
             description = "Namespace of the channels; default: default.")
     private String namespace = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "End after this many messages.")
+    @Option(names = "--limit", paramLabel = "N", description = "Stop after this many messages.")
     private long limit = Long.MAX_VALUE;
 
-    @Option(names = "--strict", description = "End at the first malformed line.")
+    @Option(names = "--strict", description = "Stop at the first malformed line.")
     private boolean strict;
-
-    @Spec
-    private CommandSpec spec;
 
     @Override
     public Integer call() throws Exception {
@@ -58,13 +51,13 @@ final class ReplayCommand implements Callable<Integer> {
         check(clients >= 1 && clients <= 64, "--clients", clients, "1 to 64");
         check(limit >= 1, "--limit", limit, "1 or more");
         check(Files.isReadable(file), "FILE", file, "a readable file");
-        PrintWriter err = spec.commandLine().getErr();
+        Output output = cluster.output();
         Replay.Plan plan = new Replay.Plan(file, namespace, speed, limit, strict);
         Replay.Result result;
-        try (Replay replay = new Replay(plan, cluster.builder(), clients, err)) {
+        try (Replay replay = new Replay(plan, cluster.builder(), clients, output)) {
             result = replay.run();
         }
-        cluster.output().print(result.json(), result.table());
+        output.print(result.json(), result.table());
         return result.failed() > 0 || result.unknown() > 0 || (strict && result.malformed() > 0) ? SkeinCli.FAILED : 0;
     }
 

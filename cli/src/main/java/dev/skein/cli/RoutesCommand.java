@@ -3,13 +3,14 @@ package dev.skein.cli;
 import dev.skein.client.Routes;
 import dev.skein.client.SkeinClient;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Prints where this client would be sent. */
-@Command(name = "routes", description = "Prints where this client would be sent, best first.")
+@Command(name = "routes", description = "Lists the regions and nodes that this client would connect to, best first.")
 final class RoutesCommand implements Callable<Integer> {
 
     @Mixin
@@ -43,7 +44,7 @@ final class RoutesCommand implements Callable<Integer> {
 
     private static String rtt(Routes.RegionRoute region) {
         return region.rtt()
-                .map(rtt -> String.format("%.1f", rtt.toNanos() / 1e6))
+                .map(rtt -> String.format(Locale.ROOT, "%.1f", rtt.toNanos() / 1e6))
                 .orElse("-");
     }
 

@@ -1,8 +1,9 @@
 package dev.skein.cli;
 
-import dev.skein.client.SkeinException;
 import java.io.PrintWriter;
-import java.util.concurrent.CompletionException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.logging.LogManager;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,7 +33,12 @@ import picocli.CommandLine.Spec;
             ReplayCommand.class,
             CertificatesCommand.class
         },
-        footer = {"", "Exit codes: 0 done, 1 failed, 2 wrong usage."})
+        preprocessor = LeadingOptions.class,
+        footer = {
+            "",
+            "Connection options such as --endpoints go before or after the command.",
+            "Exit codes: 0 success, 1 failure, 2 wrong usage."
+        })
 public final class SkeinCli implements Runnable {
 
     private static final String LOG_CONFIGURATION = "logback.configurationFile";
@@ -48,14 +54,34 @@ public final class SkeinCli implements Runnable {
         if (System.getProperty(LOG_CONFIGURATION) == null) {
             System.setProperty(LOG_CONFIGURATION, "skein-cli-logback.xml");
         }
-        System.exit(commandLine().execute(args));
+        if (System.getProperty("skein.log") == null) {
+            // gRPC logs stack traces through java.util.logging for failures that the command reports itself.
+            LogManager.getLogManager().reset();
+        }
+        CommandLine commandLine = commandLine()
+                .setOut(StandardOutput.open())
+                .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+        try {
+            Arguments.checkDecoded(args);
+        } catch (IllegalArgumentException undecodable) {
+            System.exit(Failures.report(undecodable, commandLine));
+        }
+        System.exit(commandLine.execute(args));
     }
 
     /** The command line, ready to execute; for embedding and tests. */
     public static CommandLine commandLine() {
         return new CommandLine(new SkeinCli())
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionExceptionHandler(SkeinCli::failed);
+                // A message may start with @, and -hello is not a request for help.
+                .setExpandAtFiles(false)
+                .setPosixClusteredShortOptionsAllowed(false)
+                .setUsageHelpLongOptionsMaxWidth(32)
+                .setUsageHelpWidth(100)
+                .registerConverter(Path.class, Arguments::path)
+                .setExecutionStrategy(SkeinCli::execute)
+                .setParameterExceptionHandler((failure, arguments) -> Failures.reportUsage(failure))
+                .setExecutionExceptionHandler((failure, command, parsed) -> Failures.report(failure, command));
     }
 
     @Override
@@ -63,22 +89,15 @@ public final class SkeinCli implements Runnable {
         throw new ParameterException(spec.commandLine(), "COMMAND: none given (expected: one of those below)");
     }
 
-    private static int failed(Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
-        PrintWriter err = command.getErr();
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        err.println("skein: " + text(cause));
-        err.flush();
-        return cause instanceof IllegalArgumentException ? USAGE : FAILED;
-    }
-
-    private static String text(Throwable cause) {
-        if (cause instanceof SkeinException || cause instanceof IllegalArgumentException) {
-            String hint = cause instanceof SkeinException known && known.outcomeUnknown()
-                    ? " (whether it took effect isn't known)"
-                    : "";
-            return cause.getMessage() + hint;
+    /** Output that could not be written fails every command, and the help too. */
+    private static int execute(CommandLine.ParseResult parsed) {
+        CommandLine root = parsed.commandSpec().commandLine();
+        int exitCode = new CommandLine.RunLast().execute(parsed);
+        try {
+            StandardOutput.check(root.getOut());
+            return exitCode;
+        } catch (OutputException failed) {
+            return Failures.report(failed, root);
         }
-        return cause instanceof MalformedLineException ? cause.getMessage() : cause.toString();
     }
 }

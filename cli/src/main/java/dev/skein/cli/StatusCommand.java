@@ -3,11 +3,14 @@ package dev.skein.cli;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.ClusterStatus;
+import dev.skein.client.admin.SurvivalGoal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,6 +27,21 @@ final class StatusCommand implements Callable<Integer> {
     @Option(names = "--shards", description = "Print every shard.")
     private boolean shards;
 
+    @Option(
+            names = "--check",
+            arity = "0..1",
+            fallbackValue = "HEALTHY",
+            paramLabel = "LEVEL",
+            description = "Exit with 1 unless the cluster is HEALTHY (the default: all nodes are alive and all survival"
+                    + " goals are met) or AVAILABLE (every shard has a leader).")
+    private @Nullable Level check;
+
+    /** What {@code --check} requires. */
+    enum Level {
+        AVAILABLE,
+        HEALTHY
+    }
+
     @Override
     public Integer call() {
         Output output = cluster.output();
@@ -34,14 +52,21 @@ final class StatusCommand implements Callable<Integer> {
             } else {
                 print(output, status);
             }
+            if (check == null) {
+                return 0;
+            }
+            List<String> findings =
+                    check == Level.HEALTHY ? StatusFindings.all(status) : StatusFindings.outages(status);
+            findings.forEach(finding -> output.note("skein: check failed: " + finding));
+            return findings.isEmpty() ? 0 : SkeinCli.FAILED;
         }
-        return 0;
     }
 
     private static void print(Output output, ClusterStatus status) {
-        output.line("cluster " + status.clusterName() + " (" + status.clusterId() + "), as " + status.answeredBy()
-                + " knows it");
+        output.line("cluster " + status.clusterName() + " (" + status.clusterId() + "), reported by "
+                + status.answeredBy());
         output.line(featureLevel(status));
+        StatusFindings.outages(status).forEach(outage -> output.line("UNAVAILABLE: " + outage));
         output.line("");
         nodes(status).lines().forEach(output::line);
         status.nodes().stream()
@@ -144,17 +169,20 @@ final class StatusCommand implements Callable<Integer> {
                     namespace.shardsLedAtHome(),
                     namespace.homeRegion(),
                     namespace.fsync(),
-                    losses(namespace.regions(), true),
-                    losses(namespace.regions(), false));
+                    losses(namespace, true),
+                    losses(namespace, false));
         }
         return table;
     }
 
-    private static String losses(List<ClusterStatus.LossForecast> forecasts, boolean survives) {
-        return forecasts.stream()
+    /** Regions, and also zones if the goal is about them. */
+    private static String losses(ClusterStatus.NamespaceHealth namespace, boolean survives) {
+        boolean zonal = namespace.survivalGoal() == SurvivalGoal.ZONE;
+        String places = Stream.concat(namespace.regions().stream(), zonal ? namespace.zones().stream() : Stream.empty())
                 .filter(loss -> loss.survives() == survives)
                 .map(ClusterStatus.LossForecast::what)
                 .collect(Collectors.joining(","));
+        return places.isEmpty() && survives ? "nothing" : places;
     }
 
     private static Output.Table shards(ClusterStatus.NamespaceHealth namespace) {
@@ -193,7 +221,11 @@ final class StatusCommand implements Callable<Integer> {
                 "control",
                 shard(status.control()),
                 "featureLevel",
-                status.featureLevel());
+                status.featureLevel(),
+                "available",
+                StatusFindings.outages(status).isEmpty(),
+                "problems",
+                StatusFindings.all(status));
     }
 
     private static Map<String, Object> node(ClusterStatus.Node node) {

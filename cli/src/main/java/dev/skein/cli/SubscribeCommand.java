@@ -3,7 +3,6 @@ package dev.skein.cli;
 import dev.skein.client.CaughtUp;
 import dev.skein.client.Closed;
 import dev.skein.client.ConnectionEvent;
-import dev.skein.client.Gap;
 import dev.skein.client.Message;
 import dev.skein.client.Position;
 import dev.skein.client.Reason;
@@ -14,9 +13,8 @@ import dev.skein.client.StartPoint;
 import dev.skein.client.SubscribeOptions;
 import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
-import dev.skein.core.text.Durations;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
+import dev.skein.core.Checks;
+import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -28,20 +26,21 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Prints a channel's messages as they come. */
 @Command(
         name = "subscribe",
-        description =
-                "Prints a channel's messages as they come, until interrupted. At the end the resume token is printed on standard error.")
+        description = "Prints a channel's messages as they arrive, until interrupted. Then prints a resume token on"
+                + " standard error.")
 final class SubscribeCommand implements Callable<Integer> {
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private MessageFormat format = new MessageFormat();
 
     @Parameters(
             index = "0",
@@ -52,14 +51,11 @@ final class SubscribeCommand implements Callable<Integer> {
     @ArgGroup
     private @Nullable Start start;
 
-    @Option(names = "--count", paramLabel = "N", description = "End after this many messages.")
+    @Option(names = "--count", paramLabel = "N", description = "Exit after this many messages.")
     private long count = Long.MAX_VALUE;
 
-    @Option(names = "--until-caught-up", description = "End when everything that was there has been printed.")
+    @Option(names = "--until-caught-up", description = "Exit after the stored messages.")
     private boolean untilCaughtUp;
-
-    @Spec
-    private CommandSpec spec;
 
     /** How long an interrupted command may take to say where it was. */
     private static final long LAST_WORDS_SECONDS = 2;
@@ -68,7 +64,8 @@ final class SubscribeCommand implements Callable<Integer> {
     private final CompletableFuture<Closed> closed = new CompletableFuture<>();
     private final CountDownLatch told = new CountDownLatch(1);
     private long printed;
-    private volatile String lastFailure = "no node has answered";
+    private volatile boolean finished;
+    private volatile String lastFailure = "no node has responded";
 
     /** Where to start; latest when none is given. */
     static final class Start {
@@ -85,10 +82,10 @@ final class SubscribeCommand implements Callable<Integer> {
         @Option(
                 names = "--since",
                 paramLabel = "TIME",
-                description = "Start at this time: 2026-01-31T10:00:00Z, or 10m ago.")
+                description = "Start at this time: '10m ago', yesterday or 2026-01-31T10:00:00Z.")
         private @Nullable String since;
 
-        @Option(names = "--resume", paramLabel = "TOKEN", description = "Go on after this resume token.")
+        @Option(names = "--resume", paramLabel = "TOKEN", description = "Continue after this resume token.")
         private @Nullable String token;
 
         StartPoint point() {
@@ -99,15 +96,15 @@ final class SubscribeCommand implements Callable<Integer> {
             } else if (last != null) {
                 return new StartPoint.Last(last);
             } else if (since != null) {
-                return new StartPoint.Since(time(since));
+                return new StartPoint.Since(Times.parse("--since", since, Clock.systemDefaultZone()));
             } else if (token != null) {
-                return new StartPoint.Resume(ResumeToken.parse(token));
+                return new StartPoint.Resume(ResumeToken.parse(token.strip()));
             }
             return new StartPoint.Latest();
         }
 
         private static Position position(String text) {
-            String[] parts = text.split(":", -1);
+            String[] parts = text.strip().split(":", -1);
             try {
                 if (parts.length == 2) {
                     return new Position(Long.parseUnsignedLong(parts[0]), Long.parseLong(parts[1]));
@@ -117,22 +114,13 @@ final class SubscribeCommand implements Callable<Integer> {
             }
             throw new IllegalArgumentException("--after: " + text + " (expected: EPOCH:SERIAL, two numbers)");
         }
-
-        private static Instant time(String text) {
-            try {
-                return text.matches("[0-9]+(ms|s|m|h|d)")
-                        ? Instant.now().minus(Durations.parse("--since", text))
-                        : Instant.parse(text);
-            } catch (DateTimeParseException bad) {
-                throw new IllegalArgumentException(
-                        "--since: " + text + " (expected: 2026-01-31T10:00:00Z, or 10m for ten minutes ago)", bad);
-            }
-        }
     }
 
     @Override
     public Integer call() {
+        Checks.check(count >= 1, "--count", count, "1 or more");
         Output output = cluster.output();
+        format.prepare(output);
         StartPoint point = start == null ? new StartPoint.Latest() : start.point();
         try (SkeinClient client = cluster.connect()) {
             client.onConnection(this::remember);
@@ -140,20 +128,21 @@ final class SubscribeCommand implements Callable<Integer> {
                     client.subscribe(channel, SubscribeOptions.from(point), event -> handle(output, event));
             subscribed.complete(subscription);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted(subscription), "skein-interrupted"));
-            follow(subscription);
+            if (output.is(StandardOutput.Kind.PIPE)) {
+                PipeWatch.start(this::readerLeft);
+            }
+            follow(output, subscription);
         } finally {
             told.countDown();
         }
         return 0;
     }
 
-    private void follow(Subscription subscription) {
+    private void follow(Output output, Subscription subscription) {
         awaitStart(subscription);
         Optional<SkeinException> cause = closed.join().cause();
-        subscription.resumeToken().ifPresent(token -> {
-            spec.commandLine().getErr().println("resume token: " + token);
-            spec.commandLine().getErr().flush();
-        });
+        // Not reached after a write error, because the token would skip what was not printed.
+        subscription.resumeToken().ifPresent(token -> output.note("resume token: " + token));
         if (cause.isPresent()) {
             throw cause.get();
         }
@@ -192,34 +181,35 @@ final class SubscribeCommand implements Callable<Integer> {
         }
     }
 
+    private void readerLeft() {
+        if (!finished) {
+            closed.completeExceptionally(OutputException.closedPipe());
+        }
+    }
+
     private void handle(Output output, SubscriptionEvent event) {
-        if (event instanceof Closed end) {
-            if (output.json() && end.cause().isPresent()) {
-                output.print(Json.event(event), "");
-            }
-            closed.complete(end);
-            return;
-        }
-        if (output.json()) {
-            output.print(Json.event(event), "");
-        } else {
-            printText(output, event);
-        }
-        boolean enough = event instanceof Message && ++printed >= count;
-        if (enough || event instanceof CaughtUp && untilCaughtUp) {
-            // From here on nothing more is handed out, so that the resume token is that of the last one printed.
+        try {
+            print(output, event);
+        } catch (OutputException failed) {
+            closed.completeExceptionally(failed);
             subscribed.join().close();
         }
     }
 
-    private static void printText(Output output, SubscriptionEvent event) {
-        if (event instanceof Message message) {
-            output.line(
-                    message.serial() + (message.ephemeral() ? "~ " : "  ") + message.time() + "  " + message.text());
-        } else if (event instanceof Gap gap) {
-            output.line("-- gap: serials " + gap.firstSerial() + " to " + gap.lastSerial() + " (" + gap.cause() + ")");
-        } else if (event instanceof CaughtUp caughtUp) {
-            output.line("-- caught up at serial " + caughtUp.position().serial());
+    private void print(Output output, SubscriptionEvent event) {
+        if (event instanceof Closed end) {
+            if (end.cause().isPresent()) {
+                format.print(output, event);
+            }
+            closed.complete(end);
+            return;
+        }
+        // Set before the last write, so that a reader that leaves right after it is not a failure.
+        finished |= event instanceof Message && ++printed >= count || event instanceof CaughtUp && untilCaughtUp;
+        format.print(output, event);
+        if (finished) {
+            // From here on nothing more is handed out, so that the resume token is that of the last one printed.
+            subscribed.join().close();
         }
     }
 }

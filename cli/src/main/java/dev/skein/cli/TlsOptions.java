@@ -8,21 +8,21 @@ import picocli.CommandLine.Option;
 /** Options about the protection of connections. */
 final class TlsOptions {
 
-    @Option(names = "--tls", description = "Use TLS, and believe the authorities that Java believes.")
+    @Option(names = "--tls", description = "Use TLS with Java's default trust store.")
     private boolean systemTrust;
 
     @Option(
-            names = "--tls-trust",
+            names = {"--tls-trust", "--tls-ca"},
             paramLabel = "FILE",
             defaultValue = "${env:SKEIN_TLS_TRUST:-}",
-            description = "Use TLS, and believe the authorities in this PEM file. Default: SKEIN_TLS_TRUST.")
+            description = "Use TLS and trust the CA certificates in this PEM file. Default: SKEIN_TLS_TRUST.")
     private String trust = "";
 
     @Option(
             names = "--tls-certificate",
             paramLabel = "FILE",
             defaultValue = "${env:SKEIN_TLS_CERTIFICATE:-}",
-            description = "This client's own certificate, PEM. Default: SKEIN_TLS_CERTIFICATE.")
+            description = "Client certificate, PEM. Default: SKEIN_TLS_CERTIFICATE.")
     private String certificate = "";
 
     @Option(
@@ -39,6 +39,6 @@ final class TlsOptions {
     }
 
     private static Optional<Path> file(String text) {
-        return text.isBlank() ? Optional.empty() : Optional.of(Path.of(text));
+        return text.isBlank() ? Optional.empty() : Optional.of(Arguments.path(text.strip()));
     }
 }

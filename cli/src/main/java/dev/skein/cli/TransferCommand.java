@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Hands a shard's leadership to a node. */
-@Command(name = "transfer", description = "Hands a shard's leadership to a node.")
+@Command(name = "transfer", description = "Transfers a shard's leadership to a node.")
 final class TransferCommand implements Callable<Integer> {
 
     @Mixin
@@ -28,7 +28,7 @@ final class TransferCommand implements Callable<Integer> {
             cluster.output()
                     .print(
                             Json.of("namespace", target.namespace(), "shard", target.number(), "node", node),
-                            shard + ": asked to hand its leadership to " + node);
+                            shard + ": requested a leadership transfer to " + node);
         }
         return 0;
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,9 @@ import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ChatFileTest {
 
@@ -77,8 +81,27 @@ class ChatFileTest {
     @Test
     void refusesALineWithoutEnd() throws Exception {
         try (ChatFile file = plain("1\tr\ts\t" + "x".repeat(2 << 20) + "\n2\tr\ts\tx\n")) {
-            assertFails(file, 1, "line", "line 1, line: 2097158 bytes (expected: at most 1048576)");
+            assertFails(file, 1, "line", "line 1, line: too long (expected: at most 1MiB)");
             assertEquals(2, file.next().orElseThrow().line());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+    void aFileAsEditorsSaveItReadsLikeACleanOne(Charset charset) throws Exception {
+        String content = "\ufeffTS_MS\tChannel\tSender\tText\r\n\r\n 12 \t lobby \t Jörg \thi 😀\t\r\n \r\n";
+        try (ChatFile file = ChatFile.open(Files.writeString(directory.resolve("chat.tsv"), content, charset))) {
+            assertEquals(Optional.of(new ChatMessage(3, 12, "lobby", "Jörg", "hi 😀")), file.next());
+            assertEquals(Optional.empty(), file.next());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"',', commas", ";, semicolons", "|, vertical bars", "' ', spaces"})
+    void namesAnotherSeparator(String separator, String name) throws Exception {
+        try (ChatFile file = plain(String.join(separator, "1", "lobby", "ann", "well, hello"))) {
+            String expected = " (expected: ts_ms, channel, sender and text, separated by tabs)";
+            assertFails(file, 1, "line", "line 1, line: fields separated by " + name + expected);
         }
     }
 

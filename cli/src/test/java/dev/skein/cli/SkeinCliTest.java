@@ -1,12 +1,17 @@
 package dev.skein.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
@@ -90,7 +95,7 @@ class SkeinCliTest {
     @Test
     void namesABadDuration() {
         assertEquals(2, run("publish", "room", "text", "--timeout", "soon"));
-        assertTrue(err.toString().contains("--timeout: soon (expected: a duration like"), err::toString);
+        assertTrue(err.toString().contains("--timeout: soon (expected: a duration such as"), err::toString);
     }
 
     @Test
@@ -112,6 +117,51 @@ class SkeinCliTest {
         assertTrue(err.toString().contains("not subscribed within 2500 ms; 127.0.0.1:1: "), err::toString);
         assertEquals(1, run("publish", "room", "text", "--endpoints", "127.0.0.1:1", "--timeout", "2500ms"));
         assertTrue(err.toString().contains("no session: 127.0.0.1:1: "), err::toString);
+    }
+
+    @Test
+    void helpHasAShortFlagAndRealParameterNames() {
+        assertHelp(SkeinCli.commandLine());
+        assertFalse(out.toString().matches("(?s).*<arg\\d+>.*"), out::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--endpoints nowhere status",
+                "--json --endpoints=nowhere --timeout 1s publish status text",
+                "--endpoints nowhere namespaces --json list",
+                "namespaces --endpoints nowhere create chat --retention-bytes 1GiB --edge-delta never"
+            })
+    void connectionOptionsMayComeFirst(String arguments) {
+        assertEquals(2, run(arguments.split(" ")));
+        assertTrue(err.toString().startsWith("skein: endpoints: nowhere"), err::toString);
+    }
+
+    @Test
+    void aTextThatStartsLikeTheHelpFlagIsNotSwallowed() {
+        assertEquals(2, run("publish", "room", "-hello"));
+    }
+
+    @Test
+    void errorsEscapeWhatTheyQuote() {
+        assertEquals(2, run("transfer", "a\u001b[2J", "us-a"));
+        assertEquals(2, run("\u001b[2J"));
+        assertFalse(err.toString().contains("\u001b[2J"), err::toString);
+    }
+
+    @Test
+    void aReplayWithoutAValidLineFailsAndNamesTheSeparator(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("chat.csv"), "1,lobby,ann,hello there\n2,lobby,bob,hi\n");
+
+        assertEquals(1, run("replay", file.toString(), "--endpoints", "127.0.0.1:1"));
+        assertTrue(err.toString().contains("no valid line; line 1, line: fields separated by commas"), err::toString);
+    }
+
+    private void assertHelp(CommandLine command) {
+        String name = command.getCommandSpec().qualifiedName();
+        assertEquals(0, run((name + " -h").substring("skein ".length()).split(" ")), name);
+        command.getSubcommands().values().forEach(this::assertHelp);
     }
 
     @Test

@@ -1,5 +1,8 @@
 package dev.skein.core.text;
 
+import java.io.BufferedInputStream;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -7,10 +10,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** Reads small files as editors save them. Every failure has a message of the form {@code file: cause}. */
@@ -18,19 +18,17 @@ public final class TextFiles {
 
     private TextFiles() {}
 
-    /** Opens a file, pipe or device. */
+    /** Opens a file, pipe or device. The stream supports {@code mark}. */
     public static InputStream open(Path file) throws IOException {
         if (Files.isDirectory(file)) {
             throw new IOException(file + ": is a directory (expected: a file)");
         }
         try {
-            return Files.newInputStream(file);
-        } catch (NoSuchFileException missing) {
-            throw new IOException(file + ": no such file", missing);
-        } catch (AccessDeniedException denied) {
-            throw new IOException(file + ": permission denied", denied);
-        } catch (FileSystemException other) {
-            throw new IOException(file + ": cannot be read: " + other.getReason(), other);
+            // Files.newInputStream seeks, which fails on a pipe.
+            return new BufferedInputStream(new FileInputStream(file.toFile()));
+        } catch (FileNotFoundException refused) {
+            String cause = Files.notExists(file) ? "no such file" : "cannot be read: " + refused.getMessage();
+            throw new IOException(file + ": " + cause, refused);
         }
     }
 
