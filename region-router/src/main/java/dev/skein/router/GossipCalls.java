@@ -78,7 +78,11 @@ final class GossipCalls {
         if (reason != null && (!refusalLogged || now - refusalLoggedNanos >= LOG_NANOS)) {
             refusalLogged = true;
             refusalLoggedNanos = now;
-            log.warn("{} refuses to gossip: {} {}", exchange.address(), Errors.shortName(reason), error.getText());
+            log.warn(
+                    "Node {} rejected a gossip exchange: {}: {}",
+                    exchange.address(),
+                    Errors.shortName(reason),
+                    error.getText());
         } else {
             log.debug("no gossip with {}: {}", exchange.address(), cause.getMessage());
         }

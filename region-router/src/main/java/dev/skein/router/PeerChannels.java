@@ -3,12 +3,10 @@ package dev.skein.router;
 import dev.skein.core.Limits;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -18,8 +16,6 @@ final class PeerChannels implements AutoCloseable {
 
     /** Channels kept. Reached: the one unused for longest is closed. */
     private static final int CHANNELS_MAX = 1_024;
-
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private final EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Map<String, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true) {
@@ -44,14 +40,13 @@ final class PeerChannels implements AutoCloseable {
     }
 
     private ManagedChannel open(String address) {
-        return NettyChannelBuilder.forTarget(address)
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address)
                 .usePlaintext()
                 // Callbacks only post to the router's thread.
                 .directExecutor()
                 .eventLoopGroup(eventLoop)
                 .channelType(NioSocketChannel.class)
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
-                .maxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX)
-                .build();
+                .maxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX);
+        return ReconnectingChannel.build(builder, eventLoop);
     }
 }

@@ -1,6 +1,7 @@
 package dev.skein.server;
 
 import dev.skein.core.Limits;
+import dev.skein.router.ReconnectingChannel;
 import dev.skein.server.tls.NodeTransport;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -38,6 +39,6 @@ final class ChannelFactory implements Function<String, ManagedChannel> {
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .disableRetry();
         transport.protect(builder);
-        return builder.build();
+        return ReconnectingChannel.build(builder, loops.peers());
     }
 }

@@ -11,16 +11,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Picks whom to talk to: random peers nearby, random peers in other random regions, now and then somebody believed lost, so
+ * Picks whom to talk to: random peers nearby, random peers in other random regions, each round somebody believed lost, so
  * that two halves of a healed partition find each other, and seeds while nobody is known.
  */
 final class PeerChooser {
 
     /** A peer; the node's name is empty for a seed. */
     record Peer(String address, String node, boolean sameRegion) {}
-
-    /** Inter-region rounds with an attempt at somebody lost: one in this many. */
-    private static final int REVIVAL_EVERY = 4;
 
     private static final int SEEDS_A_ROUND = 2;
 
@@ -72,9 +69,7 @@ final class PeerChooser {
         for (List<Peer> region : pick(new ArrayList<>(byRegion.values()), regions)) {
             far.addAll(pick(region, 1));
         }
-        if (random.nextInt(REVIVAL_EVERY) == 0) {
-            far.addAll(pick(lost(), 1));
-        }
+        far.addAll(pick(lost(), 1));
         return far;
     }
 
