@@ -43,10 +43,15 @@ final class StartResolver {
                 confirmedHead(shard, channel).thenApply(extent -> at(extent, extent.lastSerial() + 1));
             case LAST -> confirmedHead(shard, channel).thenApply(extent -> at(extent, lastN(extent, start.getLast())));
             case SERIAL -> atSerial(shard, channel, start.getSerial());
-            case SINCE_MS -> since(shard, channel, start.getSinceMs());
+            case SINCE_MS -> since(shard, channel, sinceMillis(start));
             case POSITION -> after(shard, channel, start.getPosition());
             case RESUME_TOKEN -> resume(shard, channel, start.getResumeToken());
         };
+    }
+
+    /** The time before which no message is wanted; 0 if the start names none. The field is unsigned on the wire. */
+    static long sinceMillis(Start start) {
+        return start.getSinceMs() < 0 ? Long.MAX_VALUE : start.getSinceMs();
     }
 
     private CompletableFuture<StartPoint> atSerial(ShardId shard, String channel, long serial) {
@@ -60,7 +65,7 @@ final class StartResolver {
     }
 
     private CompletableFuture<StartPoint> since(ShardId shard, String channel, long sinceMillis) {
-        ChannelQuery first = new ChannelQuery(channel, 1, false, 1, 1, OptionalLong.of(Math.max(0, sinceMillis)));
+        ChannelQuery first = new ChannelQuery(channel, 1, false, 1, 1, OptionalLong.of(sinceMillis));
         return reads.page(shard, first, true).thenApply(page -> at(page.extent(), firstSerial(page)));
     }
 

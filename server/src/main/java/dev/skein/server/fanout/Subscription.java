@@ -54,6 +54,12 @@ public final class Subscription {
     private long caughtUpAt;
     private boolean caughtUp;
 
+    /** Messages older than this are skipped; 0 once a newer one was seen, because log time never decreases. */
+    private long sinceMillis;
+
+    /** How many serials just below {@code next} were skipped for their time without a gap having been sent yet. */
+    private long skippedEarly;
+
     /** The slot of the ring wanted next; {@link TailRing#NOT_COVERED} while reading from the store. */
     private long slot = TailRing.NOT_COVERED;
 
@@ -133,6 +139,7 @@ public final class Subscription {
 
     void start(Start start) {
         attachSlot = tail.ring().endSlot();
+        sinceMillis = StartResolver.sinceMillis(start);
         if (start.hasPosition()) {
             seen = start.getPosition();
             StartPoint known = tail.ring().after(seen);
@@ -295,7 +302,8 @@ public final class Subscription {
         }
     }
 
-    private void deliver(List<TailMessage> messages) {
+    private void deliver(List<TailMessage> read) {
+        List<TailMessage> messages = sinceMillis == 0 ? read : skipEarly(read);
         List<TailMessage> fresh = new ArrayList<>(messages.size());
         long expected = next;
         for (TailMessage each : messages) {
@@ -308,12 +316,38 @@ public final class Subscription {
             }
         }
         if (!fresh.isEmpty()) {
+            reportSkipped();
+            sinceMillis = 0;
             demand -= fresh.size();
             next = expected;
             outlet.messages(this, epoch, fresh);
             parts.metrics.delivered(fresh.size());
         }
         tellCaughtUp();
+    }
+
+    /** Moves past the leading messages from before the start time, and returns the others. */
+    private List<TailMessage> skipEarly(List<TailMessage> messages) {
+        int early = 0;
+        for (TailMessage each : messages) {
+            if (each.timeMillis() >= sinceMillis || each.serial() > next) {
+                break;
+            }
+            if (!each.ephemeral() && each.serial() == next) {
+                next++;
+                skippedEarly++;
+            }
+            early++;
+        }
+        return messages.subList(early, messages.size());
+    }
+
+    /** One gap for all skipped messages, sent only when the client needs it to follow the next event. */
+    private void reportSkipped() {
+        if (skippedEarly > 0) {
+            outlet.gap(this, epoch, next - skippedEarly, next - 1, GapCause.GAP_CAUSE_BEFORE_START);
+            skippedEarly = 0;
+        }
     }
 
     private void skip(HistoryGap gap) {
@@ -324,6 +358,7 @@ public final class Subscription {
         if (last < next || first > next) {
             return;
         }
+        reportSkipped();
         if (cause == GapCause.GAP_CAUSE_RETENTION && tail.ring().wereUnused(next, last)) {
             outlet.unused(this, epoch, next, last);
         } else {
@@ -347,6 +382,7 @@ public final class Subscription {
         if (broken) {
             outlet.gap(this, epoch, 0, 0, GapCause.GAP_CAUSE_NEW_EPOCH);
             next = 1;
+            skippedEarly = 0;
             slot = TailRing.NOT_COVERED;
         }
         return !broken;
@@ -355,6 +391,7 @@ public final class Subscription {
     private void tellCaughtUp() {
         if (!caughtUp && next > caughtUpAt) {
             caughtUp = true;
+            reportSkipped();
             outlet.caughtUp(this, epoch, next - 1);
         }
     }
@@ -362,7 +399,7 @@ public final class Subscription {
     static Error tooManyChannels(int channels) {
         return Errors.of(
                 Reason.REASON_OVERLOADED,
-                Checks.text("channels followed by the node", channels, "fewer; try another node"));
+                Checks.text("channels with subscribers on this node", channels, "fewer; try another node"));
     }
 
     private enum Phase {

@@ -1,6 +1,7 @@
 package dev.skein.server.session;
 
 import dev.skein.proto.client.v1.MessagingGrpc;
+import dev.skein.proto.client.v1.SubscribeRequest;
 import dev.skein.server.access.Caller;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
@@ -9,6 +10,8 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The Messaging service. Bound by hand for one reason: frames of a session are read and written as bytes and not as decoded
@@ -19,6 +22,11 @@ final class MessagingCalls implements BindableService {
     private static final MethodDescriptor<Inbound, FrameBytes> SESSION = MessagingGrpc.getSessionMethod().toBuilder(
                     InboundMarshaller.INSTANCE, FrameMarshaller.INSTANCE)
             .build();
+
+    private static final MethodDescriptor<SubscribeRequest, FrameBytes> SUBSCRIBE =
+            MessagingGrpc.getSubscribeMethod().toBuilder(
+                            MessagingGrpc.getSubscribeMethod().getRequestMarshaller(), FrameMarshaller.INSTANCE)
+                    .build();
 
     private final Sessions sessions;
     private final UnaryCalls unary;
@@ -34,6 +42,7 @@ final class MessagingCalls implements BindableService {
         ServiceDescriptor descriptor = ServiceDescriptor.newBuilder(generated.getName())
                 .setSchemaDescriptor(generated.getSchemaDescriptor())
                 .addMethod(SESSION)
+                .addMethod(SUBSCRIBE)
                 .addMethod(MessagingGrpc.getPublishMethod())
                 .addMethod(MessagingGrpc.getHistoryMethod())
                 .addMethod(MessagingGrpc.getDescribeNamespaceMethod())
@@ -41,6 +50,7 @@ final class MessagingCalls implements BindableService {
                 .build();
         return ServerServiceDefinition.builder(descriptor)
                 .addMethod(SESSION, ServerCalls.asyncBidiStreamingCall(this::session))
+                .addMethod(SUBSCRIBE, ServerCalls.asyncServerStreamingCall(this::subscribe))
                 .addMethod(MessagingGrpc.getPublishMethod(), ServerCalls.asyncUnaryCall(unary::publish))
                 .addMethod(MessagingGrpc.getHistoryMethod(), ServerCalls.asyncUnaryCall(unary::history))
                 .addMethod(
@@ -56,7 +66,19 @@ final class MessagingCalls implements BindableService {
         SessionInlet inlet = new SessionInlet();
         out.setOnCancelHandler(inlet::gone);
         out.setOnReadyHandler(inlet::ready);
-        sessions.open(new StreamTransport(out), Caller.ofCall()).ifPresent(inlet::attach);
+        sessions.open(new StreamTransport(out), Caller.ofCall(), Session::new).ifPresent(inlet::attach);
         return inlet;
+    }
+
+    /** gRPC runs the handlers only after this method has returned, so none of their events is missed. */
+    private void subscribe(SubscribeRequest request, StreamObserver<FrameBytes> observer) {
+        ServerCallStreamObserver<FrameBytes> out = (ServerCallStreamObserver<FrameBytes>) observer;
+        AtomicReference<Optional<SubscribeStream>> opened = new AtomicReference<>(Optional.empty());
+        out.setOnCancelHandler(
+                () -> opened.get().ifPresent(stream -> stream.loop().execute(stream::gone)));
+        out.setOnReadyHandler(
+                () -> opened.get().ifPresent(stream -> stream.loop().execute(stream::ready)));
+        opened.set(sessions.open(
+                new StreamTransport(out), Caller.ofCall(), admission -> new SubscribeStream(admission, request)));
     }
 }

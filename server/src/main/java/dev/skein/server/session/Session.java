@@ -10,6 +10,7 @@ import dev.skein.proto.client.v1.Receipts;
 import dev.skein.proto.client.v1.Refresh;
 import dev.skein.proto.client.v1.Refreshed;
 import dev.skein.proto.client.v1.ServerFrame;
+import dev.skein.proto.client.v1.SubscriptionClosed;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Frames are let in a few at a time as they are handled. When the client takes nothing and answers pile up, no more are let
  * in, so that a client that only talks can't fill the memory.
  */
-final class Session {
+final class Session implements ClientStream {
 
     /** Frames let in ahead of being handled. */
     static final int FRAMES_AHEAD = 64;
@@ -68,12 +69,12 @@ final class Session {
     private long lastSentNanos;
     private long lastReadyNanos;
 
-    Session(int number, Sessions.Parts parts, Loop loop, StreamTransport transport, @Nullable Caller caller) {
-        this.number = number;
-        this.parts = parts;
-        this.loop = loop;
-        this.transport = transport;
-        this.caller = caller;
+    Session(Sessions.Admission admission) {
+        number = admission.number();
+        parts = admission.parts();
+        loop = admission.loop();
+        transport = admission.transport();
+        caller = admission.caller();
         publisher = new Publisher(parts.publishing(), loop);
         subscriptions =
                 new SessionSubscriptions(parts, this, caller, parts.fanout().pump(loop, transport::isReady));
@@ -90,19 +91,23 @@ final class Session {
         return number;
     }
 
-    Loop loop() {
+    @Override
+    public Loop loop() {
         return loop;
     }
 
-    int subscriptionCount() {
+    @Override
+    public int subscriptionCount() {
         return subscriptions.count();
     }
 
-    long openedNanos() {
+    @Override
+    public long openedNanos() {
         return openedNanos;
     }
 
-    void begin() {
+    @Override
+    public void begin() {
         transport.request(FRAMES_AHEAD);
     }
 
@@ -129,12 +134,14 @@ final class Session {
     }
 
     /** The stream is gone. */
-    void gone() {
+    @Override
+    public void gone() {
         end();
     }
 
     /** The transport takes more. */
-    void ready() {
+    @Override
+    public void ready() {
         if (ended || !transport.isReady()) {
             return;
         }
@@ -154,7 +161,8 @@ final class Session {
      *
      * @param late the process stood still before this sweep; what the client sent meanwhile may not have been looked at
      */
-    void tick(boolean late) {
+    @Override
+    public void tick(boolean late) {
         if (ended) {
             return;
         }
@@ -177,7 +185,7 @@ final class Session {
                 && now - lastHeardNanos > parts.limits().silenceNanosMax()) {
             fail(Errors.of(Reason.REASON_HEARTBEAT_TIMEOUT, silenceText(now)));
         } else if (now - lastReadyNanos > parts.limits().stallNanosMax()) {
-            fail(Errors.of(Reason.REASON_SLOW_CONSUMER, stallText(now)));
+            fail(parts.limits().slowConsumer(now - lastReadyNanos));
         } else if (hello != null
                 && ready
                 && now - lastSentNanos >= parts.limits().heartbeatNanos()) {
@@ -186,7 +194,8 @@ final class Session {
     }
 
     /** Asks the client to move, and ends the stream when it hasn't. One that hasn't been welcomed yet is refused instead. */
-    void goAway(Error reason, long slotMillis, long deadlineMillis, List<String> endpoints) {
+    @Override
+    public void goAway(Error reason, long slotMillis, long deadlineMillis, List<String> endpoints) {
         if (ended || hello == null) {
             fail(reason);
             return;
@@ -201,7 +210,8 @@ final class Session {
     }
 
     /** Ends the session with a refusal. */
-    void fail(Error error) {
+    @Override
+    public void fail(Error error) {
         if (!ended) {
             parts.publishing().metrics().rejected(error.getReason());
             end();
@@ -209,7 +219,8 @@ final class Session {
         }
     }
 
-    void send(FrameBytes frame) {
+    @Override
+    public void send(FrameBytes frame) {
         if (!ended) {
             lastSentNanos = parts.time().nanoTime();
             transport.send(frame);
@@ -356,8 +367,13 @@ final class Session {
         send(frame);
     }
 
-    void send(ServerFrame.Builder frame) {
-        send(FrameBytes.of(frame.build()));
+    @Override
+    public void subscriptionClosed(int id, @Nullable Error error) {
+        SubscriptionClosed.Builder closed = SubscriptionClosed.newBuilder().setSubscriptionId(id);
+        if (error != null) {
+            closed.setError(error);
+        }
+        answer(ServerFrame.newBuilder().setSubscriptionClosed(closed));
     }
 
     private boolean wantsToSend() {
@@ -376,15 +392,9 @@ final class Session {
 
     private String silenceText(long now) {
         return Checks.text(
-                "silence ms",
+                "ms since the client's last frame",
                 TimeUnit.NANOSECONDS.toMillis(now - lastHeardNanos),
-                "a frame every " + TimeUnit.NANOSECONDS.toMillis(parts.limits().heartbeatNanos()) + " ms");
-    }
-
-    private String stallText(long now) {
-        return Checks.text(
-                "ms without taking anything",
-                TimeUnit.NANOSECONDS.toMillis(now - lastReadyNanos),
-                "at most " + TimeUnit.NANOSECONDS.toMillis(parts.limits().stallNanosMax()));
+                "a frame every " + TimeUnit.NANOSECONDS.toMillis(parts.limits().heartbeatNanos())
+                        + " ms; send Ping, or use the Subscribe RPC");
     }
 }

@@ -1,6 +1,10 @@
 package dev.skein.server.session;
 
+import dev.skein.core.Checks;
 import dev.skein.core.Limits;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.wire.Errors;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -28,5 +32,15 @@ public record SessionLimits(
 
     long stallNanosMax() {
         return TimeUnit.MILLISECONDS.toNanos(stallMillisMax);
+    }
+
+    /** The error that ends a stream whose client has not read for this long. */
+    Error slowConsumer(long stalledNanos) {
+        return Errors.of(
+                Reason.REASON_SLOW_CONSUMER,
+                Checks.text(
+                        "ms since the client last read",
+                        TimeUnit.NANOSECONDS.toMillis(stalledNanos),
+                        "at most " + stallMillisMax + "; resume from the last position"));
     }
 }

@@ -10,7 +10,6 @@ import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.proto.client.v1.Subscribe;
 import dev.skein.proto.client.v1.Subscribed;
-import dev.skein.proto.client.v1.SubscriptionClosed;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.TailMessage;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionSubscriptions implements Outlet {
 
     private final Sessions.Parts parts;
-    private final Session session;
+    private final ClientStream session;
 
     /** Null: access isn't controlled. */
     private final @Nullable Caller caller;
@@ -39,7 +38,7 @@ final class SessionSubscriptions implements Outlet {
     private final StartPace starts;
     private final Map<Integer, Subscription> open = new HashMap<>();
 
-    SessionSubscriptions(Sessions.Parts parts, Session session, @Nullable Caller caller, Pump pump) {
+    SessionSubscriptions(Sessions.Parts parts, ClientStream session, @Nullable Caller caller, Pump pump) {
         this.parts = parts;
         this.session = session;
         this.caller = caller;
@@ -65,7 +64,9 @@ final class SessionSubscriptions implements Outlet {
     void subscribe(Subscribe subscribe) {
         int id = subscribe.getSubscriptionId();
         if (open.containsKey(id)) {
-            session.violation("subscribe.subscription_id", Integer.toUnsignedString(id), "one that isn't open");
+            session.fail(Errors.of(
+                    Reason.REASON_PROTOCOL_VIOLATION,
+                    Checks.text("subscribe.subscription_id", Integer.toUnsignedString(id), "one that isn't open")));
             return;
         }
         Error refused = refusal(subscribe.getChannel());
@@ -89,7 +90,8 @@ final class SessionSubscriptions implements Outlet {
                     Reason.REASON_TOO_MANY_SUBSCRIPTIONS, Checks.text("subscriptions", open.size() + 1, expected));
         }
         if (!starts.take(parts.time().nanoTime())) {
-            return Errors.of(Reason.REASON_OVERLOADED, "subscriptions begun: too many in this time");
+            return Errors.of(
+                    Reason.REASON_OVERLOADED, "the session starts subscriptions too quickly; retry after a pause");
         }
         return denial(channel);
     }
@@ -111,7 +113,7 @@ final class SessionSubscriptions implements Outlet {
         if (subscription != null) {
             pump.forget(subscription);
             subscription.close();
-            closed(id, null);
+            session.subscriptionClosed(id, null);
         }
     }
 
@@ -135,15 +137,7 @@ final class SessionSubscriptions implements Outlet {
 
     private void refuse(int id, Error error) {
         parts.publishing().metrics().rejected(error.getReason());
-        closed(id, error);
-    }
-
-    private void closed(int id, @Nullable Error error) {
-        SubscriptionClosed.Builder closed = SubscriptionClosed.newBuilder().setSubscriptionId(id);
-        if (error != null) {
-            closed.setError(error);
-        }
-        session.answer(ServerFrame.newBuilder().setSubscriptionClosed(closed));
+        session.subscriptionClosed(id, error);
     }
 
     // ---- what the service says
@@ -194,6 +188,6 @@ final class SessionSubscriptions implements Outlet {
     public void ended(Subscription subscription, @Nullable Error error) {
         open.remove(subscription.id());
         pump.forget(subscription);
-        closed(subscription.id(), error);
+        session.subscriptionClosed(subscription.id(), error);
     }
 }

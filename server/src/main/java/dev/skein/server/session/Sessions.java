@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -42,11 +43,11 @@ public final class Sessions {
     private final Parts parts;
     private final Loops loops;
     private final RandomGenerator random;
-    private final Set<Session> open = ConcurrentHashMap.newKeySet();
+    private final Set<ClientStream> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger opened = new AtomicInteger();
 
     /** Those that have been told to go. */
-    private final Set<Session> told = ConcurrentHashMap.newKeySet();
+    private final Set<ClientStream> told = ConcurrentHashMap.newKeySet();
 
     private volatile List<String> elsewhere = List.of();
 
@@ -77,7 +78,7 @@ public final class Sessions {
 
     /** Subscriptions open now; approximate. */
     public int subscriptions() {
-        return open.stream().mapToInt(Session::subscriptionCount).sum();
+        return open.stream().mapToInt(ClientStream::subscriptionCount).sum();
     }
 
     /**
@@ -89,7 +90,7 @@ public final class Sessions {
     public void drain(Duration spread, List<String> endpoints) {
         draining = true;
         Error reason = drainingError();
-        for (Session session : open) {
+        for (ClientStream session : open) {
             long slot = random.nextLong(Math.max(1, spread.toMillis()));
             told.add(session);
             session.loop().execute(() -> session.goAway(reason, slot, slot + MOVE_MILLIS, endpoints));
@@ -122,7 +123,7 @@ public final class Sessions {
         return (int) staying(parts.time().nanoTime(), age).count();
     }
 
-    private Stream<Session> staying(long now, Duration age) {
+    private Stream<ClientStream> staying(long now, Duration age) {
         return open.stream()
                 .filter(session -> now - session.openedNanos() >= age.toNanos())
                 .filter(session -> !told.contains(session));
@@ -137,10 +138,10 @@ public final class Sessions {
      * @param routes for each session that goes, the client addresses to try first; fewer go when there aren't so many
      */
     public void shed(Error reason, Duration age, Duration spread, List<List<String>> routes) {
-        List<Session> going =
+        List<ClientStream> going =
                 staying(parts.time().nanoTime(), age).limit(routes.size()).toList();
         for (int i = 0; i < going.size(); i++) {
-            Session session = going.get(i);
+            ClientStream session = going.get(i);
             List<String> endpoints = routes.get(i);
             long slot = (long) ((i + random.nextDouble()) * spread.toMillis() / going.size());
             told.add(session);
@@ -157,8 +158,10 @@ public final class Sessions {
      * A new stream; empty when it was refused.
      *
      * @param caller whose it is; null: access isn't controlled
+     * @param kind creates the stream once it is admitted
      */
-    Optional<Session> open(StreamTransport transport, @Nullable Caller caller) {
+    <S extends ClientStream> Optional<S> open(
+            StreamTransport transport, @Nullable Caller caller, Function<Admission, S> kind) {
         Optional<Error> refusal = refusal().or(() -> Optional.ofNullable(caller).map(Caller::openStream));
         if (refusal.isPresent()) {
             parts.publishing().metrics().rejected(refusal.get().getReason());
@@ -166,14 +169,14 @@ public final class Sessions {
             return Optional.empty();
         }
         int number = opened.incrementAndGet();
-        Session session = new Session(number, parts, loops.here(number), transport, caller);
+        S session = kind.apply(new Admission(number, parts, loops.here(number), transport, caller));
         open.add(session);
         session.loop().execute(() -> begin(session));
         return Optional.of(session);
     }
 
     /** A drain that began meanwhile may have missed it. */
-    private void begin(Session session) {
+    private void begin(ClientStream session) {
         session.begin();
         if (draining) {
             told.add(session);
@@ -201,7 +204,11 @@ public final class Sessions {
     }
 
     private Error withRoute(Error refusal) {
-        List<String> endpoints = elsewhere;
+        return withEndpoints(refusal, elsewhere);
+    }
+
+    /** The refusal with the client addresses to try instead. */
+    static Error withEndpoints(Error refusal, List<String> endpoints) {
         return endpoints.isEmpty()
                 ? refusal
                 : refusal.toBuilder()
@@ -210,7 +217,8 @@ public final class Sessions {
     }
 
     private Error drainingError() {
-        return Errors.of(Reason.REASON_DRAINING, "node " + parts.self().node() + " takes no sessions");
+        return Errors.of(
+                Reason.REASON_DRAINING, "node " + parts.self().node() + " is draining; connect to another node");
     }
 
     private void sweepLater(Loop loop) {
@@ -225,14 +233,17 @@ public final class Sessions {
     }
 
     /** One that can't be looked after any more must not keep the others from it. */
-    private static void tick(Session session, boolean late) {
+    private static void tick(ClientStream session, boolean late) {
         try {
             session.tick(late);
         } catch (RuntimeException | java.lang.Error failure) {
-            log.warn("a session failed and has ended", failure);
+            log.warn("Closed a client session after an unexpected error", failure);
             session.gone();
         }
     }
+
+    /** An admitted stream; the caller is null if access isn't controlled. */
+    record Admission(int number, Parts parts, Loop loop, StreamTransport transport, @Nullable Caller caller) {}
 
     /** What every session needs. */
     record Parts(
@@ -241,13 +252,13 @@ public final class Sessions {
             Fanout fanout,
             TimeSource time,
             SessionLimits limits,
-            Set<Session> open) {
+            Set<ClientStream> open) {
 
         String clusterId() {
             return self.clusterId();
         }
 
-        void ended(Session session) {
+        void ended(ClientStream session) {
             open.remove(session);
         }
 

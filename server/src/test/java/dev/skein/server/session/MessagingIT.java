@@ -315,6 +315,28 @@ class MessagingIT {
     }
 
     @Test
+    void skipsWhatIsPublishedBeforeAStartTimeInTheFuture() {
+        try (var cluster = LoopbackCluster.start(2, 1)) {
+            ScriptedClient client = cluster.connect(1);
+            client.publishAll(1, 1);
+            client.subscribe(1, Start.newBuilder().setSinceMs(client.receipt(1).getTimeMs() + 3_600_000), 1);
+            client.subscribe(2, Start.newBuilder().setSinceMs(-1), 100);
+            subscribed(client, 1);
+            subscribed(client, 2);
+            client.publishAll(2, 3);
+            client.publish(ScriptedClient.plain(100, "early", section -> section.setEphemeral(true)));
+            client.receipts(100);
+            cluster.shard().passTime(3_600_000);
+            client.publishAll(5, 1);
+            assertEquals(List.of(5L), serials(client.messages(1, 1)));
+            var gap = client.await("gap", ServerFrame::hasGap, ServerFrame::getGap);
+            assertEquals(GapCause.GAP_CAUSE_BEFORE_START, gap.getCause());
+            assertEquals(List.of(2L, 4L), List.of(gap.getFirstSerial(), gap.getLastSerial()));
+            assertEquals(List.of(), client.messages(2));
+        }
+    }
+
+    @Test
     void resumesAfterThePositionAndAfterTheToken() {
         try (var cluster = LoopbackCluster.start(2, 1)) {
             ScriptedClient client = cluster.connect(1);

@@ -277,7 +277,7 @@ class BadClientSystemTest {
         stuck.takeAgain();
 
         Error end = stuck.end().orElseThrow(() -> new AssertionError(stuck.status()));
-        assertError(end, Reason.SLOW_CONSUMER, "ms without taking anything: ");
+        assertError(end, Reason.SLOW_CONSUMER, "ms since the client last read: ");
         assertTrue(end.getText().endsWith(" (expected: at most 30000)"), end.getText());
     }
 
