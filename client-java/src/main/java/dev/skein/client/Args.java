@@ -12,7 +12,7 @@ final class Args {
     static final int HEADER_KEY_BYTES_MAX = 128;
     static final int MESSAGES_PER_PUBLISH_MAX = 1_000;
 
-    private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
+    static final Duration TIMEOUT_MAX = Duration.ofHours(1);
     private static final Pattern ENDPOINT = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[A-Za-z0-9.-]+):([0-9]{1,5})");
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_-]{0,63}");
 

@@ -34,6 +34,11 @@ public final class BlockingClient {
         return await(client.publish(channel, messages, options));
     }
 
+    /** Waits until every earlier publish of the client has succeeded or failed. */
+    public void flush() {
+        await(client.flush());
+    }
+
     /** Reads a page of a channel's history. */
     public HistoryPage history(HistoryQuery query) {
         return await(client.history(query));
@@ -66,7 +71,9 @@ public final class BlockingClient {
             if (failed.getCause() instanceof SkeinException known) {
                 throw known.rethrown();
             }
-            throw new SkeinException(Reason.INTERNAL, String.valueOf(failed.getCause()), true);
+            SkeinException unexpected = new SkeinException(Reason.INTERNAL, String.valueOf(failed.getCause()), true);
+            unexpected.initCause(failed.getCause());
+            throw unexpected;
         }
     }
 }

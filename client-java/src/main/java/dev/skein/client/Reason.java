@@ -86,7 +86,7 @@ public enum Reason {
     TOO_MANY_MEMBERS,
     /** The namespace has no presence. */
     PRESENCE_OFF,
-    /** A defect in the server. */
+    /** A defect in the server, or in this client; in that case the exception's cause is the unexpected error. */
     INTERNAL,
     /** No node could be reached. */
     UNAVAILABLE,

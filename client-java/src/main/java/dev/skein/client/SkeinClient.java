@@ -43,6 +43,15 @@ public interface SkeinClient extends AutoCloseable {
     CompletableFuture<List<Receipt>> publish(String channel, List<OutgoingMessage> messages, PublishOptions options);
 
     /**
+     * Completes when every publish made before this call has succeeded or failed, which takes at most their timeouts.
+     * A failed publish does not fail the flush: each publish reports through its own future.
+     */
+    default CompletableFuture<Void> flush() {
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException(getClass().getName() + " does not implement flush()"));
+    }
+
+    /**
      * Follows a channel. The subscription outlives lost connections; it ends only when it is closed or the server refuses it for a
      * reason that a retry can't mend.
      *
@@ -95,8 +104,9 @@ public interface SkeinClient extends AutoCloseable {
     ClientStats stats();
 
     /**
-     * Ends everything: subscriptions end with {@link Closed}, unanswered publishes fail with an unknown outcome. Waits a short time for
-     * its threads.
+     * Closes the client. New publishes are refused at once, and those in flight get up to {@link
+     * SkeinClientBuilder#closeTimeout} to finish; an interrupt ends that wait. Then subscriptions end with {@link
+     * Closed}, and every future that is still open fails with {@link Reason#CLIENT_CLOSED}.
      */
     @Override
     void close();

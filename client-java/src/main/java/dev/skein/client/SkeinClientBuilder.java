@@ -23,6 +23,7 @@ public final class SkeinClientBuilder {
     private Optional<Executor> callbackExecutor = Optional.empty();
     private Duration publishTimeout = Duration.ofSeconds(30);
     private Duration requestTimeout = Duration.ofSeconds(10);
+    private Duration closeTimeout = Duration.ofSeconds(10);
     private int unansweredMessagesMax = 16_384;
     private boolean followRoutes = true;
 
@@ -102,6 +103,14 @@ public final class SkeinClientBuilder {
         return this;
     }
 
+    /** How long {@link SkeinClient#close} waits for publishes in flight; default 10 s. Zero fails them at once. */
+    public SkeinClientBuilder closeTimeout(Duration timeout) {
+        boolean valid = !timeout.isNegative() && timeout.compareTo(Args.TIMEOUT_MAX) <= 0;
+        Args.check(valid, "closeTimeout", timeout, "0 to 1 hour");
+        this.closeTimeout = timeout;
+        return this;
+    }
+
     /** Messages that may wait for an answer in all; more fail at once with {@link Reason#OVERLOADED}. Default 16,384. */
     public SkeinClientBuilder unansweredMessagesMax(int messages) {
         Args.check(messages >= 1 && messages <= 1_000_000, "unansweredMessagesMax", messages, "1 to 1000000");
@@ -135,6 +144,7 @@ public final class SkeinClientBuilder {
                 callbackExecutor,
                 publishTimeout,
                 requestTimeout,
+                closeTimeout,
                 unansweredMessagesMax,
                 followRoutes));
     }

@@ -50,7 +50,10 @@ public record SubscribeOptions(StartPoint start, boolean explicitDemand, int buf
         return from(new StartPoint.Last(messages));
     }
 
-    /** From the first message whose time isn't before this. */
+    /**
+     * From the first message whose time isn't before this. The time may be in the future: messages published until
+     * then are skipped. A position or resume token does not carry the time.
+     */
     public static SubscribeOptions since(Instant time) {
         return from(new StartPoint.Since(time));
     }

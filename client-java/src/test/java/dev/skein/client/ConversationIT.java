@@ -14,6 +14,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.wire.Errors;
 import dev.skein.wire.ResumeTokens;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,7 @@ class ConversationIT {
                 .endpoints(us.endpoint())
                 .region("us")
                 .publishTimeout(Duration.ofSeconds(20))
+                .closeTimeout(Duration.ofMillis(100))
                 .build();
     }
 
@@ -456,6 +458,19 @@ class ConversationIT {
                 assertThrows(ExecutionException.class, () -> open.get(5, TimeUnit.SECONDS))
                         .getCause());
         assertEquals(Reason.CLIENT_CLOSED, failure.reason());
+    }
+
+    /** These nodes do not skip early messages themselves, like older servers and like any server after a resume. */
+    @Test
+    void skipsMessagesFromBeforeAStartTimeInTheFuture() throws Exception {
+        Recorder seen = subscribe(
+                SubscribeOptions.since(Instant.ofEpochMilli(1_000_006)).withBufferedMessages(2));
+        seen.subscription.started().get(10, TimeUnit.SECONDS);
+        cluster.put("default:room", "early 1", "early 2", "early 3");
+        us.breakSessions();
+        cluster.put("default:room", "early 4", "early 5", "on time", "later");
+        seen.awaitTexts(List.of("on time", "later"));
+        assertEquals(0, client.stats().gaps());
     }
 
     @Test

@@ -4,7 +4,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -47,9 +46,9 @@ final class Callbacks implements Executor {
     public void execute(Runnable task) {
         try {
             executor.execute(task);
-        } catch (RejectedExecutionException stopped) {
+        } catch (RuntimeException rejected) {
             // Somebody may wait for what it tells.
-            LOG.debug("the callback executor has stopped; a callback runs elsewhere");
+            LOG.debug("The callback executor rejected a task; running it on the common pool", rejected);
             ForkJoinPool.commonPool().execute(task);
         }
     }

@@ -68,7 +68,7 @@ final class ChannelRequests {
     CompletableFuture<DescribeNamespaceResponse> describeNamespace(String namespace) {
         DescribeNamespaceRequest request =
                 DescribeNamespaceRequest.newBuilder().setNamespace(namespace).build();
-        return requests.send(timeout, true, (via, millis, answer) -> MessagingGrpc.newStub(via)
+        return requests.sendInternal(timeout, (via, millis, answer) -> MessagingGrpc.newStub(via)
                 .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                 .describeNamespace(request, answer));
     }

@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,7 @@ public final class ClientLoop implements Executor {
     private static final long STOP_MILLIS_MAX = 1_000;
 
     private final EventLoop thread;
+    private final Consumer<Throwable> onDefect;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Timers timers = new Timers(System::nanoTime);
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -38,14 +40,16 @@ public final class ClientLoop implements Executor {
     private final AtomicBoolean idle = new AtomicBoolean(true);
 
     private volatile boolean stopping;
-    private volatile boolean givenUp;
+    private volatile Runnable lastTask = () -> {};
 
     // Of the event loop: the next turn that comes by itself.
     private @Nullable ScheduledFuture<?> alarm;
     private long alarmNanos;
 
-    ClientLoop(EventLoop thread) {
+    /** The handler is called on the loop with whatever a task or timer throws. */
+    ClientLoop(EventLoop thread, Consumer<Throwable> onDefect) {
         this.thread = thread;
+        this.onDefect = onDefect;
     }
 
     /** For use on the loop only. */
@@ -56,34 +60,47 @@ public final class ClientLoop implements Executor {
     /** Runs the task on the loop; after {@link #stop} it does nothing. */
     @Override
     public void execute(Runnable task) {
-        execute(task, () -> false);
+        offer(task);
+    }
+
+    /** Runs the task on the loop. Returns false, and never runs it, if the loop is stopping. */
+    public boolean offer(Runnable task) {
+        return offer(task, () -> false);
     }
 
     /**
-     * Runs the task on the loop.
+     * Runs the task on the loop. Returns false, and never runs it, if the loop is stopping.
      *
      * @param mayWait whether it may wait for the next turn, and one is sure to come; asked when the task is in the queue
      */
-    void execute(Runnable task, BooleanSupplier mayWait) {
+    boolean offer(Runnable task, BooleanSupplier mayWait) {
         if (stopping) {
-            LOG.trace("the client is closed; a task was left out");
-            return;
+            return false;
         }
         tasks.add(task);
+        // The last turn may already have found the queue empty. Whoever removes the task decides its fate.
+        if (stopping && tasks.remove(task)) {
+            return false;
+        }
         if (!mayWait.getAsBoolean()) {
             turnSoon();
         }
+        return true;
     }
 
-    /** Runs the tasks it has, and no more. Waits a moment for them unless called on the loop. */
-    void stop() {
+    /** Runs every accepted task, then the given one, and no more. Waits a moment for that unless called on the loop. */
+    void stop(Runnable last) {
+        lastTask = last;
         stopping = true;
         turnSoon();
-        if (thread.inEventLoop()) {
-            return;
+        if (!isCurrentThread()) {
+            // Also for a thread that was interrupted: others wait for what these tasks tell them.
+            Uninterruptibly.await(millis -> ended.await(millis, TimeUnit.MILLISECONDS), STOP_MILLIS_MAX);
         }
-        // Also for a thread that was interrupted: others wait for what these tasks tell them.
-        givenUp = !Uninterruptibly.await(millis -> ended.await(millis, TimeUnit.MILLISECONDS), STOP_MILLIS_MAX);
+    }
+
+    boolean isCurrentThread() {
+        return thread.inEventLoop();
     }
 
     private void turnSoon() {
@@ -98,6 +115,7 @@ public final class ClientLoop implements Executor {
         if (last && tasks.isEmpty()) {
             // Never idle again, so that no further turn comes.
             forgetAlarm();
+            guarded(lastTask);
             ended.countDown();
             return;
         }
@@ -112,24 +130,31 @@ public final class ClientLoop implements Executor {
     }
 
     private void runTasks() {
-        for (int i = 0; i < TASKS_PER_TURN && !givenUp; i++) {
+        for (int i = 0; i < TASKS_PER_TURN; i++) {
             Runnable task = tasks.poll();
             if (task == null) {
                 return;
             }
             guarded(task);
         }
-        if (givenUp) {
-            tasks.clear();
-        }
     }
 
-    private static void guarded(Runnable task) {
+    private void guarded(Runnable task) {
         try {
             task.run();
         } catch (Throwable defect) {
             // Also an Error: without its loop the client would just stop.
-            LOG.error("defect in the client; the task was given up", defect);
+            recover(defect);
+        }
+    }
+
+    private void recover(Throwable defect) {
+        try {
+            onDefect.accept(defect);
+        } catch (Throwable another) {
+            LOG.error(
+                    "The Skein client could not recover from an unexpected error; close it and build a new one",
+                    another);
         }
     }
 

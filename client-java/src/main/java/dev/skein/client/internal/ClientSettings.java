@@ -20,5 +20,6 @@ public record ClientSettings(
         Optional<Executor> callbackExecutor,
         Duration publishTimeout,
         Duration requestTimeout,
+        Duration closeTimeout,
         int unansweredMessagesMax,
         boolean followRoutes) {}

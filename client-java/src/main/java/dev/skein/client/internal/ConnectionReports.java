@@ -51,7 +51,7 @@ final class ConnectionReports {
 
     private void enqueue(Runnable report) {
         if (backlog.size() >= BACKLOG_MAX) {
-            LOG.warn("a connection report was left out: the listeners are {} behind", BACKLOG_MAX);
+            LOG.warn("Dropped a connection event: {} are waiting for slow connection listeners", BACKLOG_MAX);
             return;
         }
         backlog.add(report);
@@ -78,8 +78,8 @@ final class ConnectionReports {
     private static void tell(ConnectionListener listener, ConnectionEvent event) {
         try {
             listener.onEvent(event);
-        } catch (RuntimeException defect) {
-            LOG.warn("a connection listener threw", defect);
+        } catch (Throwable defect) {
+            LOG.warn("A connection listener threw an exception", defect);
         }
     }
 }

@@ -58,8 +58,8 @@ final class CredentialRefresh {
         try {
             String authorization = credentials.orElseThrow().ask();
             loop.execute(() -> send(link, authorization));
-        } catch (RuntimeException failed) {
-            LOG.warn("the application's supplier of credentials failed; it is asked again", failed);
+        } catch (Throwable failed) {
+            LOG.warn("The application's credentials supplier failed; retrying", failed);
             loop.execute(() -> {
                 if (attached == link) {
                     expiresIn(link, waited.toMillis() / 5);

@@ -56,7 +56,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,6 +77,8 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     private static final long UNANSWERED_BYTES_MAX = 64L << 20;
     private static final Duration DESCRIBE_AGAIN_AFTER = Duration.ofMillis(200);
+
+    private static final long CLOSE_CHECK_MILLIS = 10;
 
     private final ClientSettings settings;
     private final String clientId = UUID.randomUUID().toString();
@@ -103,6 +107,9 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     private final KnownChannels channels = new KnownChannels();
 
     // Of the loop.
+    private final OpenFutures publishes = new OpenFutures();
+    private final OpenFutures presenceChanges = new OpenFutures();
+    private String lastDefect = "";
     private @Nullable String lastFailure;
     private boolean nothingReachableTold;
 
@@ -117,7 +124,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         Optional<SuppliedCredentials> credentials =
                 settings.credentials().map(supplier -> new SuppliedCredentials(supplier, callbacks));
         this.transport = new Transport(settings.httpConnectProxy(), settings.tls(), credentials);
-        this.loop = new ClientLoop(transport.eventLoop());
+        this.loop = new ClientLoop(transport.eventLoop(), this::recover);
         this.reports = new ConnectionReports(listeners);
         Timers timers = loop.timers();
         this.refresh = new CredentialRefresh(credentials, timers, loop, callbacks);
@@ -135,7 +142,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
                 settings.region(),
                 random);
         this.requests = new Requests(
-                timers, loop, callbacks, random, transport, this::attachedChannel, () -> book.candidates(null));
+                timers, loop::offer, callbacks, random, transport, this::attachedChannel, () -> book.candidates(null));
         this.reads = new ChannelRequests(requests, settings.requestTimeout());
         byte[] secret = new byte[SECRET_BYTES];
         random.nextBytes(secret);
@@ -201,11 +208,29 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         Duration timeout = options.timeout().orElse(settings.publishTimeout());
         PendingPublish publish =
                 new PendingPublish(channel, messages, options, System.nanoTime() + timeout.toNanos(), result);
-        loop.execute(() -> session.publish(publish), () -> session.mayWait(publish));
-        if (closed.get()) {
-            // Closing at the same moment: the loop may have taken the publish or not.
-            result.fail(new SkeinException(Reason.CLIENT_CLOSED, "the client was closed", true));
+        Runnable start = () -> {
+            publishes.add(result.future());
+            session.publish(publish);
+        };
+        if (!loop.offer(start, () -> session.mayWait(publish))) {
+            release(messages.count(), messages.size());
+            counters.publishesFailed.increment();
+            result.fail(Failures.clientClosed());
         }
+    }
+
+    @Override
+    public CompletableFuture<Void> flush() {
+        return publishesDone().thenApplyAsync(done -> done, callbacks);
+    }
+
+    /** Once the loop has stopped, it has failed or is about to fail every publish. */
+    private CompletableFuture<Void> publishesDone() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (!loop.offer(() -> publishes.allDone().thenAccept(done::complete))) {
+            done.complete(null);
+        }
+        return done;
     }
 
     /** Takes room for a publish, or says why it can't leave. */
@@ -216,7 +241,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
             String text = "publish bytes: " + messages.size() + " (expected: at most " + most + ")";
             return new SkeinException(Reason.BATCH_TOO_LARGE, text, RetryAdvice.NEVER, Map.of());
         }
-        return closed.get() ? clientClosed() : reserve(messages.count(), messages.size());
+        return closed.get() ? Failures.clientClosed() : reserve(messages.count(), messages.size());
     }
 
     /** Takes room for a publish, or says why there is none. */
@@ -227,29 +252,32 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         if (alone || (waiting <= settings.unansweredMessagesMax() && waitingBytes <= UNANSWERED_BYTES_MAX)) {
             return null;
         }
+        release(messages, bytes);
+        String text = "unanswered messages: " + waiting + " of " + waitingBytes + " bytes (expected: at most "
+                + settings.unansweredMessagesMax() + " of " + UNANSWERED_BYTES_MAX
+                + " bytes); wait for earlier publishes, for example with flush()";
+        return new SkeinException(Reason.OVERLOADED, text, RetryAdvice.SAFE, Map.of());
+    }
+
+    private void release(int messages, long bytes) {
         counters.messagesUnanswered.addAndGet(-messages);
         counters.bytesUnanswered.addAndGet(-bytes);
-        String text = "unanswered messages: " + waiting + " of " + waitingBytes + " bytes (expected: at most "
-                + settings.unansweredMessagesMax() + " of " + UNANSWERED_BYTES_MAX + " bytes)";
-        return new SkeinException(Reason.OVERLOADED, text, RetryAdvice.SAFE, Map.of());
     }
 
     private void describeNamespace(String namespace) {
         reads.describeNamespace(namespace)
-                .whenCompleteAsync(
-                        (answer, failure) -> {
-                            if (failure == null) {
-                                session.namespaceDescribed(namespace, answer.getShards());
-                            } else {
-                                describeFailed(namespace, Failures.of(failure));
-                            }
-                        },
-                        loop);
+                .whenComplete((answer, failure) -> loop.execute(() -> {
+                    if (failure == null) {
+                        session.namespaceDescribed(namespace, answer.getShards());
+                    } else {
+                        describeFailed(namespace, Failures.of(failure));
+                    }
+                }));
     }
 
     /** The publishes that wait end by their own timeouts; until then it is tried again, unless the namespace can't be had. */
     private void describeFailed(String namespace, SkeinException cause) {
-        if (cause.advice() == RetryAdvice.NEVER) {
+        if (cause.advice() == RetryAdvice.NEVER || Failures.isDefect(cause)) {
             session.namespaceRefused(namespace, cause);
         } else if (session.awaitsNamespace(namespace)) {
             loop.timers().in(DESCRIBE_AGAIN_AFTER, () -> describeNamespace(namespace));
@@ -271,7 +299,9 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
                 messages -> loop.execute(() -> session.request(state, messages)),
                 messages -> loop.execute(() -> session.taken(state, messages)),
                 () -> loop.execute(() -> session.unsubscribe(state))));
-        loop.execute(() -> session.subscribe(state));
+        if (!loop.offer(() -> session.subscribe(state))) {
+            throw new IllegalStateException("the client was closed");
+        }
         return running;
     }
 
@@ -300,7 +330,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     @Override
     public ChannelPresence presence(String channel) {
         return new RunningPresence(
-                Channel.parse(channel).full(), loop, callbacks, listeners, attendance, presence, closed::get);
+                Channel.parse(channel).full(), loop, callbacks, listeners, attendance, presence, presenceChanges);
     }
 
     @Override
@@ -352,23 +382,74 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        loop.execute(() -> {
-            routeFinder.close();
-            refresh.stop();
-            attendance.close(clientClosed());
-            attach.close();
-            session.close(clientClosed());
-            requests.close(clientClosed());
-        });
-        loop.stop();
+        if (!loop.isCurrentThread()) {
+            awaitPublishes();
+        }
+        loop.stop(this::shutDown);
         callbacks.close();
         listeners.close();
-        transport.close();
+    }
+
+    /** Also watches the counter, because the caller may be the very thread that would complete the futures. */
+    private void awaitPublishes() {
+        long end = System.nanoTime() + settings.closeTimeout().toNanos();
+        CountDownLatch done = new CountDownLatch(1);
+        publishesDone().thenRun(done::countDown);
+        try {
+            while (counters.messagesUnanswered.get() > 0 && System.nanoTime() - end < 0) {
+                if (done.await(CLOSE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+                    return;
+                }
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        int left = counters.messagesUnanswered.get();
+        if (left > 0 && !settings.closeTimeout().isZero()) {
+            LOG.warn("Closing with {} unacknowledged messages; call flush() first or raise closeTimeout", left);
+        }
+    }
+
+    /** The loop's last task: every call that the loop accepted has reached its owner by now. */
+    private void shutDown() {
+        SkeinException cause = Failures.clientClosed();
+        try {
+            routeFinder.close();
+            refresh.stop();
+            attendance.close(cause);
+            attach.close();
+            session.close(cause);
+            requests.failAll(cause);
+        } finally {
+            transport.close();
+        }
+    }
+
+    /** Nobody knows which calls an unexpected error has cut off, so all open ones fail with it. */
+    private void recover(Throwable thrown) {
+        SkeinException cause = Failures.defect(thrown);
+        failOpenCalls(cause);
+        if (!closed.get()) {
+            attach.restart(cause);
+        }
+    }
+
+    private void failOpenCalls(SkeinException defect) {
+        if (!Failures.text(defect).equals(lastDefect)) {
+            lastDefect = Failures.text(defect);
+            LOG.error(
+                    "Unexpected error inside the Skein client; open calls fail and the client reconnects",
+                    defect.getCause());
+        }
+        publishes.failAll(defect, callbacks);
+        presenceChanges.failAll(defect, callbacks);
+        requests.failAll(defect);
+        session.failStarting(defect);
     }
 
     @Override
     public void attached(SessionLink link, Welcome welcome) {
-        LOG.debug("attached to {} in {} at {}", welcome.getNode(), welcome.getRegion(), link.endpoint());
+        LOG.debug("Connected to node {} in {} at {}", welcome.getNode(), welcome.getRegion(), link.endpoint());
         counters.sessions.increment();
         nothingReachableTold = false;
         attachedTo = welcome;
@@ -388,7 +469,14 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     @Override
     public void detached(SessionLink link, Welcome welcome, SkeinException cause) {
-        LOG.info("lost {} in {}: {}", welcome.getNode(), welcome.getRegion(), cause.getMessage());
+        LOG.info(
+                "Lost the session with node {} in {}, reconnecting: {}",
+                welcome.getNode(),
+                welcome.getRegion(),
+                cause.getMessage());
+        if (Failures.isDefect(cause)) {
+            failOpenCalls(cause);
+        }
         attachedTo = null;
         attendance.detached();
         publishBytesMax = PUBLISH_BYTES_DEFAULT;
@@ -405,8 +493,11 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     @Override
     public void failed(String endpoint, SkeinException cause) {
-        LOG.debug("couldn't attach at {}: {}", endpoint, cause.getMessage());
-        lastFailure = cause.getMessage();
+        LOG.debug("Could not connect to {}: {}", endpoint, cause.getMessage());
+        lastFailure = Failures.textAt(endpoint, cause);
+        if (Failures.isDefect(cause)) {
+            failOpenCalls(cause);
+        }
         reports.report(
                 new ConnectionEvent.Disconnected(Optional.empty(), endpoint, cause, Instant.now(), System.nanoTime()));
     }
@@ -415,7 +506,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     public void nothingReachable() {
         if (!nothingReachableTold) {
             nothingReachableTold = true;
-            LOG.warn("no node takes this client, the last said: {}; it goes on trying", lastFailure);
+            LOG.warn("Cannot connect to any Skein node, retrying. Last error: {}", lastFailure);
         }
         if (settings.followRoutes()) {
             routeFinder.find(() -> {});
@@ -440,9 +531,5 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     private Optional<io.grpc.Channel> attachedChannel() {
         return attach.link().map(link -> ((SessionStream) link).channel());
-    }
-
-    private static SkeinException clientClosed() {
-        return new SkeinException(Reason.CLIENT_CLOSED, "the client was closed", RetryAdvice.NEVER, Map.of());
     }
 }

@@ -7,20 +7,17 @@ import dev.skein.client.MemberChange;
 import dev.skein.client.MemberCounts;
 import dev.skein.client.MemberListener;
 import dev.skein.client.Payload;
-import dev.skein.client.Reason;
-import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
 import dev.skein.client.internal.core.Attendance;
+import dev.skein.client.internal.core.Failures;
 import dev.skein.proto.client.v1.MemberChangeKind;
 import dev.skein.proto.client.v1.MemberChanges;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,33 +34,33 @@ final class RunningPresence implements ChannelPresence {
     private static final int CHANGES_AHEAD_MAX = 10_000;
 
     private final String channel;
-    private final Executor loop;
+    private final ClientLoop loop;
     private final Executor callbacks;
     private final Executor listeners;
     private final Attendance attendance;
     private final PresenceRequests requests;
-    private final BooleanSupplier isClosed;
+    private final OpenFutures open;
 
     /**
      * @param callbacks completes futures
      * @param listeners calls those who watch
-     * @param isClosed whether the client is closed: then the loop may have left out what it was asked
+     * @param open the client's open presence requests
      */
     RunningPresence(
             String channel,
-            Executor loop,
+            ClientLoop loop,
             Executor callbacks,
             Executor listeners,
             Attendance attendance,
             PresenceRequests requests,
-            BooleanSupplier isClosed) {
+            OpenFutures open) {
         this.channel = channel;
         this.loop = loop;
         this.callbacks = callbacks;
         this.listeners = listeners;
         this.attendance = attendance;
         this.requests = requests;
-        this.isClosed = isClosed;
+        this.open = open;
     }
 
     @Override
@@ -94,13 +91,19 @@ final class RunningPresence implements ChannelPresence {
     @Override
     public CompletableFuture<AutoCloseable> watch(MemberListener listener) {
         Watch watch = new Watch(listener);
-        AutoCloseable end = () -> loop.execute(() -> attendance.unwatch(channel, watch));
-        return change(outcome -> attendance.watch(channel, watch, outcome)).thenApply(done -> end);
+        Runnable unwatch = () -> loop.execute(() -> attendance.unwatch(channel, watch));
+        return change(outcome -> attendance.watch(channel, watch, outcome))
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        unwatch.run();
+                    }
+                })
+                .thenApply(done -> unwatch::run);
     }
 
     private CompletableFuture<Void> change(Consumer<Attendance.Outcome> asked) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        loop.execute(() -> asked.accept(new Attendance.Outcome() {
+        Attendance.Outcome outcome = new Attendance.Outcome() {
             @Override
             public void done() {
                 callbacks.execute(() -> result.complete(null));
@@ -110,10 +113,13 @@ final class RunningPresence implements ChannelPresence {
             public void failed(SkeinException cause) {
                 callbacks.execute(() -> result.completeExceptionally(cause));
             }
-        }));
-        if (isClosed.getAsBoolean()) {
-            result.completeExceptionally(
-                    new SkeinException(Reason.CLIENT_CLOSED, "the client was closed", RetryAdvice.NEVER, Map.of()));
+        };
+        boolean accepted = loop.offer(() -> {
+            open.add(result);
+            asked.accept(outcome);
+        });
+        if (!accepted) {
+            result.completeExceptionally(Failures.clientClosed());
         }
         return result;
     }
@@ -169,8 +175,8 @@ final class RunningPresence implements ChannelPresence {
             for (Runnable next = next(); next != null; next = next()) {
                 try {
                     next.run();
-                } catch (RuntimeException thrown) {
-                    LOG.warn("a listener of {}'s members threw", channel, thrown);
+                } catch (Throwable thrown) {
+                    LOG.warn("A presence listener of {} threw an exception", channel, thrown);
                 }
             }
         }

@@ -195,7 +195,7 @@ final class RunningSubscription implements Subscription {
     }
 
     private void endAfter(Throwable defect) {
-        LOG.warn("subscription to {} ended: its listener threw", channel, defect);
+        LOG.warn("The subscription to {} ended because its listener threw an exception", channel, defect);
         silenced = true;
         hooks.close.run();
         hand(new Closed(

@@ -6,6 +6,7 @@ import dev.skein.client.SkeinClient;
 import dev.skein.client.SubscribeOptions;
 import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
+import dev.skein.client.internal.core.Failures;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -47,8 +48,13 @@ record SubscriptionPublisher(SkeinClient client, Executor callbacks, String chan
             synchronized (this) {
                 // Holds all signals back until onSubscribe has returned.
                 busy = true;
-                source = publisher.client.subscribe(
-                        publisher.channel, publisher.options.withExplicitDemand(), this::put);
+                try {
+                    source = publisher.client.subscribe(
+                            publisher.channel, publisher.options.withExplicitDemand(), this::put);
+                } catch (IllegalStateException closed) {
+                    // A Flow.Publisher reports through onError and never throws.
+                    broken = Failures.clientClosed();
+                }
             }
             try {
                 subscriber.onSubscribe(this);
@@ -126,7 +132,7 @@ record SubscriptionPublisher(SkeinClient client, Executor callbacks, String chan
                 }
                 try {
                     signal.run();
-                } catch (RuntimeException defect) {
+                } catch (Throwable defect) {
                     // The subscriber broke its contract; it gets nothing more.
                     cancel();
                 }

@@ -24,12 +24,13 @@ class ClientLoopTest {
 
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("loop-under-test", true), NioIoHandler.newFactory());
-    private final ClientLoop loop = new ClientLoop(threads.next());
+    private final List<Throwable> defects = new ArrayList<>();
+    private final ClientLoop loop = new ClientLoop(threads.next(), defects::add);
     private final List<Integer> ran = new ArrayList<>();
 
     @AfterEach
     void stop() {
-        loop.stop();
+        loop.stop(() -> {});
         threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
@@ -44,8 +45,8 @@ class ClientLoopTest {
     @Test
     void whatMayWaitRunsBeforeWhatCameAfterIt() throws Exception {
         CompletableFuture<List<Integer>> seen = new CompletableFuture<>();
-        loop.execute(() -> ran.add(1), () -> true);
-        loop.execute(() -> ran.add(2), () -> true);
+        loop.offer(() -> ran.add(1), () -> true);
+        loop.offer(() -> ran.add(2), () -> true);
         loop.execute(() -> seen.complete(List.copyOf(ran)));
         assertEquals(List.of(1, 2), seen.get(10, TimeUnit.SECONDS));
     }
@@ -84,13 +85,13 @@ class ClientLoopTest {
             ran.add(1);
             loop.execute(() -> ran.add(2));
         });
-        Thread stopping = new Thread(loop::stop);
+        Thread stopping = new Thread(() -> loop.stop(() -> {}));
         stopping.start();
         while (stopping.getState() != Thread.State.TIMED_WAITING) {
             Thread.onSpinWait();
         }
         held.countDown();
-        loop.stop();
+        loop.stop(() -> {});
         loop.execute(() -> ran.add(3));
         assertEquals(List.of(1), ran);
     }
@@ -109,13 +110,16 @@ class ClientLoopTest {
         });
         loop.execute(() -> loop.timers().in(Duration.ofMillis(1), () -> after.complete(true)));
         assertTrue(after.get(10, TimeUnit.SECONDS));
+        assertEquals(
+                List.of("a defect", "another"),
+                defects.stream().map(Throwable::getMessage).toList());
     }
 
     @Test
     void mayBeStoppedFromItself() throws Exception {
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
         loop.execute(() -> {
-            loop.stop();
+            loop.stop(() -> {});
             stopped.complete(Thread.currentThread().isInterrupted());
         });
         assertFalse(stopped.get(10, TimeUnit.SECONDS));

@@ -38,6 +38,7 @@ public final class TwinNode {
     private final String name;
     private final String region;
     private final Server server;
+    private final int port;
     private final List<TwinSession> sessions = new ArrayList<>();
 
     final Deque<Error> refusals = new ArrayDeque<>();
@@ -61,10 +62,11 @@ public final class TwinNode {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+        this.port = server.getPort();
     }
 
     public String endpoint() {
-        return "127.0.0.1:" + server.getPort();
+        return "127.0.0.1:" + port;
     }
 
     public String region() {

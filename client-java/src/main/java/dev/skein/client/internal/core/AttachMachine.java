@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -45,8 +47,14 @@ public final class AttachMachine implements Dialer.Events {
 
     private static final int ATTEMPTS_MAX = 6;
 
-    /** With full jitter half of it on average: how late a client may be back when everything was gone and is there again. */
-    private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
+    /** The longest pause between rounds during an outage. It bounds how late the client is back afterwards. */
+    private static final Duration BACKOFF_MAX = Duration.ofMillis(1_500);
+
+    /** The same after a node has refused this client, for example for overload, which haste would make worse. */
+    private static final Duration BACKOFF_REFUSED_MAX = Duration.ofSeconds(5);
+
+    private static final Set<Reason> OUTAGE =
+            EnumSet.of(Reason.UNAVAILABLE, Reason.STARTING, Reason.DRAINING, Reason.NO_LEADER);
 
     /** Addresses of one refusal that are tried. */
     private static final int SENT_ON_MAX = 16;
@@ -57,6 +65,7 @@ public final class AttachMachine implements Dialer.Events {
     private final SessionMachine session;
     private final Observer observer;
     private final Backoff backoff;
+    private final Backoff backoffRefused;
     private final RandomGenerator random;
 
     // In the order of dialling.
@@ -66,6 +75,7 @@ public final class AttachMachine implements Dialer.Events {
     private @Nullable Attached attached;
     private String clusterId = "";
     private boolean moving;
+    private boolean refusedThisRound;
     private boolean closed;
 
     /** Where the last move looked. */
@@ -88,6 +98,7 @@ public final class AttachMachine implements Dialer.Events {
         this.session = session;
         this.observer = observer;
         this.backoff = new Backoff(Duration.ofMillis(50), BACKOFF_MAX, random);
+        this.backoffRefused = new Backoff(Duration.ofMillis(50), BACKOFF_REFUSED_MAX, random);
     }
 
     /** Hears of attaching, for the application and for what hangs on the attached node. */
@@ -165,6 +176,21 @@ public final class AttachMachine implements Dialer.Events {
         }
     }
 
+    /** Starts over after an unexpected error, which may have left the stream or the round in any state. */
+    public void restart(SkeinException cause) {
+        if (closed) {
+            return;
+        }
+        moving = false;
+        if (attached != null) {
+            attached.link.close();
+            lost(attached, cause, false);
+        } else {
+            endRound();
+            later = timers.in(backoffRefused.next(), this::start);
+        }
+    }
+
     public void close() {
         closed = true;
         endRound();
@@ -205,6 +231,7 @@ public final class AttachMachine implements Dialer.Events {
 
     private void beginRound(List<String> order) {
         endRound();
+        refusedThisRound = false;
         candidates.addAll(order);
         dialNext();
     }
@@ -241,7 +268,10 @@ public final class AttachMachine implements Dialer.Events {
             link = dialer.dial(endpoint, this);
         } catch (RuntimeException unusable) {
             book.failed(endpoint);
-            observer.failed(endpoint, new SkeinException(Reason.UNAVAILABLE, endpoint + ": " + unusable, false));
+            SkeinException cause = new SkeinException(
+                    Reason.UNAVAILABLE, endpoint + ": not a usable address (" + unusable.getMessage() + ")", false);
+            session.notAttached(endpoint, cause);
+            observer.failed(endpoint, cause);
             dialNext();
             return;
         }
@@ -251,11 +281,18 @@ public final class AttachMachine implements Dialer.Events {
 
     private void timedOut(SessionLink link) {
         link.close();
-        ended(link, new SkeinException(Reason.UNAVAILABLE, "no welcome within " + ATTEMPT_TIMEOUT, false));
+        ended(
+                link,
+                new SkeinException(
+                        Reason.UNAVAILABLE,
+                        link.endpoint() + ": no response within " + ATTEMPT_TIMEOUT.toSeconds()
+                                + " s; check that the node is running and that this is its client port",
+                        false));
     }
 
     private void failed(SessionLink link, SkeinException cause) {
         attempts.remove(link).cancel();
+        refusedThisRound |= !OUTAGE.contains(cause.reason());
         book.failed(link.endpoint());
         session.notAttached(link.endpoint(), cause);
         observer.failed(link.endpoint(), cause);
@@ -291,7 +328,7 @@ public final class AttachMachine implements Dialer.Events {
         }
         moving = false;
         observer.nothingReachable();
-        later = timers.in(backoff.next(), this::start);
+        later = timers.in((refusedThisRound ? backoffRefused : backoff).next(), this::start);
     }
 
     private void firstFrame(SessionLink link, ServerFrame frame) {
@@ -333,7 +370,12 @@ public final class AttachMachine implements Dialer.Events {
 
     private void silent(SessionLink link) {
         link.close();
-        ended(link, new SkeinException(Reason.HEARTBEAT_TIMEOUT, "nothing heard for three intervals", false));
+        ended(
+                link,
+                new SkeinException(
+                        Reason.HEARTBEAT_TIMEOUT,
+                        link.endpoint() + ": the node missed three heartbeats; it or the network has stalled",
+                        false));
     }
 
     private void lost(Attached gone, SkeinException cause, boolean replacedAtOnce) {
@@ -352,6 +394,7 @@ public final class AttachMachine implements Dialer.Events {
         }
         if (replacedAtOnce) {
             backoff.reset();
+            backoffRefused.reset();
             beginRound(book.candidates(gone.region()));
         } else {
             endRound();

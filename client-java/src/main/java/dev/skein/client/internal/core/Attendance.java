@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class Attendance {
 
     private static final Duration PAUSE = Duration.ofMillis(250);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
     private static final long AGAIN_MILLIS_MIN = 1_000;
 
     /** Who waits for a change to be known. */
@@ -254,7 +254,10 @@ public final class Attendance {
                 undo.run();
                 waiting.failed(new SkeinException(
                         Reason.DEADLINE,
-                        "presence: not known after " + timeout.toMillis() + " ms (expected: sooner)",
+                        "the presence request was not confirmed within " + timeout.toMillis() + " ms; "
+                                + (attached == null
+                                        ? "the client has no session: check the endpoints and the network"
+                                        : Failures.QUORUM_HINT),
                         advice,
                         Map.of()));
             }
@@ -379,11 +382,9 @@ public final class Attendance {
     private void lost() {
         stream = null;
         unanswered.values().forEach(question -> {
-            if (question.watch()) {
-                question.place().watching.addAll(question.waiting());
-            } else {
-                question.place().waiting.addAll(question.waiting());
-            }
+            // An earlier answer may have removed the question's own place from the table.
+            Place place = place(question.place().channel);
+            (question.watch() ? place.watching : place.waiting).addAll(question.waiting());
         });
         unanswered.clear();
         places.values().forEach(place -> {

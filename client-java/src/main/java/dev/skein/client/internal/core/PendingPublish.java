@@ -1,6 +1,8 @@
 package dev.skein.client.internal.core;
 
 import dev.skein.client.PublishOptions;
+import dev.skein.proto.error.v1.Error;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A publish that waits for its answer. It keeps its place in its lane until the server has answered, even when the application has been told
@@ -35,6 +37,10 @@ public final class PendingPublish {
     boolean failed;
 
     int attempts;
+
+    /** The server's last temporary refusal, to explain a timeout. */
+    @Nullable
+    Error lastRefusal;
 
     public PendingPublish(
             Channel channel,

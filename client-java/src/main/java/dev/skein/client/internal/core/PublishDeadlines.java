@@ -13,11 +13,14 @@ final class PublishDeadlines {
     /** A look at everything costs something, so brief timeouts may be noticed this much late. */
     private static final Duration SWEEP_MIN = Duration.ofMillis(10);
 
+    /** Why there is no session while no attempt to open one has failed yet. */
+    static final String CONNECTING = "no node has responded yet; check the endpoints and the network";
+
     private final Timers timers;
     private final LaneTable table;
     private final PublishOutcomes outcomes;
     private Timers.@Nullable Timer sweep;
-    private String unsentBecause = "";
+    private String unsentBecause = CONNECTING;
 
     PublishDeadlines(Timers timers, LaneTable table, PublishOutcomes outcomes) {
         this.timers = timers;
@@ -74,12 +77,14 @@ final class PublishDeadlines {
         if (publish.deadlineNanos > now) {
             sweepBy(publish.deadlineNanos);
         } else {
-            outcomes.fail(publish, noAnswer());
+            outcomes.fail(publish, noAnswer(publish));
         }
     }
 
     private SkeinException neverSent() {
-        String why = unsentBecause.isEmpty() ? "" : "; no session: " + unsentBecause;
+        String why = unsentBecause.isEmpty()
+                ? "; the node is overloaded, or " + Failures.QUORUM_HINT
+                : "; no session: " + unsentBecause;
         return new SkeinException(
                 Reason.DEADLINE,
                 "the timeout passed before the publish could be sent" + why,
@@ -87,8 +92,21 @@ final class PublishDeadlines {
                 Map.of());
     }
 
-    private static SkeinException noAnswer() {
+    private SkeinException noAnswer(PendingPublish publish) {
         return PublishDesk.uncertain(
-                Reason.OUTCOME_UNKNOWN, "no answer within the timeout; the publish may still take effect");
+                Reason.OUTCOME_UNKNOWN,
+                "the publish was not acknowledged within its timeout and may still be stored; "
+                        + whyUnanswered(publish));
+    }
+
+    private String whyUnanswered(PendingPublish publish) {
+        if (!unsentBecause.isEmpty()) {
+            return "no session: " + unsentBecause;
+        }
+        return publish.lastRefusal == null
+                ? Failures.QUORUM_HINT
+                : "last response: "
+                        + Failures.afterTimeout(Failures.of(publish.lastRefusal))
+                                .getMessage();
     }
 }

@@ -128,6 +128,7 @@ final class PublishDesk {
 
     void detached() {
         gathering.holds(false);
+        deadlines.unsentBecause(PublishDeadlines.CONNECTING);
         session = null;
         attempts.values().forEach(this::cutOff);
         attempts.clear();
@@ -177,7 +178,14 @@ final class PublishDesk {
         ready.clear();
         for (PendingPublish publish : table.removeAll()) {
             if (!publish.settled) {
-                outcomes.end(publish, publish.attempts > 0 ? uncertain(cause.reason(), cause.getMessage()) : cause);
+                outcomes.end(
+                        publish,
+                        publish.attempts > 0
+                                ? uncertain(
+                                        cause.reason(),
+                                        Failures.text(cause)
+                                                + " before the publish was acknowledged; it may still be stored")
+                                : cause);
             }
         }
     }
@@ -364,6 +372,9 @@ final class PublishDesk {
     }
 
     private void retry(Attempt attempt, Error error) {
+        if (error.getReason() != dev.skein.proto.error.v1.Reason.REASON_SEQUENCE_GAP) {
+            attempt.publishes.forEach(publish -> publish.lastRefusal = error);
+        }
         attempt.lane.retry(timers.nanoTime(), Duration.ofMillis(error.getRetryAfterMs()));
     }
 

@@ -33,7 +33,14 @@ final class PublishOutcomes {
         counters.messagesUnanswered.addAndGet(-messages);
         counters.bytesUnanswered.addAndGet(-bytes);
         if (acknowledged > 0) {
-            callbacks.execute(() -> succeed(attempt.publishes, new ReceiptCursor(runs)));
+            callbacks.execute(() -> {
+                try {
+                    succeed(attempt.publishes, new ReceiptCursor(runs));
+                } catch (Throwable thrown) {
+                    SkeinException defect = Failures.defect(thrown);
+                    attempt.publishes.forEach(publish -> publish.result.fail(defect));
+                }
+            });
         }
     }
 

@@ -14,6 +14,11 @@ public sealed interface PublishResult {
 
     void fail(SkeinException cause);
 
+    /** This result as the future that it is. */
+    default CompletableFuture<?> future() {
+        return (CompletableFuture<?>) this;
+    }
+
     /** Of one message. */
     final class Single extends CompletableFuture<Receipt> implements PublishResult {
 

@@ -60,7 +60,7 @@ public final class SessionMachine {
     /** A node couldn't be reached, or takes no session; of no interest while there is one. */
     void notAttached(String endpoint, SkeinException cause) {
         if (link == null) {
-            publishes.notAttached(endpoint + ": " + cause.getMessage());
+            publishes.notAttached(Failures.textAt(endpoint, cause));
         }
     }
 
@@ -127,6 +127,11 @@ public final class SessionMachine {
     /** The listener has taken this many messages. */
     public void taken(SubscriptionState state, long messages) {
         subscriptions.taken(state, messages);
+    }
+
+    /** Ends the subscriptions that have not started yet, so that nobody waits for their start in vain. */
+    public void failStarting(SkeinException cause) {
+        subscriptions.failStarting(cause);
     }
 
     /** Ends everything. */

@@ -7,6 +7,7 @@ import dev.skein.client.GapCause;
 import dev.skein.client.Message;
 import dev.skein.client.Position;
 import dev.skein.client.SkeinException;
+import dev.skein.client.StartPoint;
 import dev.skein.client.SubscribeOptions;
 import dev.skein.client.SubscriptionEvent;
 import dev.skein.proto.client.v1.Messages;
@@ -66,6 +67,9 @@ public final class SubscriptionState {
     private boolean caughtUpTold;
     private boolean ended;
 
+    /** Whether messages from before the start time have used up demand that was not granted again. */
+    private boolean skipped;
+
     private long requested;
     private long granted;
     private long buffered;
@@ -120,6 +124,13 @@ public final class SubscriptionState {
         return moreDemand();
     }
 
+    /** What to tell the server now, if anything, in place of the demand that skipped messages used up. */
+    OptionalLong replaceSkipped() {
+        boolean replace = skipped;
+        skipped = false;
+        return replace ? moreDemand() : OptionalLong.empty();
+    }
+
     Next subscribed(Subscribed frame) {
         if (frame.getPosition().getSerial() < 0) {
             return Next.RESTART;
@@ -167,7 +178,9 @@ public final class SubscriptionState {
             return Next.RESTART;
         }
         if (frame.getLastSerial() > position.serial()) {
-            tellGap(frame.getEpoch(), position.serial() + 1, frame.getLastSerial(), cause);
+            if (frame.getCause() != dev.skein.proto.client.v1.GapCause.GAP_CAUSE_BEFORE_START) {
+                tellGap(frame.getEpoch(), position.serial() + 1, frame.getLastSerial(), cause);
+            }
             position = new Position(frame.getEpoch(), frame.getLastSerial());
         }
         return Next.GO_ON;
@@ -273,6 +286,12 @@ public final class SubscriptionState {
             return false;
         }
         position = message.position();
+        // A server skips these itself, but not after a resume by position, and older servers never do.
+        if (options.start() instanceof StartPoint.Since since
+                && stored.getTimeMs() < since.time().toEpochMilli()) {
+            skipped = true;
+            return true;
+        }
         buffered++;
         messageBytes = Math.max(stored.getBody().getPayload().size(), messageBytes - messageBytes / 16);
         if (requested != Long.MAX_VALUE && requested > 0) {

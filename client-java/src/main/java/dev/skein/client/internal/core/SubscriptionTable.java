@@ -46,7 +46,7 @@ final class SubscriptionTable {
     }
 
     void add(SubscriptionState state) {
-        Entry entry = new Entry(state, new Backoff(Duration.ofMillis(50), Duration.ofSeconds(5), random));
+        Entry entry = new Entry(state, new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2), random));
         entries.put(state, entry);
         counters.subscriptions.incrementAndGet();
         start(entry);
@@ -89,6 +89,19 @@ final class SubscriptionTable {
         all.forEach(state -> state.end(Optional.of(cause)));
     }
 
+    void failStarting(SkeinException cause) {
+        entries.values().stream()
+                .filter(entry -> entry.state.position().isEmpty())
+                .toList()
+                .forEach(entry -> fail(entry, cause));
+    }
+
+    private void fail(Entry entry, SkeinException cause) {
+        entry.state.end(Optional.of(cause));
+        forget(entry);
+        stop(entry);
+    }
+
     void onFrame(ServerFrame frame) {
         switch (frame.getFrameCase()) {
             case SUBSCRIBED ->
@@ -110,19 +123,29 @@ final class SubscriptionTable {
             return;
         }
         Optional<Position> before = entry.state.position();
-        SubscriptionState.Next next = step.apply(entry.state);
+        SubscriptionState.Next next;
+        try {
+            next = step.apply(entry.state);
+        } catch (RuntimeException | Error thrown) {
+            // The position may be ahead of what the listener was given, so resuming could lose messages.
+            fail(entry, Failures.defect(thrown));
+            throw thrown;
+        }
         if (!before.equals(entry.state.position())) {
             entry.backoff.reset();
         }
         if (next == SubscriptionState.Next.RESTART) {
             LOG.warn(
-                    "subscription restarted: the server left its order (channel {}, position {}, session id {})",
+                    "Restarting the subscription to {} from {}: the server sent messages out of order (subscription id {})",
                     entry.state.channelName(),
                     entry.state.position(),
                     id);
             stop(entry);
         }
         follow(entry, next);
+        if (next == SubscriptionState.Next.GO_ON) {
+            demand(entry.state, entry.state.replaceSkipped());
+        }
     }
 
     private void closed(SubscriptionClosed frame) {

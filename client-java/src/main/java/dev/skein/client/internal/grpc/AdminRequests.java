@@ -261,7 +261,7 @@ public final class AdminRequests implements Admin {
         }
 
         private static SkeinException brokenOff(SkeinException cause) {
-            String text = "the dump broke off: " + cause.getMessage();
+            String text = "the dump was interrupted and is incomplete: " + Failures.text(cause);
             return new SkeinException(cause.reason(), text, RetryAdvice.NEVER, cause.metadata());
         }
     }

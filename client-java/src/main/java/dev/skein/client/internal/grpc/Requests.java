@@ -6,10 +6,12 @@ import dev.skein.client.SkeinException;
 import dev.skein.client.internal.core.Failures;
 import dev.skein.client.internal.core.Timers;
 import io.grpc.Channel;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,12 +31,15 @@ public final class Requests {
     private static final Duration TRIAL_MAX = Duration.ofMillis(1_500);
 
     private static final Duration WAIT_FOR_SESSION = Duration.ofSeconds(2);
+    /** An attempt that had less time than this says nothing about the node when it times out. */
+    private static final long TELLING_MILLIS_MIN = 1_000;
+
     private static final int TRIALS_OF_ONE_LENGTH = 3;
     private static final Duration PAUSE = Duration.ofMillis(25);
     private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
     private final Timers timers;
-    private final Executor loop;
+    private final Loop loop;
     private final Executor callbacks;
     private final RandomGenerator random;
     private final Transport transport;
@@ -44,11 +49,9 @@ public final class Requests {
     /** Requests without an answer; belongs to the loop. */
     private final Set<Request<?>> open = new HashSet<>();
 
-    private volatile @Nullable SkeinException closed;
-
     public Requests(
             Timers timers,
-            Executor loop,
+            Loop loop,
             Executor callbacks,
             RandomGenerator random,
             Transport transport,
@@ -63,10 +66,16 @@ public final class Requests {
         this.candidates = candidates;
     }
 
-    /** Fails every request, those to come included. Called on the loop. */
-    public void close(SkeinException cause) {
-        closed = cause;
-        List.copyOf(open).forEach(request -> request.fail(cause));
+    /** Fails every open request. Called on the loop. */
+    public void failAll(SkeinException cause) {
+        List.copyOf(open).forEach(request -> request.abandon(cause));
+    }
+
+    /** The client's loop. */
+    @FunctionalInterface
+    public interface Loop {
+        /** Queues a task. Returns false, and never runs it, once the client is closed. */
+        boolean offer(Runnable task);
     }
 
     /** Starts one attempt. */
@@ -78,12 +87,17 @@ public final class Requests {
 
     /** Sends to whatever node is best. The future completes on the callback executor. */
     public <T> CompletableFuture<T> send(Duration timeout, boolean harmlessToRepeat, Call<T> call) {
-        return new Request<>(call, timeout, harmlessToRepeat, Optional.empty()).begin();
+        return new Request<>(call, timeout, harmlessToRepeat, Optional.empty(), callbacks).begin();
+    }
+
+    /** A read for the client itself. The future completes on the loop, however busy the callback executor is. */
+    public <T> CompletableFuture<T> sendInternal(Duration timeout, Call<T> call) {
+        return new Request<>(call, timeout, true, Optional.empty(), Runnable::run).begin();
     }
 
     /** Sends to this node only. */
     public <T> CompletableFuture<T> sendTo(String endpoint, Duration timeout, boolean harmlessToRepeat, Call<T> call) {
-        return new Request<>(call, timeout, harmlessToRepeat, Optional.of(endpoint)).begin();
+        return new Request<>(call, timeout, harmlessToRepeat, Optional.of(endpoint), callbacks).begin();
     }
 
     /** One request over all its attempts; its state belongs to the loop. */
@@ -94,10 +108,18 @@ public final class Requests {
         private final Optional<String> endpoint;
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private final Duration timeout;
+        private final Executor completer;
+        private @Nullable SkeinException lastFailure;
         private long sinceNanos;
         private int attempts;
 
-        Request(Call<T> call, Duration timeout, boolean harmlessToRepeat, Optional<String> endpoint) {
+        Request(
+                Call<T> call,
+                Duration timeout,
+                boolean harmlessToRepeat,
+                Optional<String> endpoint,
+                Executor completer) {
+            this.completer = completer;
             this.call = call;
             this.timeout = timeout;
             this.harmlessToRepeat = harmlessToRepeat;
@@ -105,26 +127,25 @@ public final class Requests {
         }
 
         CompletableFuture<T> begin() {
-            loop.execute(() -> {
+            boolean accepted = loop.offer(() -> {
                 sinceNanos = timers.nanoTime();
                 open.add(this);
                 attempt();
             });
-            SkeinException over = closed;
-            if (over != null) {
-                // The loop may have stopped before it took the request.
-                result.completeExceptionally(over);
+            if (!accepted) {
+                result.completeExceptionally(Failures.clientClosed());
             }
             return result;
         }
 
         private void attempt() {
-            if (result.isDone()) {
+            if (result.isDone() || !open.contains(this)) {
                 open.remove(this);
                 return;
             }
+
             if (endpoint.isPresent()) {
-                attemptAt(transport.keep(endpoint.get()), endpoint);
+                attemptAtEndpoint(endpoint.get());
                 return;
             }
             Optional<Channel> session = attached.get();
@@ -135,25 +156,45 @@ public final class Requests {
             } else {
                 List<String> all = candidates.get();
                 String next = all.get(attempts % all.size());
-                attemptAt(transport.keep(next), Optional.of(next));
+                attemptAtEndpoint(next);
             }
+        }
+
+        private void attemptAtEndpoint(String address) {
+            Channel channel;
+            try {
+                channel = transport.keep(address);
+            } catch (IllegalArgumentException unusable) {
+                attempts++;
+                String text = "endpoint: " + address + " (expected: host:port)";
+                // Another candidate may do; a node that was asked for by its address has no substitute.
+                failed(
+                        endpoint.isPresent()
+                                ? new SkeinException(Reason.INVALID_ARGUMENT, text, RetryAdvice.NEVER, Map.of())
+                                : new SkeinException(Reason.UNAVAILABLE, text, false),
+                        Optional.empty());
+                return;
+            }
+            attemptAt(channel, Optional.of(address));
         }
 
         private void attemptAt(Channel channel, Optional<String> keptAt) {
             attempts++;
             long left = timeout.minus(elapsed()).toMillis();
-            call.start(channel, Math.max(1, Math.min(left, attemptMax(keptAt).toMillis())), new StreamObserver<>() {
+            long millis = Math.max(1, Math.min(left, attemptMax(keptAt).toMillis()));
+            call.start(channel, millis, new StreamObserver<>() {
                 @Override
                 public void onNext(T answer) {
-                    loop.execute(() -> {
-                        open.remove(Request.this);
-                        callbacks.execute(() -> result.complete(answer));
+                    loop.offer(() -> {
+                        if (open.remove(Request.this)) {
+                            completer.execute(() -> result.complete(answer));
+                        }
                     });
                 }
 
                 @Override
                 public void onError(Throwable failure) {
-                    loop.execute(() -> failed(Failures.of(failure), keptAt));
+                    loop.offer(() -> failed(explain(failure, millis), keptAt));
                 }
 
                 @Override
@@ -171,7 +212,24 @@ public final class Requests {
             return hasty ? trial : ATTEMPT_MAX;
         }
 
+        /** An attempt that the client itself cut short must not hide why the earlier ones failed. */
+        private SkeinException explain(Throwable failure, long attemptMillis) {
+            SkeinException cause = Failures.of(failure);
+            Status.Code code = Status.fromThrowable(failure).getCode();
+            boolean cutShort = code == Status.Code.CANCELLED
+                    || (code == Status.Code.DEADLINE_EXCEEDED && attemptMillis < TELLING_MILLIS_MIN);
+            if (lastFailure == null || !cutShort || cause.reason() != Reason.UNAVAILABLE) {
+                lastFailure = cause;
+                return cause;
+            }
+            return new SkeinException(Reason.UNAVAILABLE, Failures.text(Failures.afterTimeout(lastFailure)), false);
+        }
+
         private void failed(SkeinException cause, Optional<String> keptAt) {
+            if (Failures.isDefect(cause)) {
+                fail(cause);
+                return;
+            }
             boolean unreachable = cause.reason() == Reason.UNAVAILABLE;
             if (unreachable) {
                 keptAt.ifPresent(transport::drop);
@@ -182,13 +240,18 @@ public final class Requests {
             if (again && elapsed().plus(pause).compareTo(timeout) < 0) {
                 timers.in(pause, this::attempt);
             } else {
-                fail(outcomeOpen && !harmlessToRepeat ? unknown(cause) : cause);
+                fail(Failures.afterTimeout(outcomeOpen && !harmlessToRepeat ? unknown(cause) : cause));
             }
         }
 
+        private void abandon(SkeinException cause) {
+            fail(attempts > 0 && !harmlessToRepeat && !cause.outcomeUnknown() ? unknown(cause) : cause);
+        }
+
         private void fail(SkeinException cause) {
-            open.remove(this);
-            callbacks.execute(() -> result.completeExceptionally(cause));
+            if (open.remove(this)) {
+                completer.execute(() -> result.completeExceptionally(cause));
+            }
         }
 
         private Duration pause() {
@@ -202,7 +265,7 @@ public final class Requests {
 
         private SkeinException unknown(SkeinException cause) {
             return new SkeinException(
-                    cause.reason(), cause.getMessage(), RetryAdvice.WITH_MESSAGE_ID, cause.metadata());
+                    cause.reason(), Failures.text(cause), RetryAdvice.WITH_MESSAGE_ID, cause.metadata());
         }
     }
 }

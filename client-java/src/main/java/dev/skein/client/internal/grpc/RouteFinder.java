@@ -179,7 +179,14 @@ public final class RouteFinder {
     }
 
     private void resolve(String endpoint, Consumer<Optional<RouteTable>> then) {
-        RoutingGrpc.newStub(transport.keep(endpoint))
+        Channel channel;
+        try {
+            channel = transport.keep(endpoint);
+        } catch (IllegalArgumentException unusableAddress) {
+            loop.execute(() -> then.accept(Optional.empty()));
+            return;
+        }
+        RoutingGrpc.newStub(channel)
                 .withDeadlineAfter(RESOLVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .resolve(request(), new StreamObserver<>() {
                     @Override
@@ -259,7 +266,13 @@ public final class RouteFinder {
     }
 
     private void probe(String endpoint, Consumer<Optional<Long>> then) {
-        ManagedChannel channel = transport.open(endpoint);
+        ManagedChannel channel;
+        try {
+            channel = transport.open(endpoint);
+        } catch (IllegalArgumentException unusableAddress) {
+            loop.execute(() -> then.accept(Optional.empty()));
+            return;
+        }
         new Probing(channel, answer -> {
                     channel.shutdownNow();
                     then.accept(answer);

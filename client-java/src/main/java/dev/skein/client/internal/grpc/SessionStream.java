@@ -41,8 +41,14 @@ public final class SessionStream implements SessionLink, ClientResponseObserver<
     public static Dialer dialer(Transport transport, Executor loop, Supplier<Hello> hello) {
         return (endpoint, events) -> {
             SessionStream stream = new SessionStream(endpoint, transport.open(endpoint), loop, events);
-            ClientCalls.asyncBidiStreamingCall(stream.channel.newCall(FrameCodec.SESSION, CallOptions.DEFAULT), stream);
-            stream.send(ClientFrame.newBuilder().setHello(hello.get()).build());
+            try {
+                ClientCalls.asyncBidiStreamingCall(
+                        stream.channel.newCall(FrameCodec.SESSION, CallOptions.DEFAULT), stream);
+                stream.send(ClientFrame.newBuilder().setHello(hello.get()).build());
+            } catch (RuntimeException | Error thrown) {
+                stream.channel.shutdownNow();
+                throw thrown;
+            }
             return stream;
         };
     }

@@ -1,6 +1,8 @@
 package dev.skein.client.internal.grpc;
 
 import dev.skein.client.Credential;
+import dev.skein.client.Reason;
+import dev.skein.client.SkeinException;
 import dev.skein.proto.client.v1.MessagingGrpc;
 import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
@@ -59,10 +61,11 @@ public final class SuppliedCredentials extends CallCredentials implements Client
     private void askFor(MetadataApplier applier) {
         try {
             applier.apply(headers(ask()));
-        } catch (RuntimeException failed) {
-            applier.fail(Status.UNAVAILABLE
-                    .withDescription("the application's supplier of credentials failed")
-                    .withCause(failed));
+        } catch (Throwable failed) {
+            String text = "the application's credentials supplier failed: " + failed;
+            SkeinException cause = new SkeinException(Reason.UNAVAILABLE, text, false);
+            cause.initCause(failed);
+            applier.fail(Status.UNAVAILABLE.withDescription(text).withCause(cause));
         }
     }
 

@@ -2,8 +2,13 @@ package dev.skein.client.internal.grpc;
 
 import dev.skein.client.ClientTls;
 import io.grpc.HttpConnectProxiedSocketAddress;
+import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
+import io.grpc.NameResolverRegistry;
+import io.grpc.internal.DnsNameResolverProvider;
+import io.grpc.internal.PickFirstLoadBalancerProvider;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -23,6 +28,20 @@ public final class Transport implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 8 << 20;
     private static final int KEPT_MAX = 32;
 
+    /** TCP retransmits an unanswered SYN ever more slowly; a new attempt notices the end of an outage sooner. */
+    private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+
+    static {
+        // gRPC finds these through META-INF/services, which a fat jar may have overwritten or dropped.
+        if (NameResolverRegistry.getDefaultRegistry().getProviderForScheme("dns") == null) {
+            NameResolverRegistry.getDefaultRegistry().register(new DnsNameResolverProvider());
+        }
+        if (LoadBalancerRegistry.getDefaultRegistry().getProvider("pick_first") == null) {
+            LoadBalancerRegistry.getDefaultRegistry().register(new PickFirstLoadBalancerProvider());
+        }
+    }
+
+    private final Optional<ClientTls> tlsSettings;
     private final Optional<InetSocketAddress> proxy;
     private final Optional<SslContext> tls;
     private final Optional<SuppliedCredentials> credentials;
@@ -35,6 +54,7 @@ public final class Transport implements AutoCloseable {
     public Transport(
             Optional<InetSocketAddress> proxy, Optional<ClientTls> tls, Optional<SuppliedCredentials> credentials) {
         this.proxy = proxy;
+        this.tlsSettings = tls;
         this.tls = tls.map(TlsContexts::of);
         this.credentials = credentials;
         this.eventLoop = new MultiThreadIoEventLoopGroup(
@@ -51,6 +71,8 @@ public final class Transport implements AutoCloseable {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(endpoint)
                 .eventLoopGroup(eventLoop)
                 .channelType(NioSocketChannel.class)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .intercept(new ExplainedCalls(new ConnectionDiagnosis(endpoint, tlsSettings, proxy)))
                 .directExecutor()
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .idleTimeout(1, TimeUnit.MINUTES)

@@ -97,18 +97,35 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
-    void backsOffWhenNothingIsReachableAndNeverFloods() {
+    void backsOffWhenNothingIsReachableButNeverForLong() {
+        Duration longestPause = failForTenMinutes(Reason.UNAVAILABLE);
+        assertTrue(longestPause.toMillis() <= 1_600, longestPause::toString);
+        assertTrue(dialled.size() <= 1_000, () -> dialled.size() + " attempts");
+        assertTrue(seen.contains("nothing reachable"));
+    }
+
+    @Test
+    void backsOffFurtherFromNodesThatAreOverloaded() {
+        failForTenMinutes(Reason.OVERLOADED);
+        assertTrue(dialled.size() >= 50 && dialled.size() <= 400, () -> dialled.size() + " attempts");
+    }
+
+    /** Fails every attempt at once, and returns the longest time without one. */
+    private Duration failForTenMinutes(Reason reason) {
+        Duration step = Duration.ofMillis(50);
         machine.start();
-        int before = 0;
-        for (int second = 0; second < 60; second++) {
-            clock.advance(Duration.ofSeconds(1));
-            while (before < dialled.size()) {
-                end(dialled.get(before++), "refused");
+        int ended = 0;
+        int quiet = 0;
+        int quietMax = 0;
+        for (int i = 0; i < 12_000; i++) {
+            clock.advance(step);
+            quiet = ended < dialled.size() ? 0 : quiet + 1;
+            quietMax = Math.max(quietMax, quiet);
+            while (ended < dialled.size()) {
+                machine.ended(dialled.get(ended++), new SkeinException(reason, "refused", false));
             }
         }
-        assertTrue(dialled.size() >= 5, () -> "only " + dialled.size() + " attempts in a minute");
-        assertTrue(dialled.size() <= 40, () -> dialled.size() + " attempts in a minute");
-        assertTrue(seen.contains("nothing reachable"));
+        return step.multipliedBy(quietMax);
     }
 
     @Test
