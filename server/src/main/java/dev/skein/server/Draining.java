@@ -4,8 +4,6 @@ import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.replication.Replication;
 import dev.skein.router.RouterNode;
 import dev.skein.router.RouterNode.MemberView;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.protobuf.services.HealthStatusManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,13 +34,15 @@ final class Draining implements Consumer<Boolean> {
     private final RouterNode router;
     private final RunningMessaging messaging;
     private final NodeFacts facts;
-    private final HealthStatusManager health;
+    private final Readiness readiness;
     private boolean wished;
     private boolean stopping;
     private boolean draining;
     private boolean isolated;
     private boolean stalled;
     private boolean unfit = true;
+    private boolean open;
+    private boolean joined;
     private boolean refusing;
     private boolean sentAway;
 
@@ -57,14 +57,14 @@ final class Draining implements Consumer<Boolean> {
             RouterNode router,
             RunningMessaging messaging,
             NodeFacts facts,
-            HealthStatusManager health) {
+            Readiness readiness) {
         this.region = region;
         this.random = random;
         this.replication = replication;
         this.router = router;
         this.messaging = messaging;
         this.facts = facts;
-        this.health = health;
+        this.readiness = readiness;
     }
 
     /** An operator's wish. */
@@ -78,7 +78,10 @@ final class Draining implements Consumer<Boolean> {
     synchronized void isolated(boolean cutOff) {
         if (cutOff != isolated) {
             isolated = cutOff;
-            log.warn(cutOff ? "cut off from most regions: sending sessions away" : "most regions are reachable again");
+            log.warn(
+                    cutOff
+                            ? "this region cannot reach a majority of regions: redirecting sessions; check the network"
+                            : "most regions are reachable again");
             applyToSessions();
         }
     }
@@ -92,8 +95,8 @@ final class Draining implements Consumer<Boolean> {
             stalled = standsStill;
             log.warn(
                     standsStill
-                            ? "the disk stands still: sending sessions away"
-                            : "the disk is well again: sessions are welcome");
+                            ? "the disk is stalled: redirecting sessions; check the device"
+                            : "the disk stall has ended: accepting sessions");
             tell();
             applyToSessions();
         }
@@ -105,9 +108,19 @@ final class Draining implements Consumer<Boolean> {
      * @param quarantined this node takes no part in the cluster, and so can do nothing for clients
      */
     synchronized void opened(boolean quarantined) {
+        checkJoined();
+        open = true;
         unfit = quarantined;
         tell();
         applyToSessions();
+    }
+
+    /** Until this node has received the control state, it knows no namespace and is not ready. */
+    synchronized void checkJoined() {
+        if (!joined && replication.control().getVersion() > 0) {
+            joined = true;
+            readiness.set(whyNotReady());
+        }
     }
 
     /** The process is about to end; nothing undoes this. */
@@ -131,9 +144,6 @@ final class Draining implements Consumer<Boolean> {
     private void tell() {
         boolean away = draining || stalled || unfit;
         facts.draining(away);
-        health.setStatus(
-                HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
-                away ? ServingStatus.NOT_SERVING : ServingStatus.SERVING);
         router.factsChanged();
     }
 
@@ -147,6 +157,20 @@ final class Draining implements Consumer<Boolean> {
         }
         sentAway = quick;
         refusing = refuse;
+        readiness.set(whyNotReady());
+    }
+
+    private String whyNotReady() {
+        if (draining) {
+            return "draining: the node is handing over its leaderships and sessions";
+        } else if (open && unfit) {
+            return "quarantined: see the node's log";
+        } else if (stalled) {
+            return "disk stalled: a write or sync has not completed";
+        } else if (isolated) {
+            return "isolated: this region cannot reach a majority of regions";
+        }
+        return open && joined ? "" : Readiness.STARTING;
     }
 
     /** Addresses in other regions, whatever this region thinks of them: it is the one that can't see. */

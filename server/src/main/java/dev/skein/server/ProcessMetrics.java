@@ -9,10 +9,11 @@ import dev.skein.core.NodeId;
 import dev.skein.replication.DiskReport;
 import dev.skein.replication.Replication;
 import dev.skein.server.config.Address;
-import dev.skein.server.metrics.MetricHelp;
 import dev.skein.server.metrics.MetricsPages;
+import dev.skein.server.metrics.NamespaceGauges;
 import dev.skein.server.metrics.PrometheusText;
 import dev.skein.server.metrics.ReplicaGauges;
+import dev.skein.server.status.ClusterView;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -41,20 +42,35 @@ final class ProcessMetrics {
         return replication.quarantined().orElse(disk.isStalled() ? "disk: " + disk.text() : "");
     }
 
+    /** Registers the gauges of the node's state, its replicas and the namespaces. */
+    static void watch(
+            NodeContext context, Replication replication, ClusterView view, Readiness readiness, House house) {
+        MetricRegistry metrics = context.metrics();
+        metrics.registerGauge("node.healthy", () -> trouble(replication).isEmpty() ? 1 : 0);
+        metrics.registerGauge("node.ready", () -> readiness.get().isEmpty() ? 1 : 0);
+        metrics.registerGauge("disk.free_min_bytes", context.config().node().disk()::freeBytesMin);
+        house.every(REPLICAS_MILLIS, new ReplicaGauges(metrics, replication)::refresh);
+        NamespaceGauges namespaces = new NamespaceGauges(metrics, () -> view.status(false));
+        replication.onControl(state -> state.getNamespacesList()
+                .forEach(namespace -> namespaces.register(namespace.getSpec().getName())));
+    }
+
     /**
      * Serves all metrics by HTTP if an address is given.
      *
      * @return the address with the real port
      */
     static Optional<String> serve(
-            Optional<String> address, MetricRegistry metrics, Replication replication, House house, Cleanup cleanup) {
-        ReplicaGauges replicas = new ReplicaGauges(metrics, replication);
-        house.every(REPLICAS_MILLIS, replicas::refresh);
-        PrometheusText page = new PrometheusText(metrics, MetricHelp.TEXTS);
+            Optional<String> address,
+            MetricRegistry metrics,
+            Replication replication,
+            Readiness readiness,
+            Cleanup cleanup) {
+        MetricsPages.Sources sources =
+                new MetricsPages.Sources(new PrometheusText(metrics)::write, () -> trouble(replication), readiness);
         return address.map(at -> {
             try {
-                MetricsPages pages =
-                        cleanup.add(MetricsPages.open(Address.socket(at), page::write, () -> trouble(replication)));
+                MetricsPages pages = cleanup.add(MetricsPages.open(Address.socket(at), sources));
                 return Address.withPort(at, pages.port());
             } catch (IOException refused) {
                 throw PortInUse.orOther("node.metrics", at, refused);

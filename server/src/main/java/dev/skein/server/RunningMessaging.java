@@ -74,7 +74,7 @@ final class RunningMessaging implements AutoCloseable {
      * @return where it listens, with the real port
      * @throws StartException when the port is taken
      */
-    String openEdge(EdgeConfig config, Optional<AccessControl> access, Console console) {
+    String openEdge(EdgeConfig config, Optional<AccessControl> access, Console console, Readiness readiness) {
         EdgeParts parts = services.edge(access, context.config().node().sessionsMax());
         try {
             edgeTls = config.tls().isEmpty()
@@ -85,6 +85,7 @@ final class RunningMessaging implements AutoCloseable {
                     Optional.ofNullable(edgeTls),
                     config.origins(),
                     access.isPresent() || !config.isReachable() ? Optional.of(console) : Optional.empty(),
+                    readiness,
                     parts,
                     context.loops().edgeAcceptor(),
                     context.loops().edge());

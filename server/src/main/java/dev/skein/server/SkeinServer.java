@@ -18,13 +18,12 @@ import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.console.Console;
 import dev.skein.server.locate.PeerChannels;
+import dev.skein.server.metrics.BucketedRegistry;
 import dev.skein.server.status.ClusterView;
 import dev.skein.server.tls.NodeTransport;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -60,7 +59,8 @@ public final class SkeinServer implements AutoCloseable {
     private final NodeEntry self;
     private final Cleanup cleanup = new Cleanup();
     private final CompletableFuture<StartException> failed = new CompletableFuture<>();
-    private final MetricRegistry metrics = new MetricRegistry();
+    private final MetricRegistry metrics = new BucketedRegistry();
+    private final Readiness readiness = new Readiness();
     private final EventLoops loops;
     private final House house;
     private final Replication replication;
@@ -107,8 +107,6 @@ public final class SkeinServer implements AutoCloseable {
             messaging = cleanup.add(new RunningMessaging(context, replication, router));
             facts.countSessionsWith(messaging::sessions);
 
-            HealthStatusManager health = new HealthStatusManager();
-            health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
             draining = new Draining(
                     self.region(),
                     new Random(context.random().nextLong()),
@@ -116,7 +114,7 @@ public final class SkeinServer implements AutoCloseable {
                     router,
                     messaging,
                     facts,
-                    health);
+                    readiness);
             shedder = new Shedder(context, facts, router, messaging);
             PeerChannels peers =
                     cleanup.add(new PeerChannels(peer -> context.peers().addressOf(peer.value()), context.channels()));
@@ -130,8 +128,10 @@ public final class SkeinServer implements AutoCloseable {
             house.every(CLOCK_CHECK_MILLIS, new ClockWatch(time, metrics));
             house.every(
                     DISK_CHECK_MILLIS, () -> draining.stalled(replication.disk().isStalled()));
+            house.every(DISK_CHECK_MILLIS, draining::checkJoined);
             metrics.registerGauge("process.rss_bytes", load::rssBytes);
-            metricsAddress = ProcessMetrics.serve(config.node().metrics(), metrics, replication, house, cleanup);
+            ProcessMetrics.watch(context, replication, view, readiness, house);
+            metricsAddress = ProcessMetrics.serve(config.node().metrics(), metrics, replication, readiness, cleanup);
 
             List<ServerServiceDefinition> forPeers = transport.guarded(peerServices(admin));
             cleanup.add(GrpcPort.open(
@@ -142,7 +142,7 @@ public final class SkeinServer implements AutoCloseable {
             if (!bootstrap.await(NAMESPACES_PATIENCE)) {
                 log.warn("serving before all configured namespaces are known: no word from the control group yet");
             }
-            List<ServerServiceDefinition> forClients = access.guarded(clientServices(admin, health));
+            List<ServerServiceDefinition> forClients = access.guarded(clientServices(admin));
             cleanup.add(GrpcPort.open("node.client", self.client(), forClients, loops, loops.io(), port -> {
                 transport.protectClientPort(port);
                 access.count(port);
@@ -224,7 +224,7 @@ public final class SkeinServer implements AutoCloseable {
     private String openEdge(EdgeConfig edge, ClientAccess access, ClusterView view, TimeSource time) {
         Console console = new Console(() -> view.status(true), router::members, metrics, time);
         house.every(Console.LOOK_MILLIS, console::look);
-        return messaging.openEdge(edge, access.control(), console);
+        return messaging.openEdge(edge, access.control(), console, readiness);
     }
 
     private IsolationWatch isolationWatch(TimeSource time) {
@@ -263,12 +263,12 @@ public final class SkeinServer implements AutoCloseable {
     }
 
     @SuppressWarnings("deprecation") // many command-line tools still speak the alpha version of reflection
-    private List<ServerServiceDefinition> clientServices(ServerServiceDefinition admin, HealthStatusManager health) {
+    private List<ServerServiceDefinition> clientServices(ServerServiceDefinition admin) {
         List<ServerServiceDefinition> services = new ArrayList<>();
         messaging.clientServices().stream().map(BindableService::bindService).forEach(services::add);
         services.add(router.routingService().bindService());
         services.add(admin);
-        services.add(health.getHealthService().bindService());
+        services.add(readiness.grpcService().bindService());
         services.add(ProtoReflectionServiceV1.newInstance().bindService());
         services.add(
                 io.grpc.protobuf.services.ProtoReflectionService.newInstance().bindService());

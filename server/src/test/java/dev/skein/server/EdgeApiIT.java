@@ -381,12 +381,10 @@ class EdgeApiIT {
     }
 
     @Test
-    void othersAreNotFoundAndNothingIsTooLarge() {
+    void othersAreNotFound() {
         assertEquals(404, call(0, "magic", "{}").statusCode());
         assertEquals(404, EdgeHttpCall.get(edge(0), "/api/").statusCode());
         assertEquals(405, EdgeHttpCall.get(edge(0), "/api/info").statusCode());
-        String large = "{\"channel\":\"x\",\"data\":\"" + "x".repeat(70_000) + "\"}";
-        assertEquals(413, call(0, "publish", large).statusCode());
     }
 
     // ---- the same over gRPC

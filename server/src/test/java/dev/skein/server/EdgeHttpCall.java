@@ -26,6 +26,13 @@ final class EdgeHttpCall {
         return send(with(request(address, path), headers)).join();
     }
 
+    static HttpResponse<String> head(String address, String path) {
+        return send(request(address, path)
+                        .method("HEAD", BodyPublishers.noBody())
+                        .build())
+                .join();
+    }
+
     /** As a browser asks before a page of another origin may post JSON. */
     static HttpResponse<String> options(String address, String path, String origin) {
         return send(request(address, path)

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -146,15 +147,27 @@ class EdgeIT {
     }
 
     @Test
-    void aSubscriptionThatIsGivenUpAtOnceIsAnsweredAllTheSame() {
+    void commandsForOneChannelThatAreSentWithoutWaitingSucceedInOrder() {
         try (EdgeClient client = EdgeClient.connected(edge("eu-a"))) {
-            client.send("{\"id\":501,\"subscribe\":{\"channel\":\"chat:brief\"}}\n"
-                    + "{\"id\":502,\"unsubscribe\":{\"channel\":\"chat:brief\"}}");
-            JsonNode given = client.next();
-            assertEquals(501, given.path("id").asInt());
-            assertEquals(107, given.at("/error/code").asInt());
-            assertTrue(client.next().has("unsubscribe"));
-            assertTrue(client.ask("subscribe", "{\"channel\":\"chat:brief\"}").has("subscribe"));
+            List<String> commands =
+                    List.of("subscribe", "unsubscribe", "subscribe", "history", "unsubscribe", "subscribe");
+            StringBuilder frame = new StringBuilder();
+            for (int i = 0; i < commands.size(); i++) {
+                frame.append("{\"id\":" + (500 + i) + ",\"" + commands.get(i) + "\":{\"channel\":\"chat:brief\"}}\n");
+            }
+            client.send(frame.toString());
+            List<Integer> ids = new ArrayList<>();
+            for (int i = 0; i < commands.size(); i++) {
+                JsonNode reply = client.next();
+                int id = reply.path("id").asInt();
+                assertTrue(reply.has(commands.get(id - 500)), reply::toString);
+                ids.add(id);
+            }
+            // A read is started in order, and answered when it completes.
+            ids.remove(Integer.valueOf(503));
+            assertEquals(List.of(500, 501, 502, 504, 505), ids);
+            publish(client, "chat:brief", 1);
+            assertEquals(1, client.publication().path("offset").asInt());
         }
     }
 
@@ -444,9 +457,9 @@ class EdgeIT {
                 assertEquals("reset", foreign.next().get("event"));
                 assertTrue(foreign.next().get("id").endsWith(".3"));
             }
-            try (EdgeEvents refused = new EdgeEvents(edge("ap-a"), "other:x", "")) {
-                assertEquals("refused", refused.next().get("event"));
-            }
+            assertEquals(
+                    404,
+                    EdgeHttpCall.get(edge("ap-a"), "/events?channel=other:x").statusCode());
         }
     }
 

@@ -361,9 +361,10 @@ class EdgeOptionsIT {
                             .statusCode(),
                     refused);
         }
-        assertTrue(EdgeHttpCall.get(nodes.edge(), "/events?channel=closed:x" + token)
-                .body()
-                .contains("event: refused\ndata: PERMISSION_DENIED"));
+        assertEquals(
+                403,
+                EdgeHttpCall.get(nodes.edge(), "/events?channel=closed:x" + token)
+                        .statusCode());
         Map<String, String> claims = claims("ann");
         String connect = "{\"token\":\"" + OptionNodes.token(claims)
                 + "\",\"subs\":{\"closed:x\":{},\"plain:x\":{},\"live:x\":{}}}";

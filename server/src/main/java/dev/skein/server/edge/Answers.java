@@ -5,10 +5,10 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
@@ -26,14 +26,14 @@ final class Answers {
     private Answers() {}
 
     /** The head of an answer that goes on. */
-    static HttpResponse head(FullHttpRequest request, String type) {
+    static HttpResponse head(HttpRequest request, String type) {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         response.headers().set(HttpHeaderNames.CONTENT_TYPE, type);
         forOrigin(request, response.headers());
         return response;
     }
 
-    static void send(ChannelHandlerContext context, FullHttpRequest request, HttpResponseStatus status, String text) {
+    static void send(ChannelHandlerContext context, HttpRequest request, HttpResponseStatus status, String text) {
         send(context, request, response(request, status, text.startsWith("{") ? JSON : TEXT, text));
     }
 
@@ -43,7 +43,7 @@ final class Answers {
      * @param policy what it may load
      */
     static void sendFile(
-            ChannelHandlerContext context, FullHttpRequest request, String type, String policy, byte[] content) {
+            ChannelHandlerContext context, HttpRequest request, String type, String policy, byte[] content) {
         FullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.OK, Unpooled.wrappedBuffer(content));
         response.headers()
@@ -56,8 +56,31 @@ final class Answers {
         send(context, request, response);
     }
 
+    /** Refuses a page of an origin that is not allowed. Without CORS headers, the page cannot read the response. */
+    static void refuseOrigin(ChannelHandlerContext context, HttpRequest request) {
+        String text = "Origin: not allowed (expected: an origin that matches node.edge.origins)";
+        FullHttpResponse response = response(request, HttpResponseStatus.FORBIDDEN, TEXT, text);
+        send(context, request, withoutCors(response));
+    }
+
+    /** Refuses a request whose body is still arriving. The caller closes the connection. */
+    static void refuseEarly(
+            ChannelHandlerContext context, HttpRequest request, HttpResponseStatus status, String text) {
+        FullHttpResponse response = withoutCors(response(request, status, TEXT, text));
+        HttpUtil.setKeepAlive(response, false);
+        context.writeAndFlush(response);
+    }
+
+    private static FullHttpResponse withoutCors(FullHttpResponse response) {
+        response.headers()
+                .remove(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN)
+                .remove(HttpHeaderNames.ACCESS_CONTROL_ALLOW_CREDENTIALS)
+                .remove(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS);
+        return response;
+    }
+
     /** A browser asks whether its page may ask. */
-    static void sendMethods(ChannelHandlerContext context, FullHttpRequest request, String methods) {
+    static void sendMethods(ChannelHandlerContext context, HttpRequest request, String methods) {
         FullHttpResponse response = response(request, HttpResponseStatus.NO_CONTENT, TEXT, "");
         response.headers()
                 .set(HttpHeaderNames.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS)
@@ -65,8 +88,7 @@ final class Answers {
         send(context, request, response);
     }
 
-    private static FullHttpResponse response(
-            FullHttpRequest request, HttpResponseStatus status, String type, String text) {
+    private static FullHttpResponse response(HttpRequest request, HttpResponseStatus status, String type, String text) {
         FullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, status, Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
         if (!text.isEmpty()) {
@@ -75,13 +97,12 @@ final class Answers {
         if (status.code() != HttpResponseStatus.NO_CONTENT.code()) {
             HttpUtil.setContentLength(response, response.content().readableBytes());
         }
-        if (status.code() != HttpResponseStatus.FORBIDDEN.code()) {
-            forOrigin(request, response.headers());
-        }
+        response.headers().set("X-Content-Type-Options", "nosniff");
+        forOrigin(request, response.headers());
         return response;
     }
 
-    private static void send(ChannelHandlerContext context, FullHttpRequest request, FullHttpResponse response) {
+    private static void send(ChannelHandlerContext context, HttpRequest request, FullHttpResponse response) {
         boolean stays = HttpUtil.isKeepAlive(request) && response.status().code() < 400;
         HttpUtil.setKeepAlive(response, stays);
         var written = context.writeAndFlush(response);
@@ -93,7 +114,7 @@ final class Answers {
     }
 
     /** A browser hands the answer to its page only if this says so. */
-    private static void forOrigin(FullHttpRequest request, HttpHeaders headers) {
+    private static void forOrigin(HttpRequest request, HttpHeaders headers) {
         String origin = request.headers().get(HttpHeaderNames.ORIGIN);
         if (origin != null) {
             headers.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin)

@@ -1,5 +1,6 @@
 package dev.skein.server.edge;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.Limits;
@@ -20,7 +21,6 @@ import dev.skein.server.loop.Loop;
 import dev.skein.server.publish.PublishCheck;
 import dev.skein.server.publish.Publisher;
 import dev.skein.wire.SectionView;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -36,13 +36,17 @@ final class ApiPublishes {
     }
 
     CompletableFuture<ApiAnswer> publish(Caller caller, ApiPublishRequest request) {
+        return publish(publisher(), caller, request);
+    }
+
+    private CompletableFuture<ApiAnswer> publish(Publisher publisher, Caller caller, ApiPublishRequest request) {
         String wrong = wrong(request);
         if (wrong != null) {
             return ApiAnswer.badRequest(wrong);
         }
         return request.getVersion() != 0
                 ? ApiAnswer.refused(Refusal.NOT_AVAILABLE.error())
-                : one(publisher(), caller, request);
+                : one(publisher, caller, request);
     }
 
     /** The same to several channels, each answered by itself. */
@@ -51,24 +55,27 @@ final class ApiPublishes {
         if (channels == 0 || channels > EdgeLimits.BROADCAST_MAX) {
             return ApiAnswer.badRequest("channels: " + channels + " (expected: 1 to " + EdgeLimits.BROADCAST_MAX + ")");
         }
+        Loop loop = parts.loops().here(0);
         Publisher publisher = publisher();
-        List<CompletableFuture<ApiAnswer>> answers = new ArrayList<>(channels);
-        for (String channel : request.getChannelsList()) {
-            ApiPublishRequest each = of(request, channel);
-            String wrong = wrong(each);
-            answers.add(
-                    wrong != null
-                            ? ApiAnswer.badRequest(wrong)
-                            : each.getVersion() != 0
-                                    ? ApiAnswer.refused(Refusal.NOT_AVAILABLE.error())
-                                    : one(publisher, caller, each));
+        int bytes = 1 + request.getData().size() + request.getB64Data().length();
+        int window = Math.max(1, EdgeLimits.BROADCAST_BYTES_IN_FLIGHT_MAX / bytes);
+        ApiBroadcastResult.Builder result = ApiBroadcastResult.newBuilder();
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (List<String> some : Lists.partition(request.getChannelsList(), window)) {
+            done = done.thenComposeAsync(previous -> broadcast(publisher, caller, request, some), loop::execute)
+                    .thenAccept(result::addAllResponses);
         }
+        return done.thenApply(all -> new ApiAnswer.Result(result.build()));
+    }
+
+    private CompletableFuture<List<ApiPublishResponse>> broadcast(
+            Publisher publisher, Caller caller, ApiBroadcastRequest request, List<String> channels) {
+        List<CompletableFuture<ApiAnswer>> answers = channels.stream()
+                .map(channel -> publish(publisher, caller, of(request, channel)))
+                .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(all -> {
-                    ApiBroadcastResult.Builder result = ApiBroadcastResult.newBuilder();
-                    answers.forEach(each -> result.addResponses(response(each.join())));
-                    return new ApiAnswer.Result(result.build());
-                });
+                .thenApply(all ->
+                        answers.stream().map(each -> response(each.join())).toList());
     }
 
     private static ApiPublishRequest of(ApiBroadcastRequest request, String channel) {
@@ -110,10 +117,10 @@ final class ApiPublishes {
             return "idempotency_key bytes: " + keyBytes + " (expected: at most " + Limits.MESSAGE_ID_BYTES_MAX + ")";
         }
         if (keyBytes > 0 && request.getSkipHistory()) {
-            return "idempotency_key: set with skip_history (expected: one of both, what isn't kept isn't known again)";
+            return "idempotency_key: set with skip_history (expected: only one of them; deduplication needs a stored message)";
         }
         return request.getTagsMap().keySet().stream().anyMatch(tag -> tag.startsWith(PublishCheck.RESERVED_HEADERS))
-                ? "tags: one of the gateway's (expected: none that begins with " + PublishCheck.RESERVED_HEADERS + ")"
+                ? "tags: a reserved name (expected: no name that begins with " + PublishCheck.RESERVED_HEADERS + ")"
                 : null;
     }
 

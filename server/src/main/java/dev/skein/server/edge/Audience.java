@@ -1,5 +1,6 @@
 package dev.skein.server.edge;
 
+import dev.skein.core.ChannelName;
 import dev.skein.proto.node.v1.EdgeChannel;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +12,7 @@ final class Audience {
 
     private final Map<String, Set<EdgeSession>> users = new ConcurrentHashMap<>();
 
-    /** By channel, with its namespace: how many follow it. */
+    /** Subscribers by channel name, as the clients wrote it. */
     private final Map<String, Integer> channels = new ConcurrentHashMap<>();
 
     void arrived(String user, EdgeSession session) {
@@ -58,10 +59,17 @@ final class Audience {
     /** Channels that fit a pattern. */
     Stream<EdgeChannel> channels(String pattern) {
         return channels.entrySet().stream()
-                .filter(each -> Wildcards.fit(pattern, each.getKey()))
+                .filter(each -> matches(pattern, each.getKey()))
                 .map(each -> EdgeChannel.newBuilder()
                         .setName(each.getKey())
                         .setSessions(each.getValue())
                         .build());
+    }
+
+    /** A pattern that names the default namespace also finds the channels that were written without it. */
+    private static boolean matches(String pattern, String written) {
+        return Wildcards.fit(pattern, written)
+                || pattern.startsWith(ChannelName.DEFAULT_NAMESPACE + ":")
+                        && Wildcards.fit(pattern, ChannelName.parse(written).full());
     }
 }

@@ -1,5 +1,8 @@
 package dev.skein.server.edge;
 
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import dev.skein.server.publish.JsonText;
+
 /** A frame that isn't one. */
 final class BadFrameException extends Exception {
 
@@ -10,6 +13,11 @@ final class BadFrameException extends Exception {
     }
 
     BadFrameException(Throwable cause) {
-        super(cause);
+        super(JsonText.describe(cause), cause);
+    }
+
+    /** Whether the input exceeded a limit of the JSON parser, such as the nesting depth. */
+    boolean exceedsLimit() {
+        return getCause() instanceof StreamConstraintsException;
     }
 }

@@ -12,6 +12,7 @@ import dev.skein.proto.edge.v1.SubscribeRequest;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChannelClaims;
 import dev.skein.server.locate.ShardMap;
+import dev.skein.server.publish.JsonText;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -105,19 +106,10 @@ record ChannelRules(String channel, EdgeOptions options) {
 
     private boolean mayBe(ByteString data) {
         return switch (options.getPayload()) {
-            case EDGE_PAYLOAD_JSON -> EdgeParts.JSON.carries(data.toByteArray());
-            case EDGE_PAYLOAD_JSON_OBJECT -> isObject(data) && EdgeParts.JSON.carries(data.toByteArray());
+            case EDGE_PAYLOAD_JSON -> JsonText.problem(data.toByteArray(), false) == null;
+            case EDGE_PAYLOAD_JSON_OBJECT -> JsonText.problem(data.toByteArray(), true) == null;
             default -> true;
         };
-    }
-
-    private static boolean isObject(ByteString data) {
-        for (byte each : data) {
-            if (each != ' ' && each != '\t' && each != '\r' && each != '\n') {
-                return each == '{';
-            }
-        }
-        return false;
     }
 
     /** Whether a client may know who is there, where presence is on; null, or why not. */

@@ -75,6 +75,11 @@ final class ConsolePages {
         return path.equals(STATE) || file(path) != null;
     }
 
+    /** Whether the path is a page, script, style sheet or image. These hold nothing about the cluster. */
+    static boolean isFile(String path) {
+        return file(path) != null;
+    }
+
     /** What is in the jar for a path; null: nothing. */
     private static @Nullable String file(String path) {
         String part = path.startsWith(FOLDER) ? path.substring(FOLDER.length()) : "";

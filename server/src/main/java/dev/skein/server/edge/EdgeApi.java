@@ -1,6 +1,7 @@
 package dev.skein.server.edge;
 
 import com.google.protobuf.Message;
+import dev.skein.core.Checks;
 import dev.skein.proto.edge.v1.ApiBatchRequest;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
@@ -10,27 +11,31 @@ import dev.skein.proto.edge.v1.ApiPublishRequest;
 import dev.skein.proto.edge.v1.ApiRefreshRequest;
 import dev.skein.proto.edge.v1.ApiSubscribeRequest;
 import dev.skein.proto.edge.v1.ApiUnsubscribeRequest;
-import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.PresenceRequest;
 import dev.skein.proto.edge.v1.PresenceStatsRequest;
 import dev.skein.proto.edge.v1.RPCRequest;
 import dev.skein.proto.error.v1.Reason;
-import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.AccessVerdict;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.Usage;
+import dev.skein.server.loop.Loop;
+import dev.skein.server.publish.JsonText;
 import dev.skein.wire.Errors;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -41,8 +46,11 @@ import java.util.function.BiFunction;
  */
 final class EdgeApi {
 
-    static final String PATH = "/api/";
+    static final String ROOT = "/api";
+    static final String PATH = ROOT + "/";
 
+    private static final String DISABLED = "the server API is off on this node: it needs node.access and an API key";
+    private static final int METHOD_SHOWN_MAX = 64;
     private static final String BATCH = "batch";
 
     private static final String SCHEME = "apikey ";
@@ -83,39 +91,78 @@ final class EdgeApi {
      */
     private record Method(Message request, BiFunction<Caller, Message, CompletableFuture<ApiAnswer>> call) {}
 
-    boolean has(String method) {
-        return methods.containsKey(method) || method.equals(BATCH);
+    /** Whether a request target, with or without its query, belongs to the API. */
+    boolean serves(String uri) {
+        String path = new QueryStringDecoder(uri).rawPath();
+        return path.equals(ROOT) || path.startsWith(PATH);
+    }
+
+    /** Why a path that {@link #serves} accepts does not exist; empty if it does. */
+    Optional<String> missing(String path) {
+        if (parts.access().isEmpty()) {
+            return Optional.of(DISABLED);
+        }
+        String method = method(path);
+        return path.equals(ROOT) || method.equals(BATCH) || methods.containsKey(method)
+                ? Optional.empty()
+                : Optional.of(unknown(method));
+    }
+
+    private static String method(String path) {
+        return path.substring(Math.min(path.length(), PATH.length()));
+    }
+
+    private String unknown(String method) {
+        String shown = method.length() > METHOD_SHOWN_MAX ? method.substring(0, METHOD_SHOWN_MAX) + "..." : method;
+        return Checks.text("method", shown, "one of " + String.join(", ", new TreeSet<>(methods.keySet())));
+    }
+
+    /** The response to a request whose key is not accepted; empty if it is. Needs only the request's head. */
+    Optional<Answer> refusalOfKey(HttpRequest request) {
+        if (parts.access().isEmpty()) {
+            return Optional.of(new Answer(HttpResponseStatus.NOT_FOUND, DISABLED));
+        }
+        return authenticate(request, new QueryStringDecoder(request.uri())) instanceof AccessVerdict.Refused refused
+                ? Optional.of(unauthorized(refused))
+                : Optional.empty();
+    }
+
+    private AccessVerdict authenticate(HttpRequest request, QueryStringDecoder target) {
+        return parts.access().orElseThrow().authenticate(SCHEME + key(request, target));
+    }
+
+    private static Answer unauthorized(AccessVerdict.Refused refused) {
+        Reason reason = refused.error().getReason();
+        return new Answer(
+                reason == Reason.REASON_STARTING
+                        ? HttpResponseStatus.SERVICE_UNAVAILABLE
+                        : HttpResponseStatus.UNAUTHORIZED,
+                Errors.shortName(reason) + ": " + refused.error().getText());
     }
 
     /**
-     * Answers a request.
+     * Answers a request for a path that is not {@link #missing}.
      *
-     * @param method one that {@link #has} knows
      * @param usage what the connection has used of its quota
      */
-    CompletableFuture<Answer> ask(
-            String method, FullHttpRequest request, QueryStringDecoder target, byte[] body, Usage usage) {
-        AccessControl access = parts.access().orElseThrow();
-        AccessVerdict verdict = access.authenticate(SCHEME + key(request, target));
+    CompletableFuture<Answer> ask(HttpRequest request, QueryStringDecoder target, byte[] body, Usage usage) {
+        AccessVerdict verdict = authenticate(request, target);
         if (verdict instanceof AccessVerdict.Refused refused) {
-            boolean starting = refused.error().getReason() == Reason.REASON_STARTING;
-            return plain(
-                    starting ? HttpResponseStatus.SERVICE_UNAVAILABLE : HttpResponseStatus.UNAUTHORIZED,
-                    Errors.shortName(refused.error().getReason()) + ": "
-                            + refused.error().getText());
+            return CompletableFuture.completedFuture(unauthorized(refused));
         }
         if (unanswered.incrementAndGet() > EdgeLimits.API_CALLS_MAX) {
             unanswered.decrementAndGet();
-            return plain(HttpResponseStatus.SERVICE_UNAVAILABLE, "too many unanswered requests; try another node");
+            return plain(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    "this node has " + EdgeLimits.API_CALLS_MAX
+                            + " API requests in flight; retry, or try another node");
         }
-        Caller caller = access.caller(((AccessVerdict.Granted) verdict).grant(), usage);
-        boolean byStatus = "transport".equals(request.headers().get("X-Centrifugo-Error-Mode"));
+        Caller caller = parts.access().orElseThrow().caller(((AccessVerdict.Granted) verdict).grant(), usage);
+        boolean byStatus = "transport".equalsIgnoreCase(request.headers().get("X-Centrifugo-Error-Mode"));
+        // Some editors save a request file with a byte order mark.
+        byte[] text = JsonText.hasByteOrderMark(body) ? Arrays.copyOfRange(body, 3, body.length) : body;
         try {
-            byte[] text = body.length == 0 ? NOTHING : body;
-            return (method.equals(BATCH)
-                            ? batch.ask(caller, (ApiBatchRequest) read(text, ApiBatchRequest.getDefaultInstance()))
-                            : call(method, caller, read(text, methodOf(method).request()))
-                                    .thenApply(answer -> answered(answer, byStatus)))
+            return dispatch(target.path(), caller, text, byStatus)
                     .whenComplete((answer, none) -> unanswered.decrementAndGet());
         } catch (BadFrameException malformed) {
             unanswered.decrementAndGet();
@@ -123,7 +170,45 @@ final class EdgeApi {
         }
     }
 
-    private static String key(FullHttpRequest request, QueryStringDecoder target) {
+    private CompletableFuture<Answer> dispatch(String path, Caller caller, byte[] body, boolean byStatus)
+            throws BadFrameException {
+        if (path.equals(ROOT)) {
+            return commands(caller, ApiCommands.parse(body));
+        }
+        String method = method(path);
+        byte[] text = body.length == 0 ? NOTHING : body;
+        return method.equals(BATCH)
+                ? batch.ask(caller, (ApiBatchRequest) read(text, ApiBatchRequest.getDefaultInstance()))
+                : call(method, caller, read(text, methodOf(method).request()))
+                        .thenApply(answer -> answered(answer, byStatus));
+    }
+
+    /** Runs the commands one after the other. The response has one line for each. */
+    private CompletableFuture<Answer> commands(Caller caller, List<ApiCommands.Command> commands) {
+        Loop loop = parts.loops().here(0);
+        StringJoiner lines = new StringJoiner("\n");
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (ApiCommands.Command command : commands) {
+            String id = command.id() == 0 ? "" : "\"id\":" + command.id() + ",";
+            done = done.thenComposeAsync(previous -> call(caller, command), loop::execute)
+                    .thenAccept(answer -> lines.add("{" + id + field(answer) + "}"));
+        }
+        return done.thenApply(all -> new Answer(HttpResponseStatus.OK, lines.toString()));
+    }
+
+    private CompletableFuture<ApiAnswer> call(Caller caller, ApiCommands.Command command) {
+        Method method = methods.get(command.method());
+        if (method == null) {
+            return ApiAnswer.refused(Refusal.METHOD_NOT_FOUND.error(unknown(command.method())));
+        }
+        try {
+            return call(command.method(), caller, read(command.params().toByteArray(), method.request()));
+        } catch (BadFrameException malformed) {
+            return ApiAnswer.badRequest("params: " + malformed.getMessage());
+        }
+    }
+
+    private static String key(HttpRequest request, QueryStringDecoder target) {
         String key = request.headers().get("X-API-Key");
         if (key != null) {
             return key;
@@ -140,13 +225,15 @@ final class EdgeApi {
     }
 
     private static Answer answered(ApiAnswer answer, boolean byStatus) {
-        if (answer instanceof ApiAnswer.Result done) {
-            return new Answer(HttpResponseStatus.OK, "{\"result\":" + text(done.result()) + "}");
-        }
-        Error error = ApiMethods.written(((ApiAnswer.Refused) answer).error());
-        return byStatus
-                ? new Answer(status(error.getCode()), text(error))
-                : new Answer(HttpResponseStatus.OK, "{\"error\":" + text(error) + "}");
+        return byStatus && answer instanceof ApiAnswer.Refused refused
+                ? new Answer(status(refused.error().getCode()), text(ApiMethods.written(refused.error())))
+                : new Answer(HttpResponseStatus.OK, "{" + field(answer) + "}");
+    }
+
+    private static String field(ApiAnswer answer) {
+        return answer instanceof ApiAnswer.Result done
+                ? "\"result\":" + text(done.result())
+                : "\"error\":" + text(ApiMethods.written(((ApiAnswer.Refused) answer).error()));
     }
 
     static String text(Message message) {

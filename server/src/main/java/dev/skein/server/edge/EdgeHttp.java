@@ -2,11 +2,11 @@ package dev.skein.server.edge;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.edge.v1.EmulationRequest;
-import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.Usage;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -16,7 +16,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,13 +31,16 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private static final String OCTETS = "application/octet-stream";
     static final String EVENTS = "text/event-stream; charset=utf-8";
+    private static final String FULL = "this node is draining, unavailable or at its session limit; try another node";
+    private static final String CONSOLE_OFF =
+            "the console is off: on a port that other machines can reach, it needs node.access";
     private static final String CONNECT = "cf_connect";
     private static final byte[] PLAIN_CONNECT = {'{', '}'};
-    private static final Pattern LOCAL = Pattern.compile("(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?");
 
     private final EdgeSessions sessions;
     private final Origins origins;
     private final Optional<ConsolePages> console;
+    private final Supplier<String> readiness;
     private final FeedRequests feeds;
 
     /** Others have been asked for what the connection wants. */
@@ -46,7 +49,8 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     /** What an application's server has used by this connection. */
     private @Nullable Usage usage;
 
-    EdgeHttp(EdgeSessions sessions, Origins origins, Optional<ConsolePages> console) {
+    EdgeHttp(EdgeSessions sessions, Origins origins, Optional<ConsolePages> console, Supplier<String> readiness) {
+        this.readiness = readiness;
         this.sessions = sessions;
         this.origins = origins;
         this.console = console;
@@ -60,23 +64,51 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             // Answers would overtake each other.
             context.close();
         } else if (!request.decoderResult().isSuccess()) {
-            Answers.send(context, request, HttpResponseStatus.BAD_REQUEST, "a malformed request");
+            Answers.send(
+                    context,
+                    request,
+                    HttpResponseStatus.BAD_REQUEST,
+                    malformed(request.decoderResult().cause()));
         } else if (!isOwnPage(context, request)
                 && !origins.allow(request.headers().get(HttpHeaderNames.ORIGIN))) {
-            Answers.send(context, request, HttpResponseStatus.FORBIDDEN, "this origin may not connect");
+            Answers.refuseOrigin(context, request);
         } else {
-            asked(context, request, new QueryStringDecoder(request.uri()));
+            decoded(request)
+                    .ifPresentOrElse(
+                            target -> asked(context, request, target),
+                            () -> Answers.send(
+                                    context, request, HttpResponseStatus.BAD_REQUEST, "URL: invalid percent-encoding"));
         }
     }
 
-    /** Pages of this very port, which are the console's. Where everybody may do everything, a name that any page could give to this address doesn't count. */
+    private static String malformed(Throwable cause) {
+        return cause instanceof TooLongFrameException
+                ? "request too large: " + cause.getMessage()
+                : "malformed HTTP request";
+    }
+
+    private static Optional<QueryStringDecoder> decoded(FullHttpRequest request) {
+        QueryStringDecoder target = new QueryStringDecoder(request.uri());
+        try {
+            // Both decode lazily and keep the result.
+            target.path();
+            target.parameters();
+            return Optional.of(target);
+        } catch (IllegalArgumentException invalid) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Whether the console's own pages ask. Without access control, a host name that DNS rebinding could point at this
+     * port may only load the console's static files.
+     */
     private boolean isOwnPage(ChannelHandlerContext context, FullHttpRequest request) {
-        String host = request.headers().get(HttpHeaderNames.HOST);
-        String scheme = context.pipeline().get(SslHandler.class) == null ? "http://" : "https://";
         return console.isPresent()
-                && host != null
-                && (sessions.parts().access().isPresent() || LOCAL.matcher(host).matches())
-                && (scheme + host).equals(request.headers().get(HttpHeaderNames.ORIGIN));
+                && SameOrigin.matches(request.headers(), context.pipeline().get(SslHandler.class) != null)
+                && (sessions.parts().access().isPresent()
+                        || SameOrigin.isLoopback(request.headers())
+                        || ConsolePages.isFile(new QueryStringDecoder(request.uri()).rawPath()));
     }
 
     private void asked(ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target) {
@@ -101,7 +133,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             }
             case "/connection/sse" -> {
                 boolean posted = request.method().equals(HttpMethod.POST);
-                if (admitted(context, request, posted ? HttpMethod.POST : HttpMethod.GET)) {
+                if (posted ? admitted(context, request, HttpMethod.POST) : admittedEventSource(context, request)) {
                     events(context, request, posted ? Optional.of(body(request)) : Targets.bytes(target, CONNECT));
                 }
             }
@@ -114,7 +146,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             }
             case "/connection/uni_sse" -> {
                 boolean posted = request.method().equals(HttpMethod.POST);
-                if (admitted(context, request, posted ? HttpMethod.POST : HttpMethod.GET)) {
+                if (posted ? admitted(context, request, HttpMethod.POST) : admittedEventSource(context, request)) {
                     byte[] first = connectRequest(request, target);
                     EndlessResponse response = EndlessResponse.begin(context, request, EVENTS);
                     open(StreamTransport.events(response, EdgeParts.PUSHES), first);
@@ -126,7 +158,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                 }
             }
             case "/events" -> {
-                if (admitted(context, request, HttpMethod.GET)) {
+                if (admittedEventSource(context, request)) {
                     feeds.events(context, request, target);
                 }
             }
@@ -140,16 +172,28 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                     Answers.send(context, request, HttpResponseStatus.OK, "{}");
                 }
             }
+            case "/ready" -> {
+                if (readable(context, request)) {
+                    String problem = readiness.get();
+                    HttpResponseStatus status =
+                            problem.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+                    Answers.send(context, request, status, (problem.isEmpty() ? "ok" : problem) + "\n");
+                }
+            }
             case "/connection/init" -> Answers.send(context, request, HttpResponseStatus.OK, "{}");
             default -> {
-                if (target.path().startsWith(EdgeApi.PATH)) {
+                if (sessions.api().serves(request.uri())) {
                     api(context, request, target);
                 } else if (console.isPresent() && ConsolePages.has(target.path())) {
-                    if (allowed(context, request, HttpMethod.GET)) {
+                    if (ConsolePages.isFile(target.path())
+                            ? readable(context, request)
+                            : allowed(context, request, HttpMethod.GET)) {
                         console.get().answer(context, request, target.path());
                     }
+                } else if (ConsolePages.has(target.path())) {
+                    Answers.send(context, request, HttpResponseStatus.NOT_FOUND, CONSOLE_OFF);
                 } else {
-                    Answers.send(context, request, HttpResponseStatus.NOT_FOUND, "nothing is here");
+                    Answers.send(context, request, HttpResponseStatus.NOT_FOUND, "unknown path");
                 }
             }
         }
@@ -163,7 +207,11 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
         if (request.method().equals(HttpMethod.OPTIONS)) {
             Answers.sendMethods(context, request, "GET, POST, OPTIONS");
         } else {
-            Answers.send(context, request, HttpResponseStatus.METHOD_NOT_ALLOWED, "expected: " + method);
+            Answers.send(
+                    context,
+                    request,
+                    HttpResponseStatus.METHOD_NOT_ALLOWED,
+                    "method: " + request.method() + " (expected: " + method + ")");
         }
         return false;
     }
@@ -173,14 +221,27 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
         return allowed(context, request, method) && hasRoom(context, request);
     }
 
+    /** For GET and HEAD. The HTTP codec drops the body of a response to HEAD. */
+    private static boolean readable(ChannelHandlerContext context, FullHttpRequest request) {
+        return request.method().equals(HttpMethod.HEAD) || allowed(context, request, HttpMethod.GET);
+    }
+
+    /** A 503 would stop an EventSource for good, so a node without room asks it to retry. */
+    private boolean admittedEventSource(ChannelHandlerContext context, FullHttpRequest request) {
+        if (!allowed(context, request, HttpMethod.GET)) {
+            return false;
+        }
+        boolean full = sessions.isFull();
+        if (full) {
+            new EventResponse(context, request, sessions.parts().random()).retryLater(FULL);
+        }
+        return !full;
+    }
+
     private boolean hasRoom(ChannelHandlerContext context, FullHttpRequest request) {
         boolean full = sessions.isFull();
         if (full) {
-            Answers.send(
-                    context,
-                    request,
-                    HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    "no more sessions here; try another node");
+            Answers.send(context, request, HttpResponseStatus.SERVICE_UNAVAILABLE, FULL);
         }
         return !full;
     }
@@ -217,7 +278,12 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                     ? EdgeParts.JSON.emulation(body(request))
                     : EmulationRequest.parseFrom(body(request));
         } catch (BadFrameException | InvalidProtocolBufferException malformed) {
-            Answers.send(context, request, HttpResponseStatus.BAD_REQUEST, "a malformed emulation request");
+            Answers.send(
+                    context,
+                    request,
+                    HttpResponseStatus.BAD_REQUEST,
+                    "malformed emulation request: "
+                            + (malformed instanceof BadFrameException ? malformed.getMessage() : "invalid Protobuf"));
             return;
         }
         answerLater(context, Emulation.emulate(sessions, asked), found -> {
@@ -246,17 +312,16 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     // ---- applications' servers
 
     private void api(ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target) {
-        String method = target.path().substring(EdgeApi.PATH.length());
-        Optional<AccessControl> access = sessions.parts().access();
-        if (access.isEmpty() || !sessions.api().has(method)) {
-            Answers.send(context, request, HttpResponseStatus.NOT_FOUND, "nothing is here");
+        Optional<String> missing = sessions.api().missing(target.path());
+        if (missing.isPresent()) {
+            Answers.send(context, request, HttpResponseStatus.NOT_FOUND, missing.get());
         } else if (allowed(context, request, HttpMethod.POST)) {
             if (usage == null) {
-                usage = access.get().newConnection();
+                usage = sessions.parts().access().orElseThrow().newConnection();
             }
             answerLater(
                     context,
-                    sessions.api().ask(method, request, target, body(request), usage),
+                    sessions.api().ask(request, target, body(request), usage),
                     answer -> Answers.send(context, request, answer.status(), answer.text()));
         }
     }
@@ -286,7 +351,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-        log.debug("a connection of the edge failed: {}", failure.toString());
+        log.debug("a gateway connection failed: {}", failure.toString());
         context.close();
     }
 }

@@ -8,6 +8,18 @@ final class EdgeLimits {
     /** A frame from a client. Reached: WebSocket close 1009, HTTP 413. */
     static final int FRAME_BYTES_MAX = 64 << 10;
 
+    /** The body of a server API request with a valid key. Reached: HTTP 413. */
+    static final int API_BODY_BYTES_MAX = 8 << 20;
+
+    /** All server API bodies above the frame limit that a node is receiving at one time. Reached: HTTP 503. */
+    static final int API_BUFFER_BYTES_MAX = 64 << 20;
+
+    /** Payload bytes that one broadcast has in flight. Reached: the remaining channels wait. */
+    static final int BROADCAST_BYTES_IN_FLIGHT_MAX = 2 << 20;
+
+    /** How long a subscribe may delay later commands for its channel. SDKs wait 5 s. Reached: error 100. */
+    static final long SUBSCRIBE_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
+
     /** A channel's name. Reached: error 107. */
     static final int CHANNEL_BYTES_MAX = 255;
 

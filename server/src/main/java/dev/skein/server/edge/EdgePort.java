@@ -1,6 +1,7 @@
 package dev.skein.server.edge;
 
 import com.google.common.collect.Iterables;
+import dev.skein.core.ByteBudget;
 import dev.skein.server.console.Console;
 import dev.skein.server.tls.EdgeTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /** The port that browsers and phones connect to. */
 public final class EdgePort implements AutoCloseable {
@@ -43,6 +45,7 @@ public final class EdgePort implements AutoCloseable {
      * @param tls protects the connections; empty: nothing does
      * @param origins web pages that may connect, as patterns
      * @param console to be served there; empty: none
+     * @param readiness why the node is not ready; empty if it is
      * @param acceptor takes connections in; like the next of the kind that {@link EdgeSockets} has
      * @throws IOException when it can't be had
      */
@@ -51,12 +54,14 @@ public final class EdgePort implements AutoCloseable {
             Optional<EdgeTls> tls,
             List<String> origins,
             Optional<Console> console,
+            Supplier<String> readiness,
             EdgeParts parts,
             EventLoopGroup acceptor,
             EventLoopGroup connections)
             throws IOException {
         EdgeSessions sessions = new EdgeSessions(parts);
         parts.door().lead(sessions);
+        ByteBudget bodies = new ByteBudget(EdgeLimits.API_BUFFER_BYTES_MAX);
         Origins allowed = new Origins(origins);
         Optional<ConsolePages> pages = console.map(shown -> new ConsolePages(shown, parts.access()));
         Entrance entrance = new Entrance(parts.loops(), Iterables.size(connections));
@@ -79,8 +84,9 @@ public final class EdgePort implements AutoCloseable {
                                         "http",
                                         new HttpServerCodec(
                                                 EdgeLimits.FRAME_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX))
-                                .addLast("body", new HttpObjectAggregator(EdgeLimits.FRAME_BYTES_MAX))
-                                .addLast("edge", new EdgeHttp(sessions, allowed, pages));
+                                .addLast("limit", new BodyLimit(sessions.api(), bodies))
+                                .addLast("body", new HttpObjectAggregator(EdgeLimits.API_BODY_BYTES_MAX))
+                                .addLast("edge", new EdgeHttp(sessions, allowed, pages, readiness));
                     }
                 });
         EdgeSockets.use(bootstrap);

@@ -36,6 +36,7 @@ final class EdgeSession implements Live {
     private final Transport transport;
     private final SessionCredential credential;
     private final SessionChannels channels;
+    private final CommandOrder order;
     private final Asking asking;
     private final EdgePresence presence;
     private final ChannelTokens tokens;
@@ -100,6 +101,7 @@ final class EdgeSession implements Live {
         this.credential = new SessionCredential(parts, this);
         this.channels =
                 new SessionChannels(parts, this, parts.fanout().pump(loop, transport::isReady, EdgeLimits.READS_MAX));
+        this.order = new CommandOrder(loop, channels, this::further);
         this.asking = new Asking(parts, loop, this);
         this.presence = new EdgePresence(parts, loop, this);
         this.tokens = new ChannelTokens(parts, this);
@@ -151,6 +153,10 @@ final class EdgeSession implements Live {
 
     SessionChannels channels() {
         return channels;
+    }
+
+    CommandOrder order() {
+        return order;
     }
 
     /** The same with what they are told of its part in the channel. */
@@ -215,7 +221,10 @@ final class EdgeSession implements Live {
                 handle(command);
             }
         } catch (BadFrameException malformed) {
-            close(Farewell.BAD_REQUEST);
+            close(
+                    malformed.exceedsLimit()
+                            ? Farewell.BAD_REQUEST.because(malformed.getMessage())
+                            : Farewell.BAD_REQUEST);
         }
     }
 
@@ -249,6 +258,7 @@ final class EdgeSession implements Live {
                 credential.tick(now);
                 if (state == State.CONNECTED) {
                     channels.tick();
+                    order.tick(now);
                 }
             }
             case ENDED -> {}
@@ -296,8 +306,8 @@ final class EdgeSession implements Live {
             pong();
         } else if (command.getId() == 0 && !command.hasSend()) {
             close(Farewell.BAD_REQUEST);
-        } else {
-            further(command);
+        } else if (!order.submit(command)) {
+            close(Farewell.TOO_MANY_REQUESTS);
         }
     }
 
@@ -531,6 +541,7 @@ final class EdgeSession implements Live {
         }
         state = State.ENDED;
         credential.close();
+        order.close();
         asking.close();
         early.clear();
         served.close();

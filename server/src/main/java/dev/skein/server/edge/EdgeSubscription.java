@@ -54,6 +54,7 @@ final class EdgeSubscription {
     private final EdgeSession session;
     private final SubscribeRequest request;
     private final Asker asker;
+    private final long createdNanos;
     private Terms terms;
 
     private Phase phase = Phase.STARTING;
@@ -95,6 +96,7 @@ final class EdgeSubscription {
         this.request = request;
         this.terms = terms;
         this.asker = asker;
+        this.createdNanos = parts.time().nanoTime();
     }
 
     String channel() {
@@ -189,7 +191,7 @@ final class EdgeSubscription {
             return Refusal.NOT_AVAILABLE.error();
         }
         if (request.hasTf()) {
-            return Refusal.BAD_REQUEST.error("tf: set (expected: none, filters aren't offered)");
+            return Refusal.BAD_REQUEST.error("tf: set (expected: none; tag filters are not supported)");
         }
         if (hasOwnTerms()) {
             return null;
@@ -315,7 +317,7 @@ final class EdgeSubscription {
 
     private void answer(SubscribeResult.Builder result) {
         phase = Phase.LIVE;
-        parts.audience().follows(fullName());
+        parts.audience().follows(channel());
         ByteString data = terms.claims().data();
         if (!data.isEmpty() && !session.codec().carries(data.toByteArray())) {
             session.close(Farewell.INAPPROPRIATE_PROTOCOL);
@@ -331,6 +333,7 @@ final class EdgeSubscription {
         }
         boolean isHeld = !released;
         asker.started(result.build());
+        session.order().answered(channel());
         if (!isHeld) {
             enter();
         }
@@ -367,12 +370,15 @@ final class EdgeSubscription {
         }
     }
 
-    /** The client wants no more of it. It waits for the answer to its wish all the same, and some SDKs give their connection up without one. */
-    void withdraw() {
-        if (phase == Phase.STARTING || phase == Phase.PROVING) {
-            refuse(Refusal.BAD_REQUEST.error("unsubscribed before it had begun"));
-        } else {
-            close();
+    /** Whether the subscribe has not been answered yet. */
+    boolean isStarting() {
+        return phase == Phase.STARTING || phase == Phase.PROVING;
+    }
+
+    /** Fails a subscribe that is still unanswered shortly before the SDKs' timeout. They retry this error. */
+    void failIfSlow(long nowNanos) {
+        if (isStarting() && nowNanos - createdNanos > EdgeLimits.SUBSCRIBE_NANOS_MAX) {
+            refuse(Refusal.INTERNAL.error("the channel's shard did not respond in time; subscribe again"));
         }
     }
 
@@ -405,13 +411,14 @@ final class EdgeSubscription {
         close();
         session.channels().forget(this);
         asker.refused(error);
+        session.order().answered(channel());
     }
 
     /** Ends it without a word. */
     void close() {
         if (phase == Phase.LIVE) {
             session.presence().ended(channel());
-            parts.audience().followsNoLonger(fullName());
+            parts.audience().followsNoLonger(channel());
         }
         phase = Phase.CLOSED;
         endSource();

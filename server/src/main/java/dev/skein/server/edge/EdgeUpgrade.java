@@ -1,11 +1,14 @@
 package dev.skein.server.edge;
 
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
+import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakerFactory;
 import java.nio.charset.StandardCharsets;
@@ -76,7 +79,15 @@ final class EdgeUpgrade {
             WebSocketServerHandshakerFactory.sendUnsupportedVersionResponse(context.channel());
             return;
         }
-        handshaker.handshake(context.channel(), request).addListener(done -> {
+        ChannelFuture upgraded;
+        try {
+            upgraded = handshaker.handshake(context.channel(), request);
+        } catch (WebSocketHandshakeException notAnUpgrade) {
+            String text = "not a WebSocket handshake; a proxy must forward the Upgrade and Connection headers";
+            Answers.send(context, request, HttpResponseStatus.BAD_REQUEST, text);
+            return;
+        }
+        upgraded.addListener(done -> {
             if (done.isSuccess()) {
                 then.by(handshaker);
             } else {

@@ -53,6 +53,10 @@ final class EndlessResponse extends ChannelInboundHandlerAdapter {
                 .set("X-Accel-Buffering", "no");
         HttpUtil.setTransferEncodingChunked(head, true);
         context.channel().writeAndFlush(head);
+        if (context.isRemoved()) {
+            // The connection closed before the response began.
+            return response;
+        }
         context.pipeline().addLast("response", response);
         context.pipeline().remove(RequestDeadline.class);
         context.pipeline().remove(EdgeHttp.class);

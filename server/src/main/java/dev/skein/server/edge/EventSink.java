@@ -6,12 +6,10 @@ import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.edge.Feed.FeedPosition;
-import dev.skein.wire.Errors;
-import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +19,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventSink implements Feed.Sink, EndlessResponse.Writer {
 
+    private static final Pattern LINE_END = Pattern.compile("\r\n|\r|\n");
     private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(EdgeLimits.PING_SECONDS);
 
-    private final EndlessResponse response;
+    /** How long the status line waits for the subscription's outcome. A proxy's 504 would stop the EventSource. */
+    private static final long STATUS_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+    private final EventResponse response;
     private final TimeSource time;
     private @Nullable Feed feed;
     private long saidNanos;
     private long readyNanos;
 
-    EventSink(EndlessResponse response, TimeSource time) {
+    EventSink(EventResponse response, TimeSource time) {
         this.response = response;
         this.time = time;
         saidNanos = time.nanoTime();
@@ -68,11 +70,9 @@ final class EventSink implements Feed.Sink, EndlessResponse.Writer {
     private static void event(StringBuilder events, long epoch, TailMessage message) {
         events.append("id: ").append(new FeedPosition(epoch, message.serial())).append('\n');
         ByteString payload = Publications.of(message, epoch).getData();
-        String text = payload.isValidUtf8() ? payload.toStringUtf8() : "\r";
-        if (isWhole(text)) {
-            text.lines().forEach(line -> events.append("data: ").append(line).append('\n'));
-            if (payload.isEmpty()) {
-                events.append("data:\n");
+        if (isText(payload)) {
+            for (String line : LINE_END.split(payload.toStringUtf8(), -1)) {
+                events.append("data: ").append(line).append('\n');
             }
         } else {
             events.append("event: base64\ndata: ")
@@ -82,9 +82,10 @@ final class EventSink implements Feed.Sink, EndlessResponse.Writer {
         events.append('\n');
     }
 
-    /** Whether the format leaves it as it is. */
-    private static boolean isWhole(String text) {
-        return text.indexOf('\r') < 0 && !text.endsWith("\n");
+    /** The format turns CR and CR LF into LF. That keeps the meaning of JSON, but would alter any other text. */
+    private static boolean isText(ByteString payload) {
+        return payload.isValidUtf8()
+                && (payload.toStringUtf8().indexOf('\r') < 0 || EdgeParts.JSON.carries(payload.toByteArray()));
     }
 
     @Override
@@ -106,16 +107,14 @@ final class EventSink implements Feed.Sink, EndlessResponse.Writer {
         }
         if (present != null && nowNanos - readyNanos > EdgeLimits.STALL_NANOS_MAX) {
             present.close(Farewell.SLOW);
-        } else if (nowNanos - saidNanos > PING_NANOS) {
+        } else if (nowNanos - saidNanos > (response.hasBegun() ? PING_NANOS : STATUS_NANOS_MAX)) {
             say(":\n\n");
         }
     }
 
     @Override
     public void refused(Error error) {
-        say("event: refused\ndata: " + Errors.shortName(error.getReason()) + ": "
-                + error.getText().replace('\n', ' ') + "\n\n");
-        response.end();
+        response.refuse(error);
     }
 
     @Override
@@ -140,6 +139,6 @@ final class EventSink implements Feed.Sink, EndlessResponse.Writer {
 
     private void say(String text) {
         saidNanos = time.nanoTime();
-        response.write(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
+        response.write(text);
     }
 }

@@ -33,6 +33,11 @@ record Farewell(int code, String reason) {
     static final Farewell PERMISSION_DENIED = new Farewell(3507, "permission denied");
     static final Farewell NOT_AVAILABLE = new Farewell(3508, "not available");
 
+    /** The same code, with a short cause added to the reason. */
+    Farewell because(String cause) {
+        return new Farewell(code, reason + ": " + cause);
+    }
+
     /** As it is said where a connection can't end with a code. */
     Reply push() {
         return Reply.newBuilder()

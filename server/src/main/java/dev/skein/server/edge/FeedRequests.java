@@ -45,11 +45,12 @@ final class FeedRequests {
         Optional<String> after = Optional.ofNullable(request.headers().get(LAST_EVENT_ID))
                 .filter(id -> !id.isEmpty())
                 .or(() -> Targets.text(target, "after"));
-        checked(context, request, target, after, (caller, channel, position) -> {
-            EventSink sink = new EventSink(
-                    EndlessResponse.begin(context, request, EdgeHttp.EVENTS),
-                    sessions.parts().time());
+        EventResponse response =
+                new EventResponse(context, request, sessions.parts().random());
+        checked(context, request, target, after, response::refuse, (caller, channel, position) -> {
+            EventSink sink = new EventSink(response, sessions.parts().time());
             Feed feed = sessions.feed(sink, caller, channel);
+            polling = feed;
             sink.attach(feed);
             feed.open(position);
         });
@@ -62,6 +63,11 @@ final class FeedRequests {
                 request,
                 target,
                 Targets.text(target, "after"),
+                refusal -> Answers.send(
+                        context,
+                        request,
+                        PollSink.status(refusal),
+                        Errors.shortName(refusal.getReason()) + ": " + refusal.getText()),
                 (caller, channel, position) -> poll(context, request, caller, channel, position));
     }
 
@@ -75,6 +81,7 @@ final class FeedRequests {
             FullHttpRequest request,
             QueryStringDecoder target,
             Optional<String> after,
+            Consumer<Error> refuse,
             Begin begin) {
         String channel = Targets.text(target, "channel").orElse("");
         Optional<FeedPosition> position = after.flatMap(FeedPosition::parse);
@@ -85,9 +92,9 @@ final class FeedRequests {
                     context,
                     request,
                     HttpResponseStatus.BAD_REQUEST,
-                    "after: " + after.get() + " (expected: a position as it was given out)");
+                    "after: " + after.get() + " (expected: the id of an event, or the position from a poll)");
         } else {
-            admitted(context, request, target, caller -> begin.from(caller, channel, position));
+            admitted(request, target, refuse, caller -> begin.from(caller, channel, position));
         }
     }
 
@@ -102,7 +109,7 @@ final class FeedRequests {
                     polling = null;
                     Answers.send(context, request, status, text);
                 },
-                position.isPresent(),
+                position,
                 sessions.parts().time());
         Feed feed = sessions.feed(sink, caller, channel);
         polling = feed;
@@ -112,9 +119,9 @@ final class FeedRequests {
 
     /** Goes on with whose request it is, null where access isn't controlled; or answers that it may not be asked. */
     private void admitted(
-            ChannelHandlerContext context,
             FullHttpRequest request,
             QueryStringDecoder target,
+            Consumer<Error> refuse,
             Consumer<@Nullable Caller> then) {
         Optional<AccessControl> access = sessions.parts().access();
         if (access.isEmpty()) {
@@ -136,11 +143,7 @@ final class FeedRequests {
             refusal = refused.error();
         }
         if (refusal != null) {
-            Answers.send(
-                    context,
-                    request,
-                    PollSink.status(refusal),
-                    Errors.shortName(refusal.getReason()) + ": " + refusal.getText());
+            refuse.accept(refusal);
         }
     }
 }

@@ -4,14 +4,13 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.proto.edge.v1.Command;
 import dev.skein.proto.edge.v1.EmulationRequest;
 import dev.skein.proto.edge.v1.Push;
 import dev.skein.proto.edge.v1.Reply;
+import dev.skein.server.publish.JsonText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,15 +21,9 @@ import org.jspecify.annotations.Nullable;
 /** JSON, one message a line. Payloads are JSON values and pass byte for byte. */
 final class JsonCodec implements Codec {
 
-    /** Deeper than what anybody nests on purpose, and no danger to the stack. */
-    private static final int DEPTH_MAX = 128;
-
     private static final byte[] NEWLINE = {'\n'};
 
-    private final JsonFactory factory = JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
-            .build();
+    private final JsonFactory factory = new JsonFactory();
 
     @Override
     public String subprotocol() {
@@ -45,10 +38,10 @@ final class JsonCodec implements Codec {
     @Override
     public List<Command> decode(byte[] frame) throws BadFrameException {
         List<Command> commands = new ArrayList<>();
-        try (JsonParser parser = parser(frame)) {
+        try (JsonParser parser = JsonText.parser(frame)) {
             while (parser.nextToken() != null) {
                 if (parser.currentToken() != JsonToken.START_OBJECT) {
-                    throw new BadFrameException("a message that is no object");
+                    throw new BadFrameException("a command that is not a JSON object");
                 }
                 Command.Builder command = Command.newBuilder();
                 JsonFields.read(parser, frame, command);
@@ -70,9 +63,9 @@ final class JsonCodec implements Codec {
      */
     EmulationRequest emulation(byte[] request) throws BadFrameException {
         EmulationRequest.Builder emulation = EmulationRequest.newBuilder();
-        try (JsonParser parser = parser(request)) {
+        try (JsonParser parser = JsonText.parser(request)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new BadFrameException("no object");
+                throw new BadFrameException("not a JSON object");
             }
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 String name = parser.currentName();
@@ -99,13 +92,13 @@ final class JsonCodec implements Codec {
      * @throws BadFrameException when it can't be read, or isn't all that there is
      */
     void read(byte[] text, Message.Builder into) throws BadFrameException {
-        try (JsonParser parser = parser(text)) {
+        try (JsonParser parser = JsonText.parser(text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new BadFrameException("no object");
+                throw new BadFrameException("not a JSON object");
             }
             JsonFields.read(parser, text, into);
             if (parser.nextToken() != null) {
-                throw new BadFrameException("more than one object");
+                throw new BadFrameException("more than one JSON value");
             }
         } catch (IOException | RuntimeException malformed) {
             throw new BadFrameException(malformed);
@@ -154,33 +147,7 @@ final class JsonCodec implements Codec {
 
     @Override
     public boolean carries(byte[] payload) {
-        try (JsonParser parser = parser(payload)) {
-            if (parser.nextToken() == null) {
-                return false;
-            }
-            parser.skipChildren();
-            return parser.nextToken() == null;
-        } catch (IOException notJson) {
-            return false;
-        }
-    }
-
-    /**
-     * Reads UTF-8 and nothing else: left to itself the parser would also take other encodings, which no client does.
-     *
-     * @throws IOException when it is something else
-     */
-    private JsonParser parser(byte[] text) throws IOException {
-        boolean isMarked = text.length > 2 && text[0] == (byte) 0xEF && text[1] == (byte) 0xBB;
-        if (isMarked || !UnsafeByteOperations.unsafeWrap(text).isValidUtf8()) {
-            throw new IOException("no UTF-8, or a byte order mark");
-        }
-        for (byte each : text) {
-            if (each == 0) {
-                throw new IOException("a byte 0");
-            }
-        }
-        return factory.createParser(text);
+        return JsonText.problem(payload, false) == null;
     }
 
     @Override

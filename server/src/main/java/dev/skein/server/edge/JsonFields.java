@@ -4,17 +4,27 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
+import dev.skein.proto.edge.v1.ApiChannel;
+import dev.skein.proto.edge.v1.ApiChannelsResult;
+import dev.skein.proto.edge.v1.ApiHistoryResult;
+import dev.skein.proto.edge.v1.ApiInfoResult;
+import dev.skein.proto.edge.v1.ApiNode;
+import dev.skein.proto.edge.v1.ApiPublication;
 import dev.skein.proto.edge.v1.ClientInfo;
 import dev.skein.proto.edge.v1.HistoryResult;
 import dev.skein.proto.edge.v1.PresenceResult;
 import dev.skein.proto.edge.v1.PresenceStatsResult;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The protocol's messages as JSON objects: fields by their names, bytes as the JSON values that they are, whole numbers of any size as
@@ -22,33 +32,26 @@ import java.util.Set;
  */
 final class JsonFields {
 
-    private static final Set<String> ALWAYS = Set.of(
-            ClientInfo.getDescriptor()
-                    .findFieldByNumber(ClientInfo.USER_FIELD_NUMBER)
-                    .getFullName(),
-            ClientInfo.getDescriptor()
-                    .findFieldByNumber(ClientInfo.CLIENT_FIELD_NUMBER)
-                    .getFullName(),
-            PresenceResult.getDescriptor()
-                    .findFieldByNumber(PresenceResult.PRESENCE_FIELD_NUMBER)
-                    .getFullName(),
-            PresenceStatsResult.getDescriptor()
-                    .findFieldByNumber(PresenceStatsResult.NUM_CLIENTS_FIELD_NUMBER)
-                    .getFullName(),
-            PresenceStatsResult.getDescriptor()
-                    .findFieldByNumber(PresenceStatsResult.NUM_USERS_FIELD_NUMBER)
-                    .getFullName(),
-            HistoryResult.getDescriptor()
-                    .findFieldByNumber(HistoryResult.PUBLICATIONS_FIELD_NUMBER)
-                    .getFullName(),
-            HistoryResult.getDescriptor()
-                    .findFieldByNumber(HistoryResult.EPOCH_FIELD_NUMBER)
-                    .getFullName(),
-            HistoryResult.getDescriptor()
-                    .findFieldByNumber(HistoryResult.OFFSET_FIELD_NUMBER)
-                    .getFullName());
+    /** Fields that are written even when empty or zero, as Centrifugo writes them. Its clients require them. */
+    private static final Set<FieldDescriptor> ALWAYS = Stream.of(
+                    fields(ClientInfo.getDescriptor(), "user", "client"),
+                    fields(PresenceResult.getDescriptor(), "presence"),
+                    fields(PresenceStatsResult.getDescriptor(), "num_clients", "num_users"),
+                    fields(HistoryResult.getDescriptor(), "publications", "epoch", "offset"),
+                    fields(ApiHistoryResult.getDescriptor(), "publications", "epoch", "offset"),
+                    fields(ApiPublication.getDescriptor(), "data"),
+                    fields(ApiChannelsResult.getDescriptor(), "channels"),
+                    fields(ApiChannel.getDescriptor(), "num_clients"),
+                    fields(ApiInfoResult.getDescriptor(), "nodes"),
+                    ApiNode.getDescriptor().getFields())
+            .flatMap(List::stream)
+            .collect(Collectors.toUnmodifiableSet());
 
     private JsonFields() {}
+
+    private static List<FieldDescriptor> fields(Descriptor type, String... names) {
+        return Stream.of(names).map(type::findFieldByName).toList();
+    }
 
     /**
      * Reads an object whose beginning is the parser's present token.
@@ -129,7 +132,7 @@ final class JsonFields {
     }
 
     /** The value's own bytes. */
-    private static ByteString raw(JsonParser parser, byte[] text) throws IOException {
+    static ByteString raw(JsonParser parser, byte[] text) throws IOException {
         int from = (int) parser.currentTokenLocation().getByteOffset();
         parser.skipChildren();
         parser.finishToken();
@@ -151,7 +154,7 @@ final class JsonFields {
 
     private static boolean isWritten(MessageOrBuilder message, FieldDescriptor field) {
         boolean present = field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : message.hasField(field);
-        return present || ALWAYS.contains(field.getFullName());
+        return present || ALWAYS.contains(field);
     }
 
     private static void writeField(JsonGenerator out, MessageOrBuilder message, FieldDescriptor field)
@@ -183,7 +186,8 @@ final class JsonFields {
             case BOOLEAN -> out.writeBoolean((Boolean) value);
             case INT -> out.writeNumber(isUnsigned(field) ? Integer.toUnsignedLong((Integer) value) : (Integer) value);
             case LONG -> out.writeNumber((Long) value);
-            case BYTE_STRING -> out.writeRawValue(onOneLine((ByteString) value));
+            case BYTE_STRING ->
+                out.writeRawValue(((ByteString) value).isEmpty() ? "null" : onOneLine((ByteString) value));
             case MESSAGE -> write(out, (Message) value);
             default -> throw new IOException(field.getFullName() + ": not written to JSON");
         }
@@ -207,7 +211,19 @@ final class JsonFields {
 
     private static void require(boolean condition, FieldDescriptor field) throws IOException {
         if (!condition) {
-            throw new IOException(field.getFullName() + ": of another type");
+            throw new IOException(field.getName() + ": a value of the wrong type (expected: " + expected(field) + ")");
         }
+    }
+
+    private static String expected(FieldDescriptor field) {
+        String one =
+                switch (field.getJavaType()) {
+                    case STRING -> "a string";
+                    case BOOLEAN -> "true or false";
+                    case INT -> "a 32-bit integer";
+                    case LONG -> "an integer";
+                    default -> "an object";
+                };
+        return field.isRepeated() && !field.isMapField() ? "an array in which each element is " + one : one;
     }
 }

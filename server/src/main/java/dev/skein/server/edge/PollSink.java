@@ -6,6 +6,7 @@ import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.edge.Feed.FeedPosition;
 import dev.skein.wire.Errors;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +38,9 @@ final class PollSink implements Feed.Sink {
     private final Answer answer;
     private final boolean waits;
     private final long dueNanos;
-    private FeedPosition position = new FeedPosition(0, 0);
+    /** Null until the client or the subscription has supplied one. */
+    private @Nullable FeedPosition position;
+
     private boolean reset;
     private @Nullable Feed feed;
     private boolean answered;
@@ -44,11 +48,12 @@ final class PollSink implements Feed.Sink {
     /**
      * An answer.
      *
-     * @param waits whether the client has a position; one without is told the present one
+     * @param after where the client is; one without is told the present one
      */
-    PollSink(Answer answer, boolean waits, TimeSource time) {
+    PollSink(Answer answer, Optional<FeedPosition> after, TimeSource time) {
         this.answer = answer;
-        this.waits = waits;
+        this.waits = after.isPresent();
+        this.position = after.orElse(null);
         this.dueNanos = time.nanoTime() + WAIT_NANOS;
     }
 
@@ -155,6 +160,13 @@ final class PollSink implements Feed.Sink {
 
     private void answer(Fields fields) {
         if (answered) {
+            return;
+        }
+        if (position == null) {
+            if (feed != null) {
+                feed.end();
+            }
+            refused(Errors.of(Reason.REASON_NO_LEADER, "the channel's position is not known yet; poll again"));
             return;
         }
         answered = true;

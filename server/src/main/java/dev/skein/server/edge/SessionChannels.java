@@ -74,7 +74,7 @@ final class SessionChannels implements Outlet {
     void remove(String channel) {
         EdgeSubscription subscription = channels.remove(channel);
         if (subscription != null) {
-            subscription.withdraw();
+            subscription.close();
         }
     }
 

@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,9 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
-        if (frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame) {
+        if (frame instanceof TextWebSocketFrame && !ByteBufUtil.isText(frame.content(), StandardCharsets.UTF_8)) {
+            close(WebSocketCloseStatus.INVALID_PAYLOAD_DATA.code(), "text frame is not UTF-8");
+        } else if (frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame) {
             received(ByteBufUtil.getBytes(frame.content()));
         } else if (frame instanceof PongWebSocketFrame && codec.isOneWay() && session != null) {
             session.ponged();
@@ -112,7 +115,9 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
         if (failure instanceof TooLongFrameException) {
-            close(WebSocketCloseStatus.MESSAGE_TOO_BIG.code(), "message size limit");
+            close(
+                    WebSocketCloseStatus.MESSAGE_TOO_BIG.code(),
+                    "message size limit: " + EdgeLimits.FRAME_BYTES_MAX + " bytes");
         } else if (!(failure instanceof CorruptedWebSocketFrameException)) {
             // Of a corrupt frame the decoder has told the client itself.
             log.debug("a WebSocket failed: {}", failure.toString());

@@ -3,8 +3,10 @@ package dev.skein.server.fanout;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
+import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.TailMessage;
+import dev.skein.server.metrics.NamespaceMeters;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -13,17 +15,20 @@ final class FanoutMetrics {
 
     private final TimeSource time;
     private final Meter delivered;
+    private final NamespaceMeters byNamespace;
     private final Meter storeReads;
     private final Timer latency;
 
     FanoutMetrics(MetricRegistry registry, TimeSource time) {
         this.time = time;
         delivered = registry.meter("deliver.messages");
+        byNamespace = new NamespaceMeters(registry, "namespace.deliver.messages");
         storeReads = registry.meter("deliver.storeReads");
         latency = registry.timer("deliver.latency");
     }
 
-    void delivered(int messages) {
+    void delivered(ShardId shard, int messages) {
+        byNamespace.mark(shard, messages);
         delivered.mark(messages);
     }
 

@@ -321,7 +321,7 @@ public final class Subscription {
             demand -= fresh.size();
             next = expected;
             outlet.messages(this, epoch, fresh);
-            parts.metrics.delivered(fresh.size());
+            parts.metrics.delivered(shard, fresh.size());
         }
         tellCaughtUp();
     }

@@ -1,5 +1,7 @@
 package dev.skein.server.metrics;
 
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,37 +14,21 @@ import java.util.regex.Pattern;
  *
  * @param family in Prometheus' alphabet
  * @param labels sorted by name
- * @param dotted the Dropwizard name without labels
  */
-record MetricName(String family, Map<String, String> labels, String dotted) {
-
+record MetricName(String family, Map<String, String> labels) {
     private static final Pattern LABELLED = Pattern.compile("([^{]*)\\{([^}]*)}(.*)");
 
     static MetricName parse(String dotted) {
         Matcher matcher = LABELLED.matcher(dotted);
         if (!matcher.matches()) {
-            return new MetricName(family(dotted), Map.of(), dotted);
+            return new MetricName(family(dotted), Map.of());
         }
         String plain = matcher.group(1) + matcher.group(3);
-        return new MetricName(family(plain), labels(matcher.group(2)), plain);
+        return new MetricName(family(plain), labels(matcher.group(2)));
     }
 
-    /** The label part of a sample line, with more labels at its end; empty without any. */
-    String labelText(String... more) {
-        StringBuilder out = new StringBuilder();
-        labels.forEach((label, value) -> append(out, label, value));
-        for (int i = 0; i < more.length; i += 2) {
-            append(out, more[i], more[i + 1]);
-        }
-        return out.isEmpty() ? "" : "{" + out + "}";
-    }
-
-    private static void append(StringBuilder out, String label, String value) {
-        out.append(out.isEmpty() ? "" : ",")
-                .append(label)
-                .append("=\"")
-                .append(escape(value))
-                .append('"');
+    Labels prometheusLabels() {
+        return Labels.of(List.copyOf(labels.keySet()), List.copyOf(labels.values()));
     }
 
     private static Map<String, String> labels(String text) {
@@ -69,9 +55,5 @@ record MetricName(String family, Map<String, String> labels, String dotted) {
                 .replaceAll("_+", "_")
                 .replaceAll("_$", "")
                 .toLowerCase(Locale.ROOT);
-    }
-
-    private static String escape(String value) {
-        return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 }

@@ -1,92 +1,126 @@
 package dev.skein.server.metrics;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Serves {@code /metrics} and {@code /health} by HTTP, one request at a time. */
+/**
+ * The metrics port: {@code /metrics}, {@code /health} and {@code /ready}. One event loop serves all connections without
+ * blocking, so a slow or idle client delays nobody. A second thread collects the metrics, so that does not delay probes.
+ */
 public final class MetricsPages implements AutoCloseable {
+    /** Open connections. Reached: the oldest is closed, so idle ones cannot lock a probe out. */
+    static final int CONNECTIONS_MAX = 256;
 
-    private static final int BACKLOG = 16;
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-    private final HttpServer http;
-    private final ExecutorService thread;
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("skein-metrics", true), NioIoHandler.newFactory());
+    private final ExecutorService collector =
+            Executors.newSingleThreadExecutor(new DefaultThreadFactory("skein-metrics-collect", true));
+    private final Sources sources;
+    private final Duration requestTimeout;
+    private int port;
 
-    private MetricsPages(HttpServer http, ExecutorService thread) {
-        this.http = http;
-        this.thread = thread;
+    // Owned by the event loop.
+    private final Set<Channel> connections = new LinkedHashSet<>();
+    private CompletableFuture<String> scrape = CompletableFuture.completedFuture("");
+
+    /**
+     * What the pages show. The two checks must not block.
+     *
+     * @param metrics the page of metrics
+     * @param health why the node needs an operator; empty if it does not
+     * @param readiness why the node should get no clients; empty if it should
+     */
+    public record Sources(Supplier<String> metrics, Supplier<String> health, Supplier<String> readiness) {}
+
+    private MetricsPages(Sources sources, Duration requestTimeout) {
+        this.sources = sources;
+        this.requestTimeout = requestTimeout;
     }
 
     /**
      * Opens the port.
      *
-     * @param metrics the page of metrics
-     * @param health why the node isn't well; empty when it is
      * @throws IOException when the port can't be opened
      */
-    public static MetricsPages open(InetSocketAddress address, Supplier<String> metrics, Supplier<String> health)
-            throws IOException {
-        HttpServer http = HttpServer.create(address, BACKLOG);
-        ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-            Thread made = new Thread(task, "skein-metrics");
-            made.setDaemon(true);
-            return made;
-        });
-        http.setExecutor(thread);
-        http.createContext("/metrics", exchange -> {
-            answer(exchange, "/metrics", 200, PrometheusText.CONTENT_TYPE, metrics.get());
-        });
-        http.createContext("/health", exchange -> {
-            String trouble = health.get();
-            answer(
-                    exchange,
-                    "/health",
-                    trouble.isEmpty() ? 200 : 503,
-                    "text/plain; charset=utf-8",
-                    (trouble.isEmpty() ? "ok" : trouble) + "\n");
-        });
-        http.start();
-        return new MetricsPages(http, thread);
+    public static MetricsPages open(InetSocketAddress address, Sources sources) throws IOException {
+        return open(address, sources, REQUEST_TIMEOUT);
+    }
+
+    static MetricsPages open(InetSocketAddress address, Sources sources, Duration requestTimeout) throws IOException {
+        MetricsPages pages = new MetricsPages(sources, requestTimeout);
+        pages.bind(address);
+        return pages;
+    }
+
+    private void bind(InetSocketAddress address) throws IOException {
+        ChannelFuture bound = new ServerBootstrap()
+                .group(loop)
+                .channel(NioServerSocketChannel.class)
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel connection) {
+                        accept(connection);
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            close();
+            throw bound.cause() instanceof IOException refused ? refused : new IOException(bound.cause());
+        }
+        port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+    }
+
+    private void accept(Channel connection) {
+        if (connections.size() >= CONNECTIONS_MAX) {
+            connections.iterator().next().close();
+        }
+        connections.add(connection);
+        connection.closeFuture().addListener(closed -> connections.remove(connection));
+        connection.pipeline().addLast(new HttpServerCodec(), new MetricsRequest(sources, this::scrape, requestTimeout));
+    }
+
+    /** Requests that arrive during a collection share its result. */
+    private CompletableFuture<String> scrape() {
+        if (scrape.isDone()) {
+            scrape = CompletableFuture.supplyAsync(sources.metrics(), collector);
+        }
+        return scrape;
     }
 
     /** The port it listens on. */
     public int port() {
-        return http.getAddress().getPort();
+        return port;
     }
 
     @Override
     public void close() {
-        http.stop(0);
-        thread.shutdown();
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+        collector.shutdown();
         try {
-            thread.awaitTermination(1, TimeUnit.SECONDS);
+            collector.awaitTermination(1, TimeUnit.SECONDS);
         } catch (InterruptedException stopNow) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private static void answer(HttpExchange exchange, String path, int status, String type, String text)
-            throws IOException {
-        try (exchange) {
-            boolean found = exchange.getRequestURI().getPath().equals(path);
-            boolean get = exchange.getRequestMethod().equals("GET");
-            if (!found || !get) {
-                exchange.sendResponseHeaders(found ? 405 : 404, -1);
-                return;
-            }
-            byte[] body = text.getBytes(StandardCharsets.UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", type);
-            exchange.sendResponseHeaders(status, body.length);
-            try (OutputStream out = exchange.getResponseBody()) {
-                out.write(body);
-            }
         }
     }
 }

@@ -5,6 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.server.metrics.NamespaceMeters;
 import dev.skein.wire.Errors;
 import java.util.concurrent.TimeUnit;
 
@@ -15,12 +16,16 @@ public final class PublishMetrics {
     private final Timer acknowledged;
     private final Meter messages;
     private final Meter forwarded;
+    private final NamespaceMeters namespaceMessages;
+    private final NamespaceMeters namespaceBytes;
 
     public PublishMetrics(MetricRegistry registry) {
         this.registry = registry;
         acknowledged = registry.timer("publish.ack");
         messages = registry.meter("publish.messages");
         forwarded = registry.meter("publish.forwarded");
+        namespaceMessages = new NamespaceMeters(registry, "namespace.publish.messages");
+        namespaceBytes = new NamespaceMeters(registry, "namespace.publish.bytes");
     }
 
     void done(CheckedPublish publish, long nanos, PublishOutcome outcome) {
@@ -29,6 +34,8 @@ public final class PublishMetrics {
         } else {
             acknowledged.update(nanos, TimeUnit.NANOSECONDS);
             messages.mark(publish.section().messages());
+            namespaceMessages.mark(publish.shard(), publish.section().messages());
+            namespaceBytes.mark(publish.shard(), publish.section().size());
         }
     }
 

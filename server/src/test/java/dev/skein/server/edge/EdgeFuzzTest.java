@@ -11,8 +11,11 @@ import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.edge.v1.Push;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.server.edge.Feed.FeedPosition;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Frames of the edge's clients: commands, or {@link BadFrameException}; and a payload that was taken from JSON can be sent as JSON. */
@@ -59,6 +62,26 @@ final class EdgeFuzzTest {
         } catch (BadFrameException refused) {
             return;
         }
+    }
+
+    @FuzzTest(maxDuration = "1m")
+    void apiCommands(byte[] body) {
+        try {
+            ApiCommands.parse(body)
+                    .forEach(command -> assertTrue(json.carries(command.params().toByteArray())));
+        } catch (BadFrameException refused) {
+            assertFalse(refused.getMessage().contains("jackson"), refused::getMessage);
+        }
+    }
+
+    @FuzzTest(maxDuration = "1m")
+    void forwardingHeaders(byte[] text) {
+        String value = new String(text, StandardCharsets.ISO_8859_1);
+        HttpHeaders headers =
+                DefaultHttpHeadersFactory.headersFactory().withValidation(false).newHeaders();
+        headers.set("Origin", "https://other.example").set("Forwarded", value).set("X-Forwarded-Host", value);
+        assertTrue(!SameOrigin.matches(headers, false)
+                || value.toLowerCase(Locale.ROOT).contains("other.example"));
     }
 
     /** What an event source says it has seen last. */

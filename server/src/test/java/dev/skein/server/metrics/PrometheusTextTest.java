@@ -1,92 +1,79 @@
 package dev.skein.server.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
-import com.codahale.metrics.SlidingWindowReservoir;
-import com.codahale.metrics.Timer;
-import java.util.Map;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PrometheusTextTest {
 
-    private final MetricRegistry registry = new MetricRegistry();
+    private final MetricRegistry registry = new BucketedRegistry();
 
     @Test
-    void aGaugeIsAGauge() {
-        registry.registerGauge("deliver.ringBytes", () -> 42);
+    void aFamilyHasOneHelpAndOneTypeHoweverManyLabelsItHas() {
+        registry.registerGauge("shard.term{shard=default/1}", () -> 2);
+        registry.registerGauge("shard.term{shard=default/0}", () -> 4);
 
         assertEquals(
                 """
-                # HELP skein_deliver_ring_bytes Dropwizard metric deliver.ringBytes.
-                # TYPE skein_deliver_ring_bytes gauge
-                skein_deliver_ring_bytes 42
+                # HELP skein_shard_term Raft term of the local replica.
+                # TYPE skein_shard_term gauge
+                skein_shard_term{shard="default/0"} 4.0
+                skein_shard_term{shard="default/1"} 2.0
                 """,
                 page());
     }
 
     @Test
-    void aMeterIsACounterThatEndsInTotal() {
+    void aMeterIsACounterAndACounterIsAGauge() {
         registry.meter("publish.messages").mark(3);
+        registry.counter("disk.stalls").inc();
 
-        assertTrue(page().contains("# TYPE skein_publish_messages_total counter\nskein_publish_messages_total 3\n"));
+        assertContains("# TYPE skein_publish_messages_total counter\nskein_publish_messages_total 3.0");
+        assertContains("# TYPE skein_disk_stalls gauge\nskein_disk_stalls 1.0");
     }
 
     @Test
-    void aTimerIsASummaryInSeconds() {
-        Timer timer = new Timer(new SlidingWindowReservoir(10));
-        timer.update(250, TimeUnit.MILLISECONDS);
-        registry.register("publish.ack", timer);
+    void aTimerIsASummaryAndAHistogramInSeconds() {
+        registry.timer("publish.ack").update(250, TimeUnit.MILLISECONDS);
+        registry.timer("publish.ack").update(60, TimeUnit.SECONDS);
 
-        assertEquals(
-                """
-                # HELP skein_publish_ack_seconds Dropwizard metric publish.ack.
-                # TYPE skein_publish_ack_seconds summary
-                skein_publish_ack_seconds_count 1
-                skein_publish_ack_seconds{quantile="0.5"} 0.25
-                skein_publish_ack_seconds{quantile="0.9"} 0.25
-                skein_publish_ack_seconds{quantile="0.99"} 0.25
-                skein_publish_ack_seconds{quantile="0.999"} 0.25
-                """,
-                page());
+        assertContains("# TYPE skein_publish_ack_seconds summary");
+        assertContains("skein_publish_ack_seconds{quantile=\"0.999\"} 60.0");
+        assertContains("skein_publish_ack_seconds_count 2");
+        assertContains("skein_publish_ack_seconds_sum 60.25");
+        assertContains("# TYPE skein_publish_ack_duration_seconds histogram");
+        assertContains("skein_publish_ack_duration_seconds_bucket{le=\"0.1\"} 0");
+        assertContains("skein_publish_ack_duration_seconds_bucket{le=\"0.25\"} 1");
+        assertContains("skein_publish_ack_duration_seconds_bucket{le=\"30.0\"} 1");
+        assertContains("skein_publish_ack_duration_seconds_bucket{le=\"+Inf\"} 2");
+        assertContains("skein_publish_ack_duration_seconds_sum 60.25");
     }
 
     @Test
     void aHistogramKeepsItsUnit() {
         registry.histogram("nodelog.writes-per-fsync").update(7);
 
-        assertTrue(page().contains("skein_nodelog_writes_per_fsync{quantile=\"0.5\"} 7\n"));
-        assertTrue(page().contains("skein_nodelog_writes_per_fsync_count 1\n"));
+        assertContains("skein_nodelog_writes_per_fsync{quantile=\"0.5\"} 7.0");
+        assertContains("skein_nodelog_writes_per_fsync_count 1");
+        assertContains("skein_nodelog_writes_per_fsync_distribution_bucket{le=\"8.0\"} 1");
     }
 
     @Test
-    void aFamilyIsHeadedOnceHoweverManyLabelsItHas() {
-        registry.registerGauge("shard.role{shard=default/1}", () -> 2);
-        registry.registerGauge("shard.role{shard=default/0}", () -> 4);
-
-        assertEquals(
-                """
-                # HELP skein_shard_role Role.
-                # TYPE skein_shard_role gauge
-                skein_shard_role{shard="default/0"} 4
-                skein_shard_role{shard="default/1"} 2
-                """,
-                new PrometheusText(registry, Map.of("skein_shard_role", "Role.")).write());
-    }
-
-    @Test
-    void escapesLabelValuesAndHelp() {
+    void escapesLabelValues() {
         registry.registerGauge("odd{path=a\\b\"c\nd}", () -> 1);
 
-        String page = new PrometheusText(registry, Map.of("skein_odd", "two\nlines \\ here")).write();
-
-        assertTrue(page.contains("skein_odd{path=\"a\\\\b\\\"c\\nd\"} 1\n"), page);
-        assertTrue(page.contains("# HELP skein_odd two\\nlines \\\\ here\n"), page);
+        assertContains("skein_odd{path=\"a\\\\b\\\"c\\nd\"} 1.0");
     }
 
     @ParameterizedTest
@@ -98,7 +85,7 @@ class PrometheusTextTest {
     void namesAndLabelsAreWrittenAsTheFormatWantsThem(String dotted, String sample) {
         registry.registerGauge(dotted, () -> 1);
 
-        assertTrue(page().contains("\n" + sample + " 1\n"), page());
+        assertTrue(page().contains("\n" + sample + " 1.0\n"), page());
     }
 
     @Test
@@ -114,7 +101,7 @@ class PrometheusTextTest {
         assertTrue(page.contains("skein_a NaN\n"));
         assertTrue(page.contains("skein_b +Inf\n"));
         assertTrue(page.contains("skein_c 1.5\n"));
-        assertTrue(page.contains("skein_d 1\n"));
+        assertTrue(page.contains("skein_d 1.0\n"));
         assertTrue(page.contains("skein_e 1.0E300\n"));
     }
 
@@ -136,7 +123,7 @@ class PrometheusTextTest {
         String page = page();
 
         assertEquals(page.indexOf("# TYPE"), page.lastIndexOf("# TYPE"), page);
-        assertFalse(page.contains("skein_publish_messages_total 1\nskein_publish_messages_total 5"), page);
+        assertEquals(3, page.lines().count(), page);
     }
 
     @Test
@@ -151,7 +138,28 @@ class PrometheusTextTest {
         }
     }
 
+    @Test
+    void everyReleasedOrDocumentedMetricHasAHelpText() throws IOException {
+        String names = Files.readString(Path.of("../compatibility/baselines/metrics.txt"))
+                + Files.readString(Path.of("../docs/monitoring.md"));
+
+        assertEquals(
+                List.of(),
+                Pattern.compile("skein_\\w*[a-z]\\b")
+                        .matcher(names)
+                        .results()
+                        .map(MatchResult::group)
+                        .filter(name -> MetricHelp.of(name).equals(MetricHelp.MISSING))
+                        .map(name -> name.replaceAll("_(count|sum|bucket)$|_duration|_distribution", ""))
+                        .filter(name -> MetricHelp.of(name).equals(MetricHelp.MISSING))
+                        .toList());
+    }
+
+    private void assertContains(String lines) {
+        assertTrue(("\n" + page()).contains("\n" + lines + "\n"), this::page);
+    }
+
     private String page() {
-        return new PrometheusText(registry, Map.of()).write();
+        return new PrometheusText(registry).write();
     }
 }

@@ -1,0 +1,32 @@
+package dev.skein.server.metrics;
+
+import com.codahale.metrics.Meter;
+import com.codahale.metrics.MetricRegistry;
+import dev.skein.core.ShardId;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * One meter per namespace, labelled with its name. The namespace comes from a shard that exists, never from a client's
+ * input, so the cluster's namespace limit bounds the number of series. Thread-safe.
+ */
+public final class NamespaceMeters {
+    private final MetricRegistry registry;
+    private final String name;
+    private final Map<String, Meter> meters = new ConcurrentHashMap<>();
+
+    public NamespaceMeters(MetricRegistry registry, String name) {
+        this.registry = registry;
+        this.name = name;
+    }
+
+    /** Adds to the count of the shard's namespace. */
+    public void mark(ShardId shard, long count) {
+        Meter meter = meters.get(shard.namespace());
+        if (meter == null) {
+            meter = registry.meter(name + "{namespace=" + shard.namespace() + "}");
+            meters.put(shard.namespace(), meter);
+        }
+        meter.mark(count);
+    }
+}
