@@ -19,7 +19,7 @@ public record ScrubReport(long passes, long bytes, long found, long repaired, St
         if (found == 0 && waiting.isEmpty()) {
             return "";
         }
-        String counts = "rot: " + found + " found, " + repaired + " mended";
+        String counts = "corruption: " + found + " found, " + repaired + " repaired";
         return waiting.isEmpty() ? counts : counts + "; " + waiting;
     }
 }

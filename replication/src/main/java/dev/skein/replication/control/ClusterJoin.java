@@ -86,7 +86,7 @@ public final class ClusterJoin {
                 }
                 if (round % LOG_EVERY_ROUNDS == LOG_EVERY_ROUNDS - 1) {
                     LOG.info(
-                            "joining {}: {} of {} other founding voters gave a useful answer, {} needed",
+                            "joining {}: {} of {} other founding voters responded, {} needed; check that they run",
                             request.getClusterId(),
                             proofs(answers),
                             others().size(),
@@ -148,7 +148,7 @@ public final class ClusterJoin {
                     Errors.of(
                             Reason.REASON_NOT_FOUND,
                             "node: " + request.getNode()
-                                    + " was removed from the cluster (expected: a member, or an empty data directory to join anew)"));
+                                    + " was removed from the cluster (expected: a member, or an empty data directory to join again)"));
         }
     }
 
@@ -165,7 +165,7 @@ public final class ClusterJoin {
     }
 
     private static ReplicationException givenUp() {
-        return new ReplicationException(Errors.of(Reason.REASON_STARTING, "join given up: the node is stopping"));
+        return new ReplicationException(Errors.of(Reason.REASON_STARTING, "join cancelled: the node is stopping"));
     }
 
     private Optional<Long> decide(List<JoinResponse> answers) throws InterruptedException {

@@ -200,7 +200,7 @@ public final class ControlGroup implements GroupMachine {
         if (commandsSinceSnapshot >= SNAPSHOT_COMMANDS) {
             commandsSinceSnapshot = 0;
             attached.snapshot().exceptionally(failed -> {
-                LOG.warn("control group: no snapshot: {}", failed.getMessage());
+                LOG.warn("control group: snapshot failed: {}", failed.getMessage());
                 return null;
             });
         }
@@ -211,7 +211,7 @@ public final class ControlGroup implements GroupMachine {
         try {
             listenerExecutor.execute(() -> listeners.forEach(listener -> tell(listener, state)));
         } catch (RejectedExecutionException closing) {
-            LOG.debug("control state {} comes while the node stops", state.getVersion());
+            LOG.debug("control state {} ignored: the node is stopping", state.getVersion());
         }
     }
 

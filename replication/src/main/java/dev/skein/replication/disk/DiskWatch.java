@@ -137,7 +137,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
         try {
             tick();
         } catch (RuntimeException defect) {
-            LOG.error("the disk was not looked at", defect);
+            LOG.error("disk check failed", defect);
         }
     }
 
@@ -166,7 +166,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
             tellPhase(now);
         }
         if (now.room != before.room) {
-            LOG.warn("disk: {}", now.room == SpaceJudge.Room.ENOUGH ? "there is room again" : report().text());
+            LOG.warn("disk: {}", now.room == SpaceJudge.Room.ENOUGH ? "enough free space again" : report().text());
         }
     }
 
@@ -174,15 +174,15 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
         switch (now.phase) {
             case STALLED -> {
                 stalls.inc();
-                LOG.warn("disk: {}; leaderships are given up", report().text());
+                LOG.warn("disk: {}; transferring leadership to other nodes; check the device", report().text());
                 try {
                     giveUp.execute(onStall);
                 } catch (RejectedExecutionException underWay) {
-                    LOG.info("disk: leaderships are being given up already");
+                    LOG.info("disk: leadership transfer is already in progress");
                 }
             }
-            case RECOVERING -> LOG.warn("disk: writes and syncs end again; leaderships are taken later");
-            case WELL -> LOG.info("disk: well for a while; this node takes part as before");
+            case RECOVERING -> LOG.warn("disk: the stall has ended; this node leads again once the disk stays healthy");
+            case WELL -> LOG.info("disk: healthy again; this node can lead");
         }
     }
 
@@ -239,7 +239,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
                     Condition.STALLED,
                     String.format(
                             Locale.ROOT,
-                            "a write or sync under way: %.1f s (expected: less than %.1f s)",
+                            "a write or sync in progress: %.1f s (expected: less than %.1f s)",
                             now.ageNanos / 1e9,
                             rules.stallAfter().toNanos() / 1e9));
         }
@@ -250,7 +250,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
                             + ")");
         }
         return now.phase == StallJudge.Phase.RECOVERING
-                ? new DiskReport(Condition.RECOVERING, "stood still a short time ago")
+                ? new DiskReport(Condition.RECOVERING, "stalled recently")
                 : DiskReport.WELL;
     }
 

@@ -43,7 +43,7 @@ public final class CheckedFile {
                 && bytes.getInt() == MAGIC
                 && bytes.getInt() == bytes.capacity() - HEADER_BYTES;
         if (!whole) {
-            throw new IOException(file + ": cut or not a checked file");
+            throw new IOException(file + ": truncated, or not a checksummed file");
         }
         int expected = bytes.getInt();
         ByteString content = ByteString.copyFrom(bytes);

@@ -200,7 +200,7 @@ final class HostedPresence implements ShardPresence {
                 outcome -> {
                     if (outcome instanceof PresenceOutcome.Refused refused) {
                         LOG.debug(
-                                "a holder of members couldn't be ended yet: {}",
+                                "an expired presence lease could not be ended, retrying: {}",
                                 refused.error().getText());
                     }
                 },

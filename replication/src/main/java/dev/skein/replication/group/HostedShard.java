@@ -415,7 +415,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         boolean before = behind;
         behind = attached.isBehind();
         if (behind && !before) {
-            LOG.info("shard {}: this replica is behind; who follows it goes on elsewhere", shard);
+            LOG.info("shard {}: this replica is lagging; its subscriptions move to another replica", shard);
             machine.loseFollowers();
         }
     }
@@ -452,11 +452,11 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         }
         for (NodeId heir : heirs) {
             if (!attached.transferLeadership(heir).isCompletedExceptionally()) {
-                LOG.info("shard {}: leadership goes to {}: the disk here stands still", shard, heir);
+                LOG.info("shard {}: transferring leadership to {}: the local disk is stalled", shard, heir);
                 return;
             }
         }
-        LOG.info("shard {}: nobody of {} can take leadership now; the others elect", shard, heirs);
+        LOG.info("shard {}: none of {} can take over leadership; an election follows", shard, heirs);
     }
 
     /** What a node's replica has acknowledged to this one; see {@link ShardLog#acknowledged}. */
@@ -517,7 +517,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         if (difference.isMost()) {
             attached.fence(text);
         } else {
-            LOG.warn("{}; no majority says whose is right", text);
+            LOG.warn("{}; no majority shows which replica is correct", text);
         }
     }
 

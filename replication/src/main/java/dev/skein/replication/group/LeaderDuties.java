@@ -93,7 +93,7 @@ final class LeaderDuties {
         lastTransferTerm = term;
         lastTransferNanos = now;
         log.transferLeadership(to).exceptionally(refused -> {
-            LOG.debug("shard {}: leadership stays: {}", shard, refused.getMessage());
+            LOG.debug("shard {}: leadership transfer failed: {}", shard, refused.getMessage());
             return null;
         });
     }

@@ -150,7 +150,7 @@ final class Proposer {
                 refusal = late(spacing.delayMillis());
             } else if (!unapplied.take(bytes)) {
                 refusal = Errors.overloaded(
-                        "node: " + unapplied.max() + " bytes of publishes under way (expected: fewer)");
+                        "node: " + unapplied.max() + " bytes of publishes in flight (expected: fewer)");
             } else {
                 queue.add(new Waiting(section, bytes, whenDone));
                 queueBytes += bytes;
@@ -210,8 +210,7 @@ final class Proposer {
             if (term == 0) {
                 refusal = whenClosed;
             } else if (presenceInFlight >= Limits.PRESENCE_CHANGES_IN_FLIGHT_MAX) {
-                refusal =
-                        Errors.overloaded("changes of presence under way: " + presenceInFlight + " (expected: fewer)");
+                refusal = Errors.overloaded("presence changes in flight: " + presenceInFlight + " (expected: fewer)");
             } else {
                 presenceInFlight++;
                 ShardEntry entry = ShardEntry.newBuilder()
@@ -318,7 +317,7 @@ final class Proposer {
         try {
             whenDone.accept(outcome);
         } catch (RuntimeException defect) {
-            LOG.error("an outcome could not be told", defect);
+            LOG.error("a publish callback failed", defect);
         }
         if (Mutation.THROWING_COMPLETION.isOnTheTime(1_000)) {
             throw new IllegalStateException(Mutation.THROWING_COMPLETION.word());
@@ -407,7 +406,7 @@ final class Proposer {
             try {
                 whenDone.accept(outcome);
             } catch (RuntimeException defect) {
-                LOG.error("an outcome could not be told", defect);
+                LOG.error("a publish callback failed", defect);
             }
         }
     }

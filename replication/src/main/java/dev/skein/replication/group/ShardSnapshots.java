@@ -91,7 +91,7 @@ final class ShardSnapshots {
     void tick(ShardLog log) {
         if (disk.hasRoom() && distance.takeIfDue() || releasesSpace(log)) {
             take(log).exceptionally(failed -> {
-                LOG.warn("shard {}: no snapshot: {}", shard, failed.getMessage());
+                LOG.warn("shard {}: snapshot failed: {}", shard, failed.getMessage());
                 // Both snapshots that a trim needs are taken again.
                 releasedTrims = -1;
                 leftToRelease.set(true);

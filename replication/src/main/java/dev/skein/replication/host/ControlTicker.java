@@ -58,7 +58,7 @@ final class ControlTicker {
                 lead(log.get(), control.state());
             }
         } catch (RuntimeException failed) {
-            LOG.error("control group not looked after", failed);
+            LOG.error("control group maintenance failed", failed);
         }
     }
 
@@ -77,7 +77,7 @@ final class ControlTicker {
         }
         choice.wanted(voters, Set.copyOf(state.getDrainingList()), disk.wantsLeadership())
                 .ifPresent(node -> log.transferLeadership(node).exceptionally(refused -> {
-                    LOG.debug("control leadership stays: {}", refused.getMessage());
+                    LOG.debug("control leadership transfer failed: {}", refused.getMessage());
                     return null;
                 }));
     }
@@ -92,7 +92,7 @@ final class ControlTicker {
             NodeId heir = new NodeId(voter);
             boolean able = !heir.equals(self) && links.mayLead(heir);
             if (able && !log.get().transferLeadership(heir).isCompletedExceptionally()) {
-                LOG.info("control leadership goes to {}: the disk here stands still", heir);
+                LOG.info("transferring control leadership to {}: the local disk is stalled", heir);
                 return;
             }
         }

@@ -38,7 +38,7 @@ final class NodeStore implements AutoCloseable, Scrubber.Files {
             if (!failed.damaged()) {
                 throw failed;
             }
-            LOG.warn("store is damaged and is rebuilt from snapshots and log", failed);
+            LOG.warn("the store is corrupt; rebuilding it from snapshots and log", failed);
             return anew(directory);
         }
     }

@@ -82,7 +82,7 @@ final class ReplicaDeletion {
             log.find(GroupNames.of(shard)).ifPresent(GroupLog::drop);
             begun.at(Stage.DELETED).write(directory(shard));
         } catch (IOException failed) {
-            throw new UncheckedIOException("shard " + shard + ": not all deleted", failed);
+            throw new UncheckedIOException("shard " + shard + ": some files could not be deleted", failed);
         }
     }
 

@@ -94,7 +94,7 @@ public final class ReplicationNode implements Replication {
         quarantined = opened.quarantined();
         running = opened;
         if (quarantined.isPresent()) {
-            LOG.error("quarantined, takes no part: {}", quarantined.get());
+            LOG.error("this node is quarantined and neither votes nor serves: {}", quarantined.get());
             return;
         }
         opened.startLinks(linkService);
@@ -149,7 +149,7 @@ public final class ReplicationNode implements Replication {
             if (!toldRemoved) {
                 toldRemoved = true;
                 LOG.warn(
-                        "{} is no member any more: stop this process; with an empty data directory it can join anew",
+                        "{} was removed from the cluster: stop this process; it can join again with an empty data directory",
                         wanted.getNode());
             }
             return;
@@ -177,7 +177,7 @@ public final class ReplicationNode implements Replication {
         RunningNode node = running;
         if (control.leads()) {
             control.propose(command).exceptionally(refused -> {
-                LOG.info("own command not taken: {}", refused.getMessage());
+                LOG.info("a control command of this node was rejected: {}", refused.getMessage());
                 return 0L;
             });
         } else if (node != null && sending.compareAndSet(false, true)) {

@@ -144,7 +144,7 @@ final class Scrubber implements ReadRepair {
         } catch (CancellationException closing) {
             LOG.debug("scrub: {}", closing.getMessage());
         } catch (IOException | RuntimeException failed) {
-            LOG.error("scrub: a pass was not finished", failed);
+            LOG.error("scrub: a pass failed", failed);
         }
     }
 
@@ -183,7 +183,7 @@ final class Scrubber implements ReadRepair {
             onDamage.accept(damaged);
             return false;
         }
-        LOG.warn("a read met damage: {}", damaged.getMessage());
+        LOG.warn("a read found corruption: {}", damaged.getMessage());
         long endNanos = config.time().nanoTime() + patience.toNanos();
         long leftNanos = patience.toNanos();
         Attempt last;
@@ -208,12 +208,12 @@ final class Scrubber implements ReadRepair {
             return attempt.get(nanos, TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException later) {
             if (threads.isClosing()) {
-                throw new CancellationException("the node stops while a segment is being mended");
+                throw new CancellationException("the node is stopping during a segment repair");
             }
             return Attempt.IN_VAIN;
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
-            throw new CancellationException("interrupted while a segment is being mended");
+            throw new CancellationException("interrupted during a segment repair");
         }
     }
 
@@ -242,7 +242,7 @@ final class Scrubber implements ReadRepair {
             became = Attempt.LOST;
             onDamage.accept(lost);
         } catch (IOException | RuntimeException failed) {
-            LOG.error("segment {} not mended", segment, failed);
+            LOG.error("segment {}: repair failed", segment, failed);
         } finally {
             mending.remove(segment, done);
             if (became == Attempt.IN_VAIN) {

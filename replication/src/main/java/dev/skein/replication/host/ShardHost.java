@@ -237,7 +237,7 @@ final class ShardHost {
             look();
         } catch (RuntimeException | java.lang.Error failed) {
             // Thrown on, it would have been the last look.
-            LOG.error("the shards were not looked after", failed);
+            LOG.error("shard maintenance failed", failed);
         }
     }
 
@@ -256,7 +256,7 @@ final class ShardHost {
             try {
                 tick(present, hosted);
             } catch (RuntimeException failed) {
-                LOG.error("shard {}: not looked after", hosted.shard(), failed);
+                LOG.error("shard {}: maintenance failed", hosted.shard(), failed);
             }
         }
     }
@@ -308,23 +308,23 @@ final class ShardHost {
         }
         try {
             deletion.delete(shard, without);
-            LOG.info("shard {} lives on {}; its replica here is deleted", shard, without.members());
+            LOG.info("shard {} has moved to {}; deleting the local replica", shard, without.members());
         } catch (RuntimeException failed) {
             // It is tried again together with replicas that did not start.
-            LOG.error("shard {}: its replica here isn't deleted", shard, failed);
+            LOG.error("shard {}: the local replica could not be deleted", shard, failed);
         }
     }
 
     // All replicas share it, so all stop and start again, on an empty one.
     private void renewStore(String damage) {
-        LOG.warn("the store is damaged and is made anew from snapshots and log: {}", damage);
+        LOG.warn("the store is corrupt; rebuilding it from snapshots and log: {}", damage);
         shards.values().forEach(HostedShard::close);
         shards.clear();
         try {
             store.renew();
         } catch (RuntimeException failed) {
-            LOG.error("the store can't be made anew; the node stops", failed);
-            config.onFatal().accept("store: " + damage + "; it can't be made anew: " + failed.getMessage());
+            LOG.error("the store cannot be rebuilt; the node stops", failed);
+            config.onFatal().accept("store: " + damage + "; it cannot be rebuilt: " + failed.getMessage());
             return;
         }
         startMissing();

@@ -45,7 +45,7 @@ record SnapshotScrub(
             if (newest().equals(newest)) {
                 renew(damaged);
                 return new ScrubResult(
-                        bytes, 1, 0, Optional.of("group " + group + ": snapshot is damaged; another follows"));
+                        bytes, 1, 0, Optional.of("group " + group + ": snapshot is corrupt; a new one is taken"));
             }
         }
         pace.accept(bytes);
@@ -63,9 +63,9 @@ record SnapshotScrub(
     }
 
     private void renew(IOException damaged) {
-        LOG.warn("group {}: snapshot is damaged, another is taken: {}", group, damaged.getMessage());
+        LOG.warn("group {}: snapshot is corrupt; taking a new one: {}", group, damaged.getMessage());
         renew.get().exceptionally(failed -> {
-            LOG.warn("group {}: no snapshot: {}", group, failed.getMessage());
+            LOG.warn("group {}: snapshot failed: {}", group, failed.getMessage());
             return null;
         });
     }

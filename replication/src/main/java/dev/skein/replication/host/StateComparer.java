@@ -153,7 +153,7 @@ final class StateComparer {
 
         @Override
         public void onError(Throwable cause) {
-            LOG.debug("states of {} not heard: {}", node, cause.toString());
+            LOG.debug("no state digests received from {}: {}", node, cause.toString());
         }
 
         @Override
@@ -161,7 +161,7 @@ final class StateComparer {
             try {
                 host.execute(() -> said.forEach(answer -> heard(node, answer)));
             } catch (RejectedExecutionException closing) {
-                LOG.debug("states of {} come while the node stops", node);
+                LOG.debug("state digests of {} ignored: the node is stopping", node);
             }
         }
     }

@@ -127,7 +127,7 @@ final class InboundLink implements StreamObserver<LinkFrames> {
 
     private void busy(LinkFrame frame) {
         refused();
-        reply(frame, RaftRequests.error(RaftError.EBUSY, "too many requests wait"));
+        reply(frame, RaftRequests.error(RaftError.EBUSY, "too many pending requests"));
     }
 
     /** Answers a request, from any thread; a push has no answer. */
@@ -175,7 +175,7 @@ final class InboundLink implements StreamObserver<LinkFrames> {
                 try {
                     last.run();
                 } catch (RuntimeException e) {
-                    log.debug("link was over already", e);
+                    log.debug("link was already closed", e);
                 }
             });
         } catch (RejectedExecutionException e) {

@@ -92,7 +92,7 @@ final class LinkRpcClient implements RpcClient {
             throws RemotingException {
         DiskFitness disk = links().disk();
         if (isSilenced(request, disk)) {
-            throw new RemotingException("the disk of this node stands still", null, false, false);
+            throw new RemotingException("the disk of this node is stalled", null, false, false);
         }
         if (request instanceof AppendEntriesRequest append) {
             bound().sends(append.getTerm());

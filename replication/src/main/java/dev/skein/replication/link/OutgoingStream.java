@@ -199,7 +199,7 @@ final class OutgoingStream implements ClientResponseObserver<LinkFrames, LinkFra
         if (!open && nowNanos - startedNanos > TimeUnit.MILLISECONDS.toNanos(patienceMillis)) {
             end(new RemotingException("no hello from " + peer + " within " + patienceMillis + " ms"));
         } else if (open && silence > config.silenceMax().toNanos()) {
-            end(new RemotingException("nothing heard from " + peer + " for " + config.silenceMax()));
+            end(new RemotingException("nothing received from " + peer + " for " + config.silenceMax()));
         } else if (open && silence > config.pingInterval().toNanos()) {
             ping(nowNanos);
         }

@@ -79,7 +79,7 @@ final class RaftRequests {
             // down.
             link.release(frame);
             link.refused();
-            link.reply(frame, error(RaftError.EBUSY, "the disk of this node stands still"));
+            link.reply(frame, error(RaftError.EBUSY, "the disk of this node is stalled"));
             return;
         }
         int group = frame.getGroup().hashCode();
@@ -248,7 +248,7 @@ final class RaftRequests {
             // nothing, and the next time is a whole timeout later.
             ElectionTimer.heard(node, leader);
         } catch (RuntimeException e) {
-            log.error("cannot tell group {} of a commit", node.getGroupId(), e);
+            log.error("cannot notify group {} of a commit", node.getGroupId(), e);
         }
     }
 

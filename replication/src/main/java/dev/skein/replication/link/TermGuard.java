@@ -24,7 +24,7 @@ record TermGuard(long term, DiskFitness disk) implements AnswerFilter {
     @Override
     public Optional<String> withheld(Object answer) {
         return term > 0 && !disk.takesRequests() && termOf(answer) > term
-                ? Optional.of("another leader; the disk of this node stands still")
+                ? Optional.of("another leader; the disk of this node is stalled")
                 : Optional.empty();
     }
 

@@ -36,11 +36,13 @@ public final class Ballast {
     public void releaseIfShort() {
         try {
             if (Files.exists(file) && fault.freeBytes(file) < BYTES) {
-                LOG.warn("the disk is full: letting go of {} bytes kept for this", BYTES);
+                LOG.warn(
+                        "the disk is full: deleting the ballast file of {} bytes; free some space or shorten retention",
+                        BYTES);
                 Files.delete(file);
             }
         } catch (IOException unknown) {
-            LOG.warn("{}: can't be looked at", file, unknown);
+            LOG.warn("{}: cannot be checked", file, unknown);
         }
     }
 

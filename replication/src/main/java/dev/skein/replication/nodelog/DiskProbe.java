@@ -111,7 +111,7 @@ public final class DiskProbe implements AutoCloseable {
             }
         } catch (IOException unknown) {
             // Only reserve and figure: what matters is written by the log.
-            LOG.warn("{}: room not known", directory, unknown);
+            LOG.warn("{}: cannot read the free space", directory, unknown);
         }
     }
 

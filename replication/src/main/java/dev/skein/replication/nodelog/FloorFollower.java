@@ -115,7 +115,7 @@ final class FloorFollower implements AutoCloseable {
             try {
                 wait();
             } catch (InterruptedException notOurs) {
-                LOG.debug("node log: the floor's thread was interrupted; it goes on");
+                LOG.debug("node log: the thread that writes the floor file was interrupted; continuing");
             }
         }
         return durable < wanted ? Optional.of(wanted) : Optional.empty();

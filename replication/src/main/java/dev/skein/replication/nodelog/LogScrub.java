@@ -129,10 +129,10 @@ public final class LogScrub {
         if (damage.isEmpty()) {
             return ScrubResult.clean(segment.bytes());
         }
-        LOG.warn("node log: segment {} is damaged at {}", segment.number(), damage);
+        LOG.warn("node log: segment {} is corrupt at {}", segment.number(), damage);
         Segment next = segments.get(segment.number() + 1);
         if (next == null || next.bytes() == 0) {
-            String why = "segment " + segment.number() + ": damaged, and the one after it is only being begun";
+            String why = "segment " + segment.number() + ": corrupt, and the next segment is still being created";
             return new ScrubResult(segment.bytes(), damage.size(), 0, Optional.of(why));
         }
         SegmentRepair repair = new SegmentRepair(storage, index, segment, next, copies);
@@ -150,7 +150,7 @@ public final class LogScrub {
         synchronized (segments) {
             if (!isReclaimed(segment)) {
                 repair.install();
-                LOG.info("node log: segment {} is whole again", segment.number());
+                LOG.info("node log: segment {} is repaired", segment.number());
             } else {
                 repair.discard();
             }

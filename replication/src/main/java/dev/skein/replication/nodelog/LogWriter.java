@@ -173,7 +173,7 @@ final class LogWriter implements Executor, AutoCloseable {
                 next = gathered.size() < TURN_MAX ? queue.poll() : null;
             }
         } catch (InterruptedException notOurs) {
-            LOG.debug("node log: the writer was interrupted; it goes on");
+            LOG.debug("node log: the writer was interrupted; continuing");
         }
         // An idle turn is not told: nothing is written in it, and its end would look like a disk that answers.
         if (failure == null && (!gathered.isEmpty() || tail.isDirty())) {
@@ -285,7 +285,7 @@ final class LogWriter implements Executor, AutoCloseable {
         try {
             onFailure.accept(failed);
         } catch (RuntimeException broken) {
-            LOG.error("node log: its owner could not be told of the failure", broken);
+            LOG.error("node log: the failure handler threw an exception", broken);
         }
     }
 

@@ -113,12 +113,12 @@ final class Recovery {
             throw NodeLogDamagedException.at(segment.number(), offset, "a synced record is invalid");
         }
         if (offset == 0) {
-            LOG.info("node log: segment {} was never begun; deleting it", segment.number());
+            LOG.info("node log: segment {} was never initialised; deleting it", segment.number());
             segments.delete(segment);
             return;
         }
         if (written) {
-            LOG.warn("node log: cutting an unfinished write from segment {} at offset {}", segment.number(), offset);
+            LOG.warn("node log: truncating a torn write in segment {} at offset {}", segment.number(), offset);
         }
         try (AppendFile file = AppendFile.open(segment.path())) {
             file.resize(offset);

@@ -186,7 +186,7 @@ final class SegmentRepair {
         LogRecord copy = copies.copy(group.name(), index).orElse(null);
         if (copy == null) {
             return Optional.of("segment " + segment.number() + " offset " + offset + ": group " + group.name()
-                    + " index " + index + " is damaged, and no other replica that can be asked has it");
+                    + " index " + index + " is corrupt, and no reachable replica has it");
         }
         if (Frame.paddedBytes(copy.payload().remaining()) != frame.capacity()) {
             // Replicas that fetched it after a snapshot have no content of Raft's own entries, and nobody needs it
@@ -242,7 +242,7 @@ final class SegmentRepair {
     }
 
     private NodeLogDamagedException lost(long offset) {
-        return NodeLogDamagedException.at(segment.number(), offset, "damaged beyond what can be mended");
+        return NodeLogDamagedException.at(segment.number(), offset, "corrupt beyond repair");
     }
 
     private void prove() throws IOException {

@@ -94,7 +94,7 @@ public final class SegmentedNodeLog implements NodeLog {
             return log;
         } catch (IOException failure) {
             closeAfter(failure, floor, index);
-            throw new UncheckedIOException("node log: cannot begin a segment in " + config.directory(), failure);
+            throw new UncheckedIOException("node log: cannot create a segment in " + config.directory(), failure);
         }
     }
 

@@ -288,7 +288,7 @@ public final class JRaftShardLog implements ShardLog {
             node.changePeers(next.get(), this::membersChanged);
         } catch (RuntimeException refused) {
             changing.set(false);
-            LOG.warn("group {}: members can't change: {}", group, refused.getMessage());
+            LOG.warn("group {}: cannot start a membership change: {}", group, refused.getMessage());
         }
         return false;
     }
@@ -322,7 +322,7 @@ public final class JRaftShardLog implements ShardLog {
         changing.set(false);
         if (!status.isOk()) {
             ready.clear();
-            LOG.info("group {}: members didn't change: {}", group, status.getErrorMsg());
+            LOG.info("group {}: membership change failed: {}", group, status.getErrorMsg());
         }
     }
 

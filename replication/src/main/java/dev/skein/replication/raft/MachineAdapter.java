@@ -161,7 +161,7 @@ final class MachineAdapter extends StateMachineAdapter {
             snapshotWriter.execute(() -> done.run(write(capture, writer)));
         } catch (RuntimeException | Error failed) {
             // JRaft would only log it, and wait for the end of this snapshot for ever.
-            LOG.error("group {}: snapshot not begun", group, failed);
+            LOG.error("group {}: cannot start a snapshot", group, failed);
             done.run(notWritten(String.valueOf(failed.getMessage())));
         }
     }

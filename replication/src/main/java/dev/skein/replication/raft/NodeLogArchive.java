@@ -79,7 +79,7 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
             }
             throw new ReplicationException(Errors.of(
                     Reason.REASON_NO_REPLICA,
-                    "group " + log.name() + ": entry " + index + " is damaged here and is being mended"));
+                    "group " + log.name() + ": entry " + index + " is corrupt on this node and is being repaired"));
         }
     }
 

@@ -150,7 +150,7 @@ final class NodeLogStorage implements LogStorage {
             unreadable = true;
             // It may still be mended, and if it is lost for good, the node hears of it from there.
             LOG.error(
-                    "group {}: index {} isn't mended in time; this replica stops until its node is restarted",
+                    "group {}: index {} was not repaired in time; this replica stops until its node is restarted",
                     log.name(),
                     index);
             return Optional.empty();

@@ -44,7 +44,7 @@ public final class PeerRecords implements RecordCopies {
         for (NodeId node : replicas.apply(group)) {
             Optional<LogRecord> found = ask(node, group, index);
             if (found.isPresent()) {
-                LOG.info("group {}: index {} taken from {}", group, index, node);
+                LOG.info("group {}: index {} fetched from {}", group, index, node);
                 return found;
             }
         }
@@ -56,7 +56,7 @@ public final class PeerRecords implements RecordCopies {
         try (EntryFetch fetch = links.fetchVerbatim(node, group, index, one)) {
             return one.found.get(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException unanswered) {
-            LOG.debug("group {}: index {} not had from {}: {}", group, index, node, unanswered.toString());
+            LOG.debug("group {}: cannot fetch index {} from {}: {}", group, index, node, unanswered.toString());
             return Optional.empty();
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();

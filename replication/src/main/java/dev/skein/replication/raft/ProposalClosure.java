@@ -41,7 +41,7 @@ final class ProposalClosure implements Closure {
         try {
             proposal.failed(errorOf(status));
         } catch (Throwable defect) {
-            LOG.error("proposal failed to take its failure {}", status, defect);
+            LOG.error("the failure callback of a proposal threw an exception: {}", status, defect);
         }
     }
 

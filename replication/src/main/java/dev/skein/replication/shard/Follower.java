@@ -48,7 +48,7 @@ final class Follower implements Following {
         try {
             listener.appended(batch);
         } catch (RuntimeException e) {
-            LOG.warn("follower of {} failed and was dropped", channel, e);
+            LOG.warn("a subscription listener of {} failed and was removed", channel, e);
             lost();
         }
     }
@@ -61,7 +61,7 @@ final class Follower implements Following {
         try {
             listener.lost();
         } catch (RuntimeException e) {
-            LOG.warn("follower of {} failed when told it lost the tail", channel, e);
+            LOG.warn("a subscription listener of {} failed while it was being detached", channel, e);
         }
     }
 }

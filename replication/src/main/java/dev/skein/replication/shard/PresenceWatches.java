@@ -81,7 +81,7 @@ final class PresenceWatches {
             try {
                 listener.changed(events);
             } catch (RuntimeException e) {
-                LOG.warn("watcher of who is in {} failed and was dropped", channel, e);
+                LOG.warn("a presence listener of {} failed and was removed", channel, e);
                 lost();
             }
         }
@@ -94,7 +94,7 @@ final class PresenceWatches {
             try {
                 listener.lost();
             } catch (RuntimeException e) {
-                LOG.warn("watcher of who is in {} failed when told it lost track", channel, e);
+                LOG.warn("a presence listener of {} failed while it was being detached", channel, e);
             }
         }
 

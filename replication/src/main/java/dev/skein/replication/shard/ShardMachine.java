@@ -228,7 +228,7 @@ public final class ShardMachine implements AutoCloseable {
         try {
             load.run();
         } catch (RuntimeException | IOException e) {
-            broke(new StateBrokenException("snapshot load was cut off", e));
+            broke(new StateBrokenException("snapshot load was interrupted", e));
             throw e;
         }
         restart();

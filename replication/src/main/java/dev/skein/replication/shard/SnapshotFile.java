@@ -115,7 +115,7 @@ final class SnapshotFile {
         } catch (StateBrokenException e) {
             throw new SnapshotDamagedException("snapshot " + file + ": progress row is damaged", e);
         } catch (NoSuchFileException | EOFException | UTFDataFormatException e) {
-            throw new SnapshotDamagedException("snapshot " + file + " is missing or cut off", e);
+            throw new SnapshotDamagedException("snapshot " + file + " is missing or truncated", e);
         }
     }
 

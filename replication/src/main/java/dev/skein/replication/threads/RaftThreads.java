@@ -136,7 +136,7 @@ public final class RaftThreads implements Executor {
             try {
                 start();
             } catch (OutOfMemoryError noThread) {
-                LOG.error("no more threads; those there are go on", noThread);
+                LOG.error("cannot start another Raft thread; continuing with the existing ones", noThread);
                 synchronized (RaftThreads.this) {
                     awake.remove(this);
                 }

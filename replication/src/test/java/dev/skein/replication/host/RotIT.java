@@ -118,7 +118,7 @@ class RotIT {
                     return !cluster.node(NODE).scrubbed().waiting().isEmpty();
                 }
             });
-            assertTrue(cluster.node(NODE).scrubbed().text().contains("is damaged"));
+            assertTrue(cluster.node(NODE).scrubbed().text().contains("is corrupt"));
 
             cluster.start("us-a");
             eventually("mended", () -> cluster.node(NODE).scrubbed().waiting().isEmpty());

@@ -171,7 +171,7 @@ class SickDiskIT {
             cluster.disk(sick, "stall");
             eventually("told", () -> !cluster.fatal().isEmpty());
             assertTrue(
-                    cluster.fatal().peek().startsWith("storage: a write or sync under way: "),
+                    cluster.fatal().peek().startsWith("storage: a write or sync in progress: "),
                     cluster.fatal()::toString);
             assertTrue(cluster.fatal().peek().endsWith("s (expected: less than 0.3 s)"), cluster.fatal()::toString);
             cluster.disk(sick, "");

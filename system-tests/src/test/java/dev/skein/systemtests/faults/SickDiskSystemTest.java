@@ -82,7 +82,7 @@ class SickDiskSystemTest {
         for (int i = 2; i <= 20; i++) {
             assertEquals(i, publish(i));
         }
-        eventually(() -> assertTrue(node("us-a").getDisk().startsWith("a write or sync under way: ")));
+        eventually(() -> assertTrue(node("us-a").getDisk().startsWith("a write or sync in progress: ")));
         assertFalse(new Leaders(status()).leadingNodes().contains("us-a"));
 
         say("us-a", PLENTY);
