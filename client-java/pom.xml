@@ -13,6 +13,7 @@
 
   <dependencies>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-proto</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-core</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
