@@ -1,5 +1,6 @@
 package dev.skein.replication.nodelog;
 
+import dev.skein.core.Directories;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.replication.UnsupportedFormatException;
@@ -48,7 +49,7 @@ public final class NodeStorage implements AutoCloseable {
     public static NodeStorage open(Path directory, String cluster, NodeId node, Supplier<Fresh> fresh) {
         FileChannel lock = null;
         try {
-            Files.createDirectories(directory);
+            Directories.create(directory);
             lock = lock(directory);
             StorageIdentity identity = readOrMake(directory, cluster, node, fresh);
             identity.requireOwner(directory, cluster, node);
@@ -119,7 +120,7 @@ public final class NodeStorage implements AutoCloseable {
     /** A directory inside; made when missing. */
     public Path directory(String name) {
         try {
-            return Files.createDirectories(directory.resolve(name));
+            return Directories.create(directory.resolve(name));
         } catch (IOException failure) {
             throw new StorageRefusedException(
                     Reason.NOT_USABLE,

@@ -1,5 +1,6 @@
 package dev.skein.replication.nodelog;
 
+import dev.skein.core.Directories;
 import dev.skein.core.FileTree;
 import dev.skein.replication.Mutation;
 import java.io.IOException;
@@ -170,7 +171,7 @@ final class Recovery {
     /** Opens or makes the floor, and replays. */
     static Recovered recover(NodeLogConfig config, StorageId storage) {
         try {
-            Files.createDirectories(config.directory());
+            Directories.create(config.directory());
             FileTree.delete(config.directory().resolve(IndexRebuild.DIRECTORY));
             Segments found = new Segments(config.directory());
             found.list();
