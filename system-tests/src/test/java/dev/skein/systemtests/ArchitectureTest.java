@@ -27,6 +27,7 @@ class ArchitectureTest {
     static void readClasses() {
         skein = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("/client/internal/shaded/"))
                 .importPackages("dev.skein");
         assertTrue(skein.contain("dev.skein.server.SkeinServer"));
         assertTrue(skein.contain("dev.skein.replication.host.ReplicationNode"));
