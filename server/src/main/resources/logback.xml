@@ -1,11 +1,11 @@
 <!-- Console, one short line an event. -Dskein.log.level=DEBUG says more; -Dskein.log.raft.level=WARN the same for JRaft,
-     which warns of much that heals by itself. -->
+     which warns of much that heals by itself. Control characters are replaced, so that a client cannot forge a line. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level [%thread] %logger{20} - %msg%n</pattern>
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level [%thread] %logger{20} - %replace(%msg){'[\p{Cc}\u2028-\u202e]', '?'}%n</pattern>
     </encoder>
   </appender>
   <logger name="com.alipay.sofa.jraft" level="${skein.log.raft.level:-ERROR}"/>

@@ -6,6 +6,7 @@ import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
 import dev.skein.replication.control.FeatureGate;
+import dev.skein.replication.control.SmallCluster;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.config.ClusterConfig;
 import dev.skein.server.config.NamespaceConfig;
@@ -50,6 +51,8 @@ final class Bootstrap {
 
     void start() {
         house.execute(this::step);
+        house.scheduleWithFixedDelay(
+                new ReplicaGrowth(replication, control), 0, ReplicaGrowth.CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -69,12 +72,22 @@ final class Bootstrap {
     private void step() {
         Optional<NamespaceConfig> missing = missingNamespace(replication.control());
         if (missing.isEmpty()) {
+            warnOfMissingReplicas(replication.control());
             complete.countDown();
         } else if (control.leads() && !awaitsFeatureLevel()) {
             create(missing.get());
         } else {
             again(PAUSE_MILLIS_MIN);
         }
+    }
+
+    private static void warnOfMissingReplicas(ControlState state) {
+        state.getNamespacesList().stream()
+                .filter(namespace -> SmallCluster.isBelowGoal(namespace, state.getNodesList()))
+                .forEach(namespace -> log.warn(
+                        "namespace {} cannot survive the loss of a zone; add nodes until {} has three zones",
+                        namespace.getSpec().getName(),
+                        namespace.getSpec().getHomeRegion()));
     }
 
     /**
@@ -99,8 +112,8 @@ final class Bootstrap {
 
     private void failed(NamespaceConfig namespace, Error error) {
         if (error.getReason() != Reason.REASON_ALREADY_EXISTS) {
-            tell("namespace " + namespace.name() + " isn't created yet: " + Errors.shortName(error.getReason()) + ": "
-                    + error.getText());
+            tell("namespace " + namespace.name() + " cannot be created yet: " + Errors.shortName(error.getReason())
+                    + ": " + error.getText());
         }
         pauseMillis = Math.min(PAUSE_MILLIS_MAX, pauseMillis * 2);
         again(pauseMillis);
@@ -118,7 +131,7 @@ final class Bootstrap {
         try {
             house.schedule(this::step, millis, TimeUnit.MILLISECONDS);
         } catch (RuntimeException stopping) {
-            log.debug("bootstrap ends with the node", stopping);
+            log.debug("namespace creation stops because the node is stopping", stopping);
         }
     }
 

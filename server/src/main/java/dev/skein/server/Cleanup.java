@@ -24,7 +24,7 @@ final class Cleanup implements AutoCloseable {
             try {
                 last.close();
             } catch (Exception failure) {
-                log.warn("{} didn't close cleanly", last.getClass().getSimpleName(), failure);
+                log.warn("{} did not close cleanly", last.getClass().getSimpleName(), failure);
             }
         }
     }

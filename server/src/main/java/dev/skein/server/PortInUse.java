@@ -17,10 +17,12 @@ final class PortInUse {
                     option + ": " + address + " (expected: a free port; another process listens there)",
                     refused);
         }
+        String cause = rootMessage(refused);
+        String expected = cause.contains("Permission denied")
+                ? "a port from 1024 up, or the capability CAP_NET_BIND_SERVICE"
+                : "an address of this machine, or a name that resolves to one";
         return new StartException(
-                ExitCode.FAILED,
-                option + ": " + address + " (expected: an address of this machine): " + rootMessage(refused),
-                refused);
+                ExitCode.FAILED, option + ": " + address + " (expected: " + expected + "): " + cause, refused);
     }
 
     private static @Nullable BindException bindFailure(Throwable failure) {
@@ -37,6 +39,6 @@ final class PortInUse {
         while (at.getCause() != null) {
             at = at.getCause();
         }
-        return String.valueOf(at.getMessage());
+        return at.getMessage() == null ? at.getClass().getSimpleName() : at.getMessage();
     }
 }

@@ -104,8 +104,11 @@ final class Shedder implements Runnable {
 
     private Error reason(ShedOrder.Cause cause) {
         return switch (cause) {
-            case DRAIN, NONE -> Errors.of(Reason.REASON_DRAINING, "node " + node + " takes no sessions");
-            case OVERLOAD -> Errors.of(Reason.REASON_OVERLOADED, "node " + node + " has too much to do");
+            case DRAIN, NONE ->
+                Errors.of(
+                        Reason.REASON_DRAINING, "node " + node + " does not accept sessions; connect to another node");
+            case OVERLOAD ->
+                Errors.of(Reason.REASON_OVERLOADED, "node " + node + " is overloaded; connect to another node");
             case SURPLUS ->
                 Errors.of(Reason.REASON_OVERLOADED, "node " + node + " has more than its share of sessions");
         };

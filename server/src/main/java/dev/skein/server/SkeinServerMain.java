@@ -6,6 +6,7 @@ import dev.skein.server.config.ConfigException;
 import dev.skein.server.config.ConfigPrinter;
 import dev.skein.server.config.SkeinConfig;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -25,15 +26,16 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "skein-server",
         mixinStandardHelpOptions = true,
+        versionProvider = SkeinServerMain.Version.class,
         description = "Runs one node of a Skein cluster.",
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {
-            "0:stopped as asked, or the configuration is good",
+            "0:stopped on request, or the configuration is valid",
             "1:failed for another reason",
-            "2:bad command line or configuration, or the cluster refuses it",
+            "2:bad command line or configuration, or the cluster refuses the node",
             "3:a port is in use",
-            "4:the data directory is refused",
-            "5:the disk failed or stood still for too long",
+            "4:the data directory is in use, corrupt, or belongs to another node",
+            "5:the disk failed or stalled for too long",
             "6:the data or the cluster needs a later release"
         })
 public final class SkeinServerMain implements Callable<Integer> {
@@ -56,17 +58,20 @@ public final class SkeinServerMain implements Callable<Integer> {
             description = "The YAML file with the cluster part and the node part.")
     private @Nullable Path config;
 
-    @Option(names = "--check-config", description = "Say whether the file is good, and stop.")
+    @Option(names = "--check-config", description = "Validate the file and exit.")
     private boolean checkConfig;
 
     @Option(
             names = "--print-config",
-            description = "Print the file with all defaults filled in and every option explained, and stop.")
+            description = "Print the file with all defaults filled in and every option explained, and exit.")
     private boolean printConfig;
 
     /** Runs the server until it is told to stop. */
     public static void main(String[] args) {
-        int status = run(args, new PrintWriter(System.out, true), new PrintWriter(System.err, true));
+        int status = run(
+                args,
+                new PrintWriter(System.out, true, StandardCharsets.UTF_8),
+                new PrintWriter(System.err, true, StandardCharsets.UTF_8));
         System.exit(status);
     }
 
@@ -81,12 +86,16 @@ public final class SkeinServerMain implements Callable<Integer> {
             SkeinConfig read = SkeinConfig.read(Objects.requireNonNull(config));
             if (printConfig) {
                 out().print(ConfigPrinter.print(read));
-                out().flush();
+                if (out().checkError()) {
+                    err().println("cannot write to standard output");
+                    return ExitCode.FAILED.number();
+                }
                 return ExitCode.OK.number();
             }
             if (checkConfig) {
                 Transports.check(read);
                 ClientAccess.check(read);
+                LayoutWarnings.of(read.cluster()).forEach(warning -> err().println("warning: " + warning));
                 out().println(config + ": good; cluster " + read.cluster().name() + " with hash "
                         + read.cluster().hash());
                 return ExitCode.OK.number();
@@ -103,14 +112,15 @@ public final class SkeinServerMain implements Callable<Integer> {
 
     private int serve(SkeinConfig read) {
         try {
+            NativeLibraries.load(read);
             SkeinServer server = SkeinServer.start(read);
             return waitForEnd(server);
         } catch (StartException refused) {
             err().println(refused.getMessage());
             return refused.exitCode().number();
         } catch (RuntimeException unforeseen) {
-            log.error("the node can't start", unforeseen);
-            err().println("the node can't start: " + unforeseen);
+            log.error("the node cannot start", unforeseen);
+            err().println("the node cannot start: " + unforeseen);
             return ExitCode.FAILED.number();
         }
     }
@@ -159,5 +169,14 @@ public final class SkeinServerMain implements Callable<Integer> {
 
     private PrintWriter err() {
         return Objects.requireNonNull(spec).commandLine().getErr();
+    }
+
+    /** The text of {@code --version}. */
+    static final class Version implements CommandLine.IVersionProvider {
+
+        @Override
+        public String[] getVersion() {
+            return new String[] {"skein-server " + SoftwareVersion.get()};
+        }
     }
 }

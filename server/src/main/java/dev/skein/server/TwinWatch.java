@@ -27,7 +27,7 @@ final class TwinWatch implements Consumer<DuplicateNode> {
             refused.accept(new StartException(ExitCode.BAD_CONFIGURATION, text(twin)));
         } else if (twin.otherIncarnation() != toldIncarnation) {
             toldIncarnation = twin.otherIncarnation();
-            log.warn("{}; this process goes on", text(twin));
+            log.warn("{}; this process keeps running; stop the other one or change its node.id", text(twin));
         }
     }
 
@@ -35,6 +35,6 @@ final class TwinWatch implements Consumer<DuplicateNode> {
         String other = twin.otherPeerAddress().isEmpty()
                 ? "another live process"
                 : "the live process at " + twin.otherPeerAddress();
-        return Checks.text("node.id", twin.node(), "a name of its own; " + other + " has it too");
+        return Checks.text("node.id", twin.node(), "a unique id; " + other + " also uses it");
     }
 }

@@ -18,7 +18,7 @@ class TwinWatchTest {
 
         assertEquals(ExitCode.BAD_CONFIGURATION, refused.get(0).exitCode());
         assertEquals(
-                "node.id: us-a (expected: a name of its own; the live process at 127.0.0.1:7101 has it too)",
+                "node.id: us-a (expected: a unique id; the live process at 127.0.0.1:7101 also uses it)",
                 refused.get(0).getMessage());
     }
 
@@ -27,7 +27,7 @@ class TwinWatchTest {
         watch.accept(new DuplicateNode("us-a", "", 0, true));
 
         assertEquals(
-                "node.id: us-a (expected: a name of its own; another live process has it too)",
+                "node.id: us-a (expected: a unique id; another live process also uses it)",
                 refused.get(0).getMessage());
     }
 

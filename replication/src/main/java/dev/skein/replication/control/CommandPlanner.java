@@ -66,7 +66,7 @@ final class CommandPlanner {
         }
         ControlMachine trial = machine.copy();
         ControlState before = trial.state();
-        if (trial.apply(before.getVersion() + 1, command) != null) {
+        if (trial.apply(before.getVersion() + 1, SmallCluster.fit(command, before, machine.regionOrder())) != null) {
             return command;
         }
         ReplicaBudget.check(before, trial.state());

@@ -59,6 +59,10 @@ public final class ControlMachine {
         state = snapshot;
     }
 
+    List<String> regionOrder() {
+        return regionOrder;
+    }
+
     /**
      * Applies a command.
      *

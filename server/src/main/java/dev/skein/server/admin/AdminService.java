@@ -278,7 +278,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     /** Work that a full queue refused. */
     static ReplicationException overloaded(RejectedExecutionException full) {
         ReplicationException refusal = new ReplicationException(
-                Errors.of(Reason.REASON_OVERLOADED, "dumps: too many at once (expected: at most a few)"));
+                Errors.of(Reason.REASON_OVERLOADED, "too many dumps are running on this node; try again later"));
         refusal.initCause(full);
         return refusal;
     }

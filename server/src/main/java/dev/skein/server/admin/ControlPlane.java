@@ -127,8 +127,10 @@ public final class ControlPlane {
             try {
                 Optional<String> target = hint.isPresent() ? hint : leader();
                 if (target.isEmpty()) {
-                    failed(Errors.of(
-                            Reason.REASON_NO_LEADER, "the control group has no leader that this node knows of"));
+                    failed(
+                            Errors.of(
+                                    Reason.REASON_NO_LEADER,
+                                    "the control group has no leader; check with skein status that a majority of its voters is alive"));
                 } else if (target.get().equals(self.value())) {
                     proposeHere();
                 } else {
@@ -153,7 +155,8 @@ public final class ControlPlane {
             Optional<ManagedChannel> channel = peers.to(new NodeId(node));
             if (channel.isEmpty()) {
                 failed(Errors.of(
-                        Reason.REASON_NO_LEADER, "control leader: " + node + " (expected: a node of known address)"));
+                        Reason.REASON_NO_LEADER,
+                        "control leader: " + node + " (expected: a node whose address is known)"));
                 return;
             }
             UnaryAnswer<ProposeControlResponse> answer = new UnaryAnswer<>();

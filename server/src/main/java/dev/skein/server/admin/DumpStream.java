@@ -48,13 +48,13 @@ final class DumpStream {
             while (!caller.isReady() && !caller.isCancelled()) {
                 long leftMillis = (giveUpAt - System.nanoTime()) / 1_000_000;
                 if (leftMillis <= 0) {
-                    throw refusal("the caller has taken nothing for " + STALL_MILLIS + " ms");
+                    throw refusal("the client has not read for " + STALL_MILLIS + " ms");
                 }
                 pause(leftMillis);
             }
         }
         if (caller.isCancelled()) {
-            throw refusal("the caller has gone");
+            throw refusal("the client has disconnected");
         }
     }
 

@@ -76,6 +76,6 @@ public final class LeadershipTransfer {
     }
 
     private static Error noLeader(ShardId shard) {
-        return Errors.of(Reason.REASON_NO_LEADER, "shard " + shard + " has no leader that this node knows of");
+        return Errors.of(Reason.REASON_NO_LEADER, "shard " + shard + " has no leader; see skein status --shards");
     }
 }

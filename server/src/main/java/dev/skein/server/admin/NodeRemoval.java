@@ -45,13 +45,13 @@ final class NodeRemoval {
             return CompletableFuture.completedFuture(REMOVED);
         }
         if (replication.controlReport().voters().contains(new NodeId(node))) {
-            throw new ReplicationException(
-                    Errors.of(
-                            Reason.REASON_INVALID_ARGUMENT,
-                            Checks.text(
-                                    "node",
-                                    node,
-                                    "one without a vote in the control group; another machine can take this one's place under its name")));
+            throw new ReplicationException(Errors.of(
+                    Reason.REASON_INVALID_ARGUMENT,
+                    Checks.text(
+                            "node",
+                            node,
+                            "a node that is not a voter of the control group; to replace a voter, start"
+                                    + " another machine with the same id")));
         }
         if (view.isPlaced(node)) {
             return control.propose(ControlCommand.newBuilder()
@@ -72,7 +72,7 @@ final class NodeRemoval {
         try {
             drain.drain(DrainRequest.newBuilder().setNode(node).build());
         } catch (ReplicationException unreachable) {
-            LOG.debug("{} can't be told to drain: {}", node, unreachable.getMessage());
+            LOG.debug("the drain request did not reach {}: {}", node, unreachable.getMessage());
         }
         return RemoveNodeResponse.newBuilder()
                 .setShardsLeft(view.shardsNeeding(node))

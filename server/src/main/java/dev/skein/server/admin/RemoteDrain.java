@@ -40,7 +40,7 @@ public final class RemoteDrain {
             throw refusal(Checks.text("node", node, "this node, " + self));
         }
         ManagedChannel channel = peers.to(new NodeId(node))
-                .orElseThrow(() -> refusal(Checks.text("node", node, "a node of known address")));
+                .orElseThrow(() -> refusal(Checks.text("node", node, "a node whose address is known")));
         UnaryAnswer<DrainResponse> answer = new UnaryAnswer<>();
         Forwarded.stub(channel, self).drain(request, answer);
         return answer.future();

@@ -51,10 +51,11 @@ final class Reply {
                 return AdminService.overloaded(full);
             }
             if (at instanceof TimeoutException) {
-                return refusal(Reason.REASON_OUTCOME_UNKNOWN, "the change is made, but this node hasn't seen it yet");
+                return refusal(
+                        Reason.REASON_OUTCOME_UNKNOWN, "the change is committed, but this node has not applied it yet");
             }
         }
-        log.error("an admin call failed for a reason nobody foresaw", failure);
+        log.error("an admin call failed unexpectedly", failure);
         return refusal(Reason.REASON_INTERNAL, String.valueOf(failure));
     }
 

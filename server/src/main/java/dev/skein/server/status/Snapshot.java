@@ -147,7 +147,7 @@ final class Snapshot {
         return leader(group).map(entry -> entry.getValue().getCommittedIndex()).orElse(otherwise.getCommittedIndex());
     }
 
-    private boolean isGone(String node) {
+    boolean isGone(String node) {
         @Nullable MemberView member = members.get(node);
         return member == null || member.state() == MemberState.DEAD || member.state() == MemberState.LEFT;
     }

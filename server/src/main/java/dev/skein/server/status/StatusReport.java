@@ -84,13 +84,17 @@ final class StatusReport {
                 .setDraining(status.getDraining() || record.getDraining())
                 .setQuarantined(record.getQuarantined())
                 .setDisk(record.getDisk())
-                .setShardsLed(shardsLed(record, controlGroup))
                 .setReplicas(record.getReplicasCount())
-                .setSessions(record.getSessions())
                 .setIncarnation(record.getIncarnation())
-                .setRssBytes(record.getRssBytes())
                 .setScrub(record.getScrub())
                 .setEdge(record.getEdgeAddress());
+        if (snapshot.isGone(record.getNode())) {
+            // Its last heartbeat describes a process that no longer runs.
+            return;
+        }
+        status.setShardsLed(shardsLed(record, controlGroup))
+                .setSessions(record.getSessions())
+                .setRssBytes(record.getRssBytes());
         List<ReplicaSummary> fetching = record.getReplicasList().stream()
                 .filter(ReplicaSummary::getIncomplete)
                 .toList();

@@ -96,12 +96,17 @@ public final class SurvivalForecast {
     /** Whether the goal is met now; if not, why. */
     public Verdict verdict(SurvivalGoal goal, String homeRegion) {
         if (shards.isEmpty()) {
-            return new Verdict(false, "its shards have no place yet");
+            return new Verdict(false, "its shards are not placed yet");
         }
         List<Shard> lostAlready =
                 shards.stream().filter(shard -> !shard.keepsQuorum(NOTHING)).toList();
         if (!lostAlready.isEmpty()) {
             return new Verdict(false, "has no quorum now: " + describe(lostAlready, NOTHING, "has"));
+        }
+        if (shards.stream().allMatch(shard -> shard.voters().size() == 1)) {
+            return new Verdict(
+                    false,
+                    "survives nothing: each shard has a single voter; add nodes in three zones of " + homeRegion);
         }
         return goal == SurvivalGoal.SURVIVAL_GOAL_ZONE
                 ? verdict(zoneNames(voter -> true), "any zone of " + homeRegion, this::inZone)
@@ -138,14 +143,14 @@ public final class SurvivalForecast {
 
     private static String describe(List<Shard> lost, Predicate<Voter> loss, String verb) {
         Shard first = lost.get(0);
-        String others = lost.size() == 1 ? "" : "; " + (lost.size() - 1) + " more shards likewise";
+        String others = lost.size() == 1 ? "" : "; " + (lost.size() - 1) + " more affected";
         if (first.keepsQuorum(loss)) {
             return "shard " + first.number() + " " + verb
                     + " no replica with all its messages, as others are still fetching them" + others;
         }
         String kept = "shard " + first.number() + " " + verb + " " + first.leftAfter(loss) + " of its "
                 + first.voters().size() + " voters";
-        String already = first.unsound() == 0 ? "" : ", " + first.unsound() + " being down or behind now";
+        String already = first.unsound() == 0 ? "" : " (" + first.unsound() + " down or lagging)";
         return kept + already + others;
     }
 

@@ -87,6 +87,17 @@ class StatusReportTest {
     }
 
     @Test
+    void aDeadNodeLeadsNothingAndHasNoSessions() {
+        records.get("us-a").setSessions(5).addShardsLedBuilder().setGroup(GROUP);
+        assertEquals(1, node("us-a").getShardsLed());
+
+        states.put("us-a", MemberState.DEAD);
+
+        assertEquals(0, node("us-a").getShardsLed());
+        assertEquals(0, node("us-a").getSessions());
+    }
+
+    @Test
     void shardsWithoutALeaderAreShownUnasked() {
         assertEquals(0, namespace(false).getShardStatusCount());
 

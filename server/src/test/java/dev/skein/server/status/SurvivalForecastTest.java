@@ -37,8 +37,8 @@ class SurvivalForecastTest {
         assertEquals(
                 new Verdict(
                         false,
-                        "would not survive losing us or eu now: shard 3 would keep 2 of its 5 voters,"
-                                + " 1 being down or behind now"),
+                        "would not survive losing us or eu now: shard 3 would keep 2 of its 5 voters"
+                                + " (1 down or lagging)"),
                 forecast.verdict(SurvivalGoal.SURVIVAL_GOAL_REGION, "us"));
         assertEquals(Set.of("us", "eu"), deadly(forecast.regions()));
         assertEquals(Set.of(), deadly(forecast.zones()));
@@ -67,8 +67,7 @@ class SurvivalForecastTest {
         Verdict verdict = forecast.verdict(SurvivalGoal.SURVIVAL_GOAL_REGION, "us");
 
         assertEquals(
-                new Verdict(false, "has no quorum now: shard 2 has 2 of its 5 voters, 3 being down or behind now"),
-                verdict);
+                new Verdict(false, "has no quorum now: shard 2 has 2 of its 5 voters (3 down or lagging)"), verdict);
         assertEquals(Set.of("us", "eu", "ap"), deadly(forecast.regions()));
         assertEquals(1, of(forecast.regions(), "us").getShardsLost());
     }
@@ -79,8 +78,9 @@ class SurvivalForecastTest {
                 forecast(five(0, Set.of("ap-a")), five(1, Set.of("ap-a")), five(2, Set.of()), five(3, Set.of("ap-a")));
 
         assertEquals(3, of(forecast.regions(), "us").getShardsLost());
-        assertTrue(
-                forecast.verdict(SurvivalGoal.SURVIVAL_GOAL_REGION, "us").text().endsWith("; 2 more shards likewise"));
+        assertTrue(forecast.verdict(SurvivalGoal.SURVIVAL_GOAL_REGION, "us")
+                .text()
+                .endsWith("; 2 more affected"));
     }
 
     @Test
@@ -100,8 +100,8 @@ class SurvivalForecastTest {
         assertEquals(
                 new Verdict(
                         false,
-                        "would not survive losing us/a or us/b now: shard 7 would keep 1 of its 3 voters,"
-                                + " 1 being down or behind now"),
+                        "would not survive losing us/a or us/b now: shard 7 would keep 1 of its 3 voters"
+                                + " (1 down or lagging)"),
                 forecast.verdict(SurvivalGoal.SURVIVAL_GOAL_ZONE, "us"));
     }
 

@@ -1,0 +1,74 @@
+package dev.skein.systemtests.cli;
+
+import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.cli.SkeinCli;
+import dev.skein.server.SkeinServer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clusters that are too small for a survival goal work, and say so. */
+class SmallClusterIT {
+
+    private final List<SkeinServer> nodes = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(SkeinServer::closeAtOnce);
+    }
+
+    @Test
+    void aSingleNodeWorksRestartsAndGainsReplicasWhenNodesJoin(@TempDir Path data) throws IOException {
+        SmallConfig config = new SmallConfig(data, "a");
+        nodes.add(config.start(0, "a"));
+        skein(0, "publish room first");
+        assertTrue(skein(1, "status --check").contains("default: survives nothing"));
+
+        nodes.remove(0).closeAtOnce();
+        nodes.add(config.start(0, "a"));
+        assertTrue(skein(0, "history room").contains("first"));
+
+        nodes.add(config.start(1, "b"));
+        nodes.add(config.start(2, "c"));
+        eventually(() -> skein(0, "status --check"));
+        nodes.remove(0).closeAtOnce();
+        eventually(() -> assertTrue(skein(0, "history room").contains("first")));
+    }
+
+    @Test
+    void threeNodesInOneZoneWorkAndStatusReportsALostQuorum(@TempDir Path data) throws IOException {
+        nodes.addAll(new SmallConfig(data, "a", "a", "a").startFounders());
+        skein(0, "publish room first");
+        eventually(() -> skein(0, "status --check=available"));
+        assertFalse(skein(1, "status --check").contains("UNAVAILABLE"));
+
+        nodes.remove(0).closeAtOnce();
+        nodes.remove(0).closeAtOnce();
+
+        eventually(() -> {
+            String status = skein(1, "status --check=available");
+            assertTrue(status.contains("UNAVAILABLE: namespace default: 2 of 2 shards have no leader"), status);
+            assertTrue(status.matches("(?s).*\nn0 +local +a +(dead|left) +\\S+ +0 .*"), status);
+        });
+    }
+
+    private String skein(int exitCode, String command) {
+        StringWriter printed = new StringWriter();
+        int actual = SkeinCli.commandLine()
+                .setOut(new PrintWriter(printed))
+                .setErr(new PrintWriter(printed))
+                .execute(("--endpoints " + nodes.get(0).clientAddress() + " " + command).split(" "));
+        assertEquals(exitCode, actual, printed::toString);
+        return printed.toString();
+    }
+}
