@@ -10,6 +10,11 @@
   </parent>
   <artifactId>skein-client</artifactId>
   <name>Skein :: client-java</name>
+  <description>The Java client of Skein. Its transport libraries are bundled and relocated.</description>
+
+  <properties>
+    <shaded.prefix>dev.skein.client.internal.shaded</shaded.prefix>
+  </properties>
 
   <dependencies>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-proto</artifactId></dependency>
@@ -17,9 +22,7 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- For PEM files. Of the 9 MB of Bouncy Castle that it brings, only these need to be bundled, below org/bouncycastle:
-         asn1/*, asn1/pkcs/PrivateKeyInfo*, asn1/sec/ECPrivateKey*, asn1/x509/AlgorithmIdentifier*,
-         asn1/x509/SubjectPublicKeyInfo*, util/*, util/encoders/*, util/io/** -->
+    <!-- For PEM files. -->
     <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
@@ -27,4 +30,169 @@
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-engine</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- Otherwise a second build would shade the shaded jar. -->
+          <forceCreation>true</forceCreation>
+          <archive>
+            <manifestEntries><Automatic-Module-Name>skein.client</Automatic-Module-Name></manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <!-- The published jar and pom leave an application only SLF4J and JSpecify to resolve. Before the package
+             phase, other modules see the plain classes with the dependencies above. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <goals><goal>shade</goal></goals>
+            <configuration>
+              <artifactSet>
+                <excludes>
+                  <exclude>org.slf4j:*</exclude>
+                  <exclude>org.jspecify:*</exclude>
+                  <!-- Annotations that are not needed at run time. -->
+                  <exclude>com.google.android:annotations</exclude>
+                  <exclude>com.google.code.findbugs:*</exclude>
+                  <exclude>com.google.errorprone:*</exclude>
+                  <exclude>com.google.j2objc:*</exclude>
+                  <exclude>org.codehaus.mojo:*</exclude>
+                </excludes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>**/*.proto</exclude>
+                    <exclude>**/module-info.class</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/proguard/**</exclude>
+                    <exclude>META-INF/services/reactor.*</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>com.google.*:*</artifact>
+                  <excludes><exclude>META-INF/MANIFEST.MF</exclude><exclude>META-INF/LICENSE</exclude></excludes>
+                </filter>
+                <filter>
+                  <artifact>io.*:*</artifact>
+                  <excludes><exclude>META-INF/MANIFEST.MF</exclude></excludes>
+                </filter>
+                <filter>
+                  <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
+                  <includes><include>com/google/rpc/*</include></includes>
+                </filter>
+                <filter>
+                  <artifact>org.bouncycastle:*</artifact>
+                  <includes>
+                    <include>org/bouncycastle/asn1/*</include>
+                    <include>org/bouncycastle/asn1/pkcs/PrivateKeyInfo*</include>
+                    <include>org/bouncycastle/asn1/sec/ECPrivateKey*</include>
+                    <include>org/bouncycastle/asn1/x509/AlgorithmIdentifier*</include>
+                    <include>org/bouncycastle/asn1/x509/SubjectPublicKeyInfo*</include>
+                    <include>org/bouncycastle/util/*</include>
+                    <include>org/bouncycastle/util/encoders/*</include>
+                    <include>org/bouncycastle/util/io/**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>dev.skein:skein-core</artifact>
+                  <includes><include>dev/**</include></includes>
+                </filter>
+                <filter>
+                  <artifact>dev.skein:skein-proto</artifact>
+                  <includes>
+                    <include>dev/skein/proto/admin/**</include>
+                    <include>dev/skein/proto/client/**</include>
+                    <include>dev/skein/proto/error/**</include>
+                    <include>dev/skein/proto/replication/**</include>
+                    <include>dev/skein/wire/**</include>
+                  </includes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>com.google.</pattern>
+                  <shadedPattern>${shaded.prefix}.com.google.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.grpc.</pattern>
+                  <shadedPattern>${shaded.prefix}.io.grpc.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.netty.</pattern>
+                  <shadedPattern>${shaded.prefix}.io.netty.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.perfmark.</pattern>
+                  <shadedPattern>${shaded.prefix}.io.perfmark.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.bouncycastle.</pattern>
+                  <shadedPattern>${shaded.prefix}.org.bouncycastle.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>dev.skein.core.</pattern>
+                  <shadedPattern>${shaded.prefix}.dev.skein.core.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>dev.skein.proto.</pattern>
+                  <shadedPattern>${shaded.prefix}.dev.skein.proto.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>dev.skein.wire.</pattern>
+                  <shadedPattern>${shaded.prefix}.dev.skein.wire.</shadedPattern>
+                </relocation>
+              </relocations>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+              </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.3.1</version>
+        <executions>
+          <execution><goals><goal>jar-no-fork</goal></goals></execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.11.2</version>
+        <executions>
+          <execution>
+            <goals><goal>jar</goal></goals>
+            <configuration>
+              <excludePackageNames>dev.skein.client.internal:dev.skein.client.internal.*</excludePackageNames>
+              <doclint>all,-missing</doclint>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <legacyMode>true</legacyMode>
+              <quiet>true</quiet>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- These tests use the names before relocation. The compatibility module tests the packaged jar. -->
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>
