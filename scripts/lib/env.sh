@@ -48,7 +48,8 @@ skein_build() {
     # Jars of earlier versions would stay beside the new ones.
     rm -rf "$skein_modules/lib" "$skein_root/benchmarks/target/lib"
     # Maven resets colours that it never set.
-    mvn -B -q -DskipTests -Dspotless.check.skip -pl '!compatibility' package 2>&1 | sed $'s/\e\\[0m//g' >&2 || exit 1
+    mvn -B -q -DskipTests -Dspotless.check.skip -Dmaven.javadoc.skip -pl '!compatibility' package 2>&1 |
+      sed $'s/\e\\[0m//g' >&2 || exit 1
     touch "$skein_jar"
     skein_archive_classes
   ) 9> "$skein_root/.skein/build.lock" || skein_fail "the build failed; see the lines above"

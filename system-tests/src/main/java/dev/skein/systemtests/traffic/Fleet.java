@@ -139,6 +139,7 @@ public final class Fleet implements AutoCloseable {
 
     private SkeinClientBuilder builder(List<String> endpoints) {
         return SkeinClient.builder()
+                .closeTimeout(Duration.ZERO)
                 .endpoints(endpoints)
                 .callbackExecutor(callbacks)
                 .publishTimeout(PUBLISH_TIMEOUT)
