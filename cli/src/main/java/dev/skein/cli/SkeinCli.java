@@ -1,5 +1,6 @@
 package dev.skein.cli;
 
+import dev.skein.cli.token.TokenCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Spec;
             ChannelsCommand.class,
             NamespacesCommand.class,
             KeysCommand.class,
+            TokenCommand.class,
             StatusCommand.class,
             RoutesCommand.class,
             DrainCommand.class,

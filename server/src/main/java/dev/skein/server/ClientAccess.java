@@ -1,5 +1,6 @@
 package dev.skein.server;
 
+import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.Replication;
 import dev.skein.server.access.AccessControl;
@@ -16,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The guard of the client port, if the configuration asks for one; else services pass as they are. */
-final class ClientAccess {
+final class ClientAccess implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ClientAccess.class);
 
@@ -31,13 +32,14 @@ final class ClientAccess {
     }
 
     /** @throws StartException when a file can't be used */
-    static ClientAccess start(SkeinConfig config, TimeSource time, Replication replication, House house) {
+    static ClientAccess start(
+            SkeinConfig config, TimeSource time, Replication replication, House house, MetricRegistry metrics) {
         Optional<AccessConfig> asked = config.node().access();
         if (asked.isEmpty()) {
             return new ClientAccess(Optional.empty());
         }
         try {
-            AccessControl control = new AccessControl(asked.get(), time);
+            AccessControl control = new AccessControl(asked.get(), time, metrics);
             replication.onControl(control::update);
             house.every(FILES_LOOKED_AT_MILLIS, () -> reload(control, house));
             return new ClientAccess(Optional.of(control));
@@ -49,7 +51,7 @@ final class ClientAccess {
     /** @throws AccessFileException when the node couldn't start with the files that are there now */
     static void check(SkeinConfig config) throws AccessFileException {
         if (config.node().access().isPresent()) {
-            new AccessControl(config.node().access().get(), TimeSource.system());
+            new AccessControl(config.node().access().get(), TimeSource.system(), new MetricRegistry()).close();
         }
     }
 
@@ -66,12 +68,17 @@ final class ClientAccess {
         guard.ifPresent(present -> present.count(port));
     }
 
+    @Override
+    public void close() {
+        control.ifPresent(AccessControl::close);
+    }
+
     /** On a thread that may wait for a disk. */
     private static void reload(AccessControl control, House house) {
         try {
             house.dumps().execute(control::reload);
         } catch (RejectedExecutionException busy) {
-            log.debug("the keys' file is looked at later: dumps take all threads");
+            log.debug("reloading key files is postponed: all admin threads are busy");
         }
     }
 }

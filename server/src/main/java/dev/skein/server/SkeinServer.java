@@ -100,7 +100,7 @@ public final class SkeinServer implements AutoCloseable {
             ReplicationNode node = cleanup.add(StandardParts.replication(context, failed::complete));
             replication = node;
             replication.onControl(context.peers()::update);
-            ClientAccess access = ClientAccess.start(config, time, replication, house);
+            ClientAccess access = cleanup.add(ClientAccess.start(config, time, replication, house, metrics));
             Load load = new Load(new LoopLag(List.of(loops.io(), loops.peers(), loops.edge())));
             NodeFacts facts = new NodeFacts(context, replication, load);
             router = cleanup.add(StandardParts.router(context, facts, failed::complete));

@@ -1,13 +1,12 @@
 package dev.skein.server.access;
 
-import dev.skein.core.Checks;
+import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.Quota;
 import dev.skein.proto.error.v1.Error;
-import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.server.config.AccessConfig;
-import dev.skein.wire.Errors;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -20,42 +19,45 @@ import org.slf4j.LoggerFactory;
  * Judges credentials and remembers who uses how much. One for a node, for every front that clients come through. Thread-safe;
  * judging never blocks.
  */
-public final class AccessControl {
+public final class AccessControl implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(AccessControl.class);
 
     /** Tokens whose signature needn't be checked again; when it is full, all are forgotten. */
     private static final int TOKENS_KNOWN_MAX = 4_096;
 
-    private static final String SCHEMES = "Bearer TOKEN or apikey ID.SECRET";
+    private static final String SCHEMES = "Bearer TOKEN or apikey KEY";
 
     private final AccessConfig config;
     private final TimeSource time;
     private final Optional<RootKey> root;
-    private final Optional<TokenVerifier> tokens;
+    private final Optional<Grant> guest;
+    private final TokenVerifier tokens;
+    private final RefusalCounts refusals;
     private final Map<String, Grant> verified = new ConcurrentHashMap<>();
 
     /** Of keys that have a quota, by their id; others count nothing. */
     private final Map<String, Usage> usage = new ConcurrentHashMap<>();
 
-    private volatile AccessState state = AccessState.NOTHING;
+    private volatile AccessState state;
     private String lastProblem = "";
 
     /**
-     * Reads the files.
+     * Reads the files. Fetches nothing before the first {@link #reload}.
      *
      * @throws AccessFileException when one of them can't be used
      */
-    public AccessControl(AccessConfig config, TimeSource time) throws AccessFileException {
+    public AccessControl(AccessConfig config, TimeSource time, MetricRegistry metrics) throws AccessFileException {
         this.config = config;
         this.time = time;
         root = config.rootKey().isPresent()
                 ? Optional.of(RootKey.read(config.rootKey().get()))
                 : Optional.empty();
-        tokens = config.tokens().map(TokenVerifier::new);
-        if (config.tokens().isPresent()) {
-            state = state.with(JwksFile.read(config.tokens().get().jwks()));
-        }
+        guest = config.guests().map(Grant::ofGuest);
+        state = AccessState.NOTHING.with(ConfiguredKeys.read(config.apiKeys()));
+        refusals = new RefusalCounts(time, metrics);
+        tokens = new TokenVerifier(config.issuers(), config.guests().orElse(List.of()), time, this::keysChanged);
+        tokens.registerMetrics(metrics);
     }
 
     /** Takes over a newer control state. */
@@ -64,52 +66,57 @@ public final class AccessControl {
         usage.keySet().removeIf(id -> !state.keys().containsKey(id));
     }
 
-    /** Reads the JWKS file again; what was read before stays in use when it can't be. Reads a disk. */
+    /** Reads key files again and starts the fetches that are due. Unusable files change nothing. Reads a disk. */
     public void reload() {
-        if (config.tokens().isEmpty()) {
-            return;
-        }
+        tokens.tick();
         try {
-            take(JwksFile.read(config.tokens().get().jwks()));
-            lastProblem = "";
+            take(ConfiguredKeys.read(config.apiKeys()));
         } catch (AccessFileException unfit) {
-            String problem = String.valueOf(unfit.getMessage());
-            if (!problem.equals(lastProblem)) {
-                lastProblem = problem;
-                log.warn("{}; the keys read before stay in use", problem);
-            }
+            logOnce(String.valueOf(unfit.getMessage()));
         }
     }
 
     /**
-     * Judges a credential.
+     * Judges a credential at the gateway.
      *
-     * @param authorization {@code Bearer TOKEN} or {@code apikey ID.SECRET}; null: none was given
+     * @param authorization {@code Bearer TOKEN} or {@code apikey KEY}; null: none was given, as by a guest
      */
     public AccessVerdict authenticate(@Nullable String authorization) {
-        if (authorization == null) {
-            return TokenVerifier.refused("authorization: missing (expected: " + SCHEMES + ")");
+        return authenticate(authorization, false);
+    }
+
+    /** Judges the API keys that one request offers in different places, until one is valid. Counts one refusal at most. */
+    public AccessVerdict authenticateApiKeys(List<String> offered) {
+        RefusedCredential first = null;
+        for (String key : offered) {
+            try {
+                return new AccessVerdict.Granted(checked(apiKey(key)));
+            } catch (RefusedCredential refused) {
+                first = first == null ? refused : first;
+            }
         }
-        int blank = authorization.indexOf(' ');
-        String scheme = authorization.substring(0, Math.max(0, blank)).toLowerCase(Locale.ROOT);
-        String credential = authorization.substring(blank + 1).strip();
-        return switch (scheme) {
-            case "bearer" -> checked(token(credential));
-            case "apikey" -> checked(apiKey(credential));
-            default -> TokenVerifier.refused("authorization: of another scheme (expected: " + SCHEMES + ")");
-        };
+        String expected = "the header X-API-Key, Authorization: apikey KEY, or the parameter api_key";
+        return new AccessVerdict.Refused(refusals.record(
+                first != null ? first : new RefusedCredential(RefusalCause.MISSING, "API key", "missing", expected)));
     }
 
     /** Judges a token that lets somebody follow one channel. */
     public ChannelVerdict channelToken(String token) {
-        AccessState now = state;
-        if (tokens.isEmpty() || !now.known()) {
-            return new ChannelVerdict.Refused(tokens.isEmpty() ? tokensRefused() : startingError());
+        try {
+            requireControlState();
+            ChannelGrant grant = tokens.verifyChannel(token);
+            if (isRevoked(grant)) {
+                throw AccessState.revoked(grant.token());
+            }
+            return new ChannelVerdict.Granted(grant);
+        } catch (RefusedCredential refused) {
+            return new ChannelVerdict.Refused(refusals.record(refused));
         }
-        ChannelVerdict verdict = tokens.get().verifyChannel(token, now.verification(), time.wallMillis());
-        return verdict instanceof ChannelVerdict.Granted granted && isRevoked(granted.grant())
-                ? new ChannelVerdict.Refused(TokenVerifier.refusedError("token: revoked (expected: a valid one)"))
-                : verdict;
+    }
+
+    /** Counts and logs a refusal that the caller decided on; returns its error. */
+    public Error refuse(RefusalCause cause, String message) {
+        return refusals.record(new RefusedCredential(cause, message));
     }
 
     /** Whether a channel's token that was good has been taken back. */
@@ -119,12 +126,39 @@ public final class AccessControl {
 
     /** A stream's or call's view, once its credential was found good. */
     public Caller caller(Grant grant, Usage connection) {
-        return new Caller(this, grant, connection, time);
+        return caller(grant, connection, false);
     }
 
     /** A connection's part of the quotas. */
     public Usage newConnection() {
         return Usage.ofConnection(config.connection(), time);
+    }
+
+    /** Stops fetching keys. */
+    @Override
+    public void close() {
+        tokens.close();
+    }
+
+    /** @param clientPort whether credentials that are only for the gateway are refused */
+    AccessVerdict authenticate(@Nullable String authorization, boolean clientPort) {
+        try {
+            Grant grant = authorization == null ? guest(clientPort) : checked(grantOf(authorization));
+            if (clientPort && !grant.isForClientPort()) {
+                throw new RefusedCredential(
+                        RefusalCause.NOT_ACCEPTED,
+                        "credential of " + grant.holder(),
+                        "valid at the gateway only",
+                        "a user's token or an API key whose entry in node.access has clientPort: true");
+            }
+            return new AccessVerdict.Granted(grant);
+        } catch (RefusedCredential refused) {
+            return new AccessVerdict.Refused(refusals.record(refused));
+        }
+    }
+
+    Caller caller(Grant grant, Usage connection, boolean clientPort) {
+        return new Caller(this, grant, connection, time, clientPort);
     }
 
     AccessState state() {
@@ -141,84 +175,110 @@ public final class AccessControl {
 
     /** Why a grant given earlier isn't good any more, or null. */
     @Nullable
-    Error problem(Grant grant, AccessState now) {
-        Error revoked = now.revoked(grant);
+    RefusedCredential problem(Grant grant, AccessState now) {
+        RefusedCredential revoked = now.revoked(grant);
         return revoked == null && grant.expiresMs() <= time.wallMillis()
-                ? ((AccessVerdict.Refused) TokenVerifier.expired(grant.holder())).error()
+                ? TokenTimes.expired("credential of " + grant.holder(), grant.expiresMs(), time.wallMillis())
                 : revoked;
     }
 
-    private AccessVerdict checked(AccessVerdict verdict) {
-        if (verdict instanceof AccessVerdict.Granted granted) {
-            Error problem = problem(granted.grant(), state);
-            return problem == null ? verdict : new AccessVerdict.Refused(problem);
+    private Grant guest(boolean clientPort) throws RefusedCredential {
+        if (clientPort || guest.isEmpty()) {
+            throw new RefusedCredential(RefusalCause.MISSING, "authorization", "missing", SCHEMES);
         }
-        return verdict;
+        return guest.get();
     }
 
-    private AccessVerdict apiKey(String credential) {
+    private Grant grantOf(String authorization) throws RefusedCredential {
+        int blank = authorization.indexOf(' ');
+        String scheme = authorization.substring(0, Math.max(0, blank)).toLowerCase(Locale.ROOT);
+        String credential = authorization.substring(blank + 1).strip();
+        return switch (scheme) {
+            case "bearer" -> token(credential);
+            case "apikey" -> apiKey(credential);
+            default -> throw new RefusedCredential(RefusalCause.MALFORMED, "authorization", "unknown scheme", SCHEMES);
+        };
+    }
+
+    private Grant checked(Grant grant) throws RefusedCredential {
+        RefusedCredential problem = problem(grant, state);
+        if (problem != null) {
+            throw problem;
+        }
+        return grant;
+    }
+
+    private Grant apiKey(String credential) throws RefusedCredential {
         int dot = credential.indexOf('.');
         String id = credential.substring(0, Math.max(0, dot));
         String secret = credential.substring(dot + 1);
         if (root.isPresent() && id.equals(RootKey.ID) && root.get().isSecret(secret)) {
-            return new AccessVerdict.Granted(RootKey.GRANT);
+            return RootKey.GRANT;
         }
-        AccessState now = state;
-        Grant grant = now.keys().get(id);
-        if (grant == null && !now.known()) {
-            return starting();
+        Grant configured = state.configured().find(credential);
+        if (configured != null) {
+            return configured;
         }
-        return grant != null && grant.source() instanceof Grant.ApiKey key && KeyMint.isSecretOf(key.stored(), secret)
-                ? new AccessVerdict.Granted(grant)
-                : TokenVerifier.refused("API key: unknown (expected: one that the cluster knows)");
+        requireControlState();
+        Grant grant = state.keys().get(id);
+        if (grant != null && grant.source() instanceof Grant.ApiKey key && KeyMint.isSecretOf(key.stored(), secret)) {
+            return grant;
+        }
+        throw new RefusedCredential(
+                RefusalCause.UNKNOWN_API_KEY,
+                "API key",
+                "unknown or revoked",
+                "a key from skein keys create or node.access.apiKeys");
     }
 
-    private AccessVerdict token(String token) {
-        if (tokens.isEmpty()) {
-            return new AccessVerdict.Refused(tokensRefused());
+    private Grant token(String token) throws RefusedCredential {
+        if (!config.issuers().isEmpty()) {
+            requireControlState();
         }
-        AccessState now = state;
-        if (!now.known()) {
-            return starting();
+        boolean cacheable = token.length() <= Issuer.STRICT_TOKEN_CHARS_MAX;
+        Grant before = cacheable ? verified.get(token) : null;
+        // The grant may outlive the token (expire_at), and its key may have moved to another issuer.
+        if (before != null
+                && before.source() instanceof Grant.Token source
+                && source.times().expiresMs() > time.wallMillis()
+                && source.issuer().hasKey(source.key())) {
+            return before;
         }
-        Grant before = verified.get(token);
-        if (before != null) {
-            return new AccessVerdict.Granted(before);
-        }
-        AccessVerdict verdict = tokens.get().verify(token, now.verification(), time.wallMillis());
-        if (verdict instanceof AccessVerdict.Granted granted) {
+        Grant grant = tokens.verify(token);
+        if (cacheable) {
             if (verified.size() >= TOKENS_KNOWN_MAX) {
                 verified.clear();
             }
-            verified.put(token, granted.grant());
+            verified.put(token, grant);
         }
-        return verdict;
+        return grant;
     }
 
-    /** Revocations aren't known yet, so that nothing can be said. */
-    private static AccessVerdict starting() {
-        return new AccessVerdict.Refused(startingError());
+    private void requireControlState() throws RefusedCredential {
+        if (!state.known()) {
+            throw new RefusedCredential(
+                    RefusalCause.STARTING,
+                    "the node has not received the cluster's API keys and revocations yet; try again");
+        }
     }
 
-    private static Error startingError() {
-        return Errors.of(Reason.REASON_STARTING, "the node has not heard of any key or revocation yet");
+    /** A new state object makes every caller check its grant again. */
+    private synchronized void keysChanged() {
+        state = state.with(state.configured());
     }
 
-    private static Error tokensRefused() {
-        return TokenVerifier.refusedError(
-                Checks.text("authorization", "a token", "an API key; tokens aren't taken here"));
-    }
-
-    private synchronized void take(Map<String, VerificationKey> read) {
-        Map<String, VerificationKey> present = state.verification();
-        boolean same = present.size() == read.size()
-                && read.entrySet().stream().allMatch(each -> {
-                    VerificationKey before = present.get(each.getKey());
-                    return before != null && before.isSame(each.getValue());
-                });
-        if (!same) {
+    private synchronized void take(ConfiguredKeys read) {
+        lastProblem = "";
+        if (!read.sources().equals(state.configured().sources())) {
             state = state.with(read);
-            log.info("new keys for tokens are in use: {}", read.keySet());
+            log.info("node.access.apiKeys: loaded a changed key file");
+        }
+    }
+
+    private synchronized void logOnce(String problem) {
+        if (!problem.equals(lastProblem)) {
+            lastProblem = problem;
+            log.warn("{}; the previous keys stay in use", problem);
         }
     }
 }

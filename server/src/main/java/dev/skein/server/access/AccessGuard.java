@@ -2,6 +2,7 @@ package dev.skein.server.access;
 
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.client.v1.MessagingGrpc;
+import dev.skein.proto.edge.v1.ServerApiGrpc;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.wire.Errors;
 import io.grpc.Attributes;
@@ -65,12 +66,17 @@ public final class AccessGuard implements ServerInterceptor {
         if (HealthGrpc.SERVICE_NAME.equals(service)) {
             return next.startCall(call, headers);
         }
-        AccessVerdict verdict = access.authenticate(headers.get(AUTHORIZATION));
+        String authorization = headers.get(AUTHORIZATION);
+        // The server API is part of the gateway, although this port serves it. It takes API keys of the gateway.
+        boolean gateway = ServerApiGrpc.SERVICE_NAME.equals(service)
+                && authorization != null
+                && authorization.regionMatches(true, 0, "apikey ", 0, "apikey ".length());
+        AccessVerdict verdict = access.authenticate(authorization, !gateway);
         if (verdict instanceof AccessVerdict.Refused refused) {
             return refuse(call, refused.error());
         }
         Usage connection = Objects.requireNonNull(call.getAttributes().get(CONNECTION), "the port counts connections");
-        Caller caller = access.caller(((AccessVerdict.Granted) verdict).grant(), connection);
+        Caller caller = access.caller(((AccessVerdict.Granted) verdict).grant(), connection, !gateway);
         Error denied = AdminGrpc.SERVICE_NAME.equals(service) ? caller.mayOperate() : null;
         return denied == null ? start(caller, call, headers, next) : refuse(call, denied);
     }

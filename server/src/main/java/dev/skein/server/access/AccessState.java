@@ -1,11 +1,8 @@
 package dev.skein.server.access;
 
 import dev.skein.proto.admin.v1.TokenRevocation;
-import dev.skein.proto.error.v1.Error;
-import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.StoredKey;
-import dev.skein.wire.Errors;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -21,16 +18,16 @@ import org.slf4j.LoggerFactory;
  * @param keys what each API key gives, by its id
  * @param tokenIds revoked {@code jti}
  * @param subjectsBefore by {@code sub}, the moment before which its tokens are revoked
- * @param verification keys of the JWKS file, by their {@code kid}
+ * @param configured the API keys of the configuration
  */
 record AccessState(
         boolean known,
         Map<String, Grant> keys,
         Set<String> tokenIds,
         Map<String, Long> subjectsBefore,
-        Map<String, VerificationKey> verification) {
+        ConfiguredKeys configured) {
 
-    static final AccessState NOTHING = new AccessState(false, Map.of(), Set.of(), Map.of(), Map.of());
+    static final AccessState NOTHING = new AccessState(false, Map.of(), Set.of(), Map.of(), ConfiguredKeys.NONE);
 
     private static final Logger log = LoggerFactory.getLogger(AccessState.class);
 
@@ -45,36 +42,40 @@ record AccessState(
             }
         }
         boolean heard = control.getVersion() > 0;
-        return new AccessState(heard, grants(control), Set.copyOf(ids), Map.copyOf(subjects), verification);
+        return new AccessState(heard, grants(control), Set.copyOf(ids), Map.copyOf(subjects), configured);
     }
 
-    AccessState with(Map<String, VerificationKey> newer) {
+    AccessState with(ConfiguredKeys newer) {
         return new AccessState(known, keys, tokenIds, subjectsBefore, newer);
     }
 
     /** Why a grant given earlier is taken back, or null. */
     @Nullable
-    Error revoked(Grant grant) {
+    RefusedCredential revoked(Grant grant) {
         if (grant.source() instanceof Grant.ApiKey key) {
             Grant present = keys.get(key.stored().getKey().getId());
-            return present != null && present.source().equals(key) ? null : revoked(grant.holder());
+            return present != null && present.source().equals(key) ? null : revoked(grant.holder(), "a valid one");
         }
-        return grant.source() instanceof Grant.Token token && isRevoked(token) ? revoked(grant.holder()) : null;
+        if (grant.source() instanceof Grant.ConfiguredKey key) {
+            return configured.sources().contains(key) ? null : revoked(grant.holder(), "the key that replaced it");
+        }
+        return grant.source() instanceof Grant.Token token && isRevoked(token) ? revoked(token) : null;
     }
 
-    /** Whether a token was taken back, by itself or with its key. */
+    /** Whether a token was taken back, by itself or with its key. A token without {@code iat} counts as old. */
     boolean isRevoked(Grant.Token token) {
-        VerificationKey present = verification.get(token.key().jwk().getKeyID());
         Long before = subjectsBefore.get(token.subject());
-        return present == null
-                || !present.isSame(token.key())
+        return !token.issuer().hasKey(token.key())
                 || tokenIds.contains(token.id())
-                || before != null && token.issuedMs() < before;
+                || before != null && token.times().issuedMs() < before;
     }
 
-    private static Error revoked(String holder) {
-        return Errors.of(
-                Reason.REASON_UNAUTHENTICATED, "credential of " + holder + ": revoked (expected: a valid one)");
+    static RefusedCredential revoked(Grant.Token token) {
+        return revoked(token.holder(), token.times().issuedMs() == 0 ? "a new token with an iat claim" : "a new token");
+    }
+
+    private static RefusedCredential revoked(String holder, String expected) {
+        return new RefusedCredential(RefusalCause.REVOKED, "credential of " + holder, "revoked", expected);
     }
 
     /** A grant that is still the same stays the same object. */
@@ -106,7 +107,7 @@ record AccessState(
                     expires == 0 ? Long.MAX_VALUE : expires);
         } catch (IllegalArgumentException newer) {
             log.warn(
-                    "API key {} allows nothing at this node: {}",
+                    "API key {} is not accepted by this node, which may need an upgrade: {}",
                     stored.getKey().getId(),
                     newer.getMessage());
             return null;

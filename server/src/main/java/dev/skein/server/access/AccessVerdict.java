@@ -8,6 +8,6 @@ public sealed interface AccessVerdict {
     /** It is good. */
     record Granted(Grant grant) implements AccessVerdict {}
 
-    /** It isn't; UNAUTHENTICATED or CREDENTIAL_EXPIRED. */
+    /** It isn't; UNAUTHENTICATED, CREDENTIAL_EXPIRED or STARTING. */
     record Refused(Error error) implements AccessVerdict {}
 }

@@ -6,6 +6,7 @@ import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.config.CapabilityRules;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.Context;
@@ -29,6 +30,7 @@ public final class Caller {
     private final AccessControl access;
     private final TimeSource time;
     private final Usage connection;
+    private final boolean clientPort;
 
     private final Map<String, Integer> rights = new HashMap<>();
     private Grant grant;
@@ -36,7 +38,8 @@ public final class Caller {
     private AccessState seen;
     private boolean streaming;
 
-    Caller(AccessControl access, Grant grant, Usage connection, TimeSource time) {
+    Caller(AccessControl access, Grant grant, Usage connection, TimeSource time, boolean clientPort) {
+        this.clientPort = clientPort;
         this.access = access;
         this.time = time;
         this.connection = connection;
@@ -60,8 +63,11 @@ public final class Caller {
         return grant.holder();
     }
 
-    /** Who it is, as others see it: of a token whom it names, else the holder. */
+    /** Who it is, as others see it: of a token whom it names, empty for a guest, else the holder. */
     public String user() {
+        if (grant.isAnonymous()) {
+            return "";
+        }
         return holder().startsWith(SUBJECT) ? holder().substring(SUBJECT.length()) : holder();
     }
 
@@ -81,9 +87,9 @@ public final class Caller {
         if (now == seen && grant.expiresMs() > time.wallMillis()) {
             return null;
         }
-        Error problem = access.problem(grant, now);
+        RefusedCredential problem = access.problem(grant, now);
         seen = problem == null ? now : seen;
-        return problem;
+        return problem == null ? null : problem.error();
     }
 
     /**
@@ -129,7 +135,7 @@ public final class Caller {
         Error problem = problem();
         return problem != null || grant.capabilities().reach(namespace)
                 ? problem
-                : denied("namespace", namespace, "one in which " + holder() + " may do something", Map.of());
+                : denied("namespace", namespace, "one in which " + holder() + " has a permission", Map.of());
     }
 
     /** Whether the cluster may be operated. Null, or why not. */
@@ -165,15 +171,16 @@ public final class Caller {
 
     /** Goes on with a new credential of the same holder; null, or why not. */
     public @Nullable Error refresh(String authorization) {
-        AccessVerdict verdict = access.authenticate(authorization);
+        AccessVerdict verdict = access.authenticate(authorization, clientPort);
         if (verdict instanceof AccessVerdict.Refused refused) {
             return refused.error();
         }
         Grant newer = ((AccessVerdict.Granted) verdict).grant();
         if (!newer.holder().equals(grant.holder())) {
-            return Errors.of(
-                    Reason.REASON_UNAUTHENTICATED,
-                    Checks.text("refresh.authorization", "of " + newer.holder(), "one of " + grant.holder()));
+            return access.refuse(
+                    RefusalCause.MISMATCH,
+                    Checks.text(
+                            "refresh.authorization", "a credential of " + newer.holder(), "one of " + grant.holder()));
         }
         grant = newer;
         seen = AccessState.NOTHING;
@@ -195,7 +202,10 @@ public final class Caller {
         Integer mask = rights.get(written);
         if (mask == null) {
             try {
-                mask = grant.capabilities().on(ChannelName.parse(written).full());
+                ChannelName channel = ChannelName.parse(written);
+                // Guests get into a private channel only by a subscription token, and only to receive.
+                boolean closed = grant.isAnonymous() && channel.name().startsWith("$");
+                mask = closed ? 0 : grant.capabilities().on(channel.full());
             } catch (IllegalArgumentException invalid) {
                 return Errors.of(Reason.REASON_INVALID_CHANNEL, String.valueOf(invalid.getMessage()));
             }
@@ -207,11 +217,11 @@ public final class Caller {
         if ((mask & Capabilities.bit(permission)) != 0) {
             return null;
         }
-        String word = TokenClaims.wordOf(permission);
+        String word = CapabilityRules.word(permission);
         return denied(
                 "channel",
                 written,
-                "one on which " + holder() + " may " + word,
+                "one on which " + holder() + " has the permission " + word,
                 Map.of("permission", word, "channel", written));
     }
 

@@ -3,6 +3,7 @@ package dev.skein.server.access;
 import dev.skein.core.ChannelPattern;
 import dev.skein.proto.admin.v1.Capability;
 import dev.skein.proto.admin.v1.Permission;
+import dev.skein.server.config.CapabilityRules;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +12,10 @@ public final class Capabilities {
 
     private final List<Entry> entries;
 
-    private Capabilities(List<Entry> entries) {
+    private final List<Capability> list;
+
+    private Capabilities(List<Entry> entries, List<Capability> list) {
+        this.list = List.copyOf(list);
         this.entries = List.copyOf(entries);
     }
 
@@ -29,17 +33,17 @@ public final class Capabilities {
             }
             entries.add(new Entry(ChannelPattern.parse(each.getChannels()), mask));
         }
-        return new Capabilities(entries);
+        return new Capabilities(entries, capabilities);
     }
 
     /** Everything. */
     static Capabilities all() {
-        int mask = bit(Permission.PERMISSION_PUBLISH)
-                | bit(Permission.PERMISSION_SUBSCRIBE)
-                | bit(Permission.PERMISSION_HISTORY)
-                | bit(Permission.PERMISSION_PRESENCE)
-                | bit(Permission.PERMISSION_ADMIN);
-        return new Capabilities(List.of(new Entry(ChannelPattern.parse("*"), mask)));
+        return of(CapabilityRules.EVERYTHING);
+    }
+
+    /** As they were given. */
+    List<Capability> list() {
+        return list;
     }
 
     /** The permissions on a channel, written with its namespace, as bits of {@link #bit}. */

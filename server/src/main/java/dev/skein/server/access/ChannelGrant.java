@@ -13,6 +13,6 @@ public record ChannelGrant(Grant.Token token, String channel, String client, lon
 
     /** Who may use it, as {@link Caller#holder} says it. */
     public String holder() {
-        return "sub:" + token.subject();
+        return token.holder();
     }
 }

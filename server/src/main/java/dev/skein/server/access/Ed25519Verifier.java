@@ -11,6 +11,7 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.spec.X509EncodedKeySpec;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Set;
 
@@ -35,6 +36,13 @@ final class Ed25519Verifier implements JWSVerifier {
         System.arraycopy(PREFIX, 0, encoded, 0, PREFIX.length);
         System.arraycopy(point, 0, encoded, PREFIX.length, KEY_BYTES);
         key = KeyFactory.getInstance(NAME).generatePublic(new X509EncodedKeySpec(encoded));
+        // Only this checks that the point is on the curve.
+        Signature.getInstance(NAME).initVerify(key);
+    }
+
+    /** The 32 bytes of an Ed25519 key, as a JWK holds them. */
+    static Base64URL point(PublicKey key) {
+        return Base64URL.encode(Arrays.copyOfRange(key.getEncoded(), PREFIX.length, PREFIX.length + KEY_BYTES));
     }
 
     @Override
@@ -53,7 +61,7 @@ final class Ed25519Verifier implements JWSVerifier {
 
     @Override
     public Set<JWSAlgorithm> supportedJWSAlgorithms() {
-        return Set.of(JWSAlgorithm.EdDSA);
+        return Set.of(JWSAlgorithm.EdDSA, JWSAlgorithm.Ed25519);
     }
 
     @Override

@@ -65,7 +65,7 @@ public final class KeyMint {
                 key.getHash().toByteArray(), hash(key.getSalt(), secret).toByteArray());
     }
 
-    private static ByteString hash(ByteString salt, String secret) {
+    static ByteString hash(ByteString salt, String secret) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             digest.update(salt.toByteArray());

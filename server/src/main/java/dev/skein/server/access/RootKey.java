@@ -3,9 +3,7 @@ package dev.skein.server.access;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Quota;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 
@@ -17,6 +15,7 @@ final class RootKey {
     static final Grant GRANT =
             new Grant(new Grant.RootKey(), ID, Capabilities.all(), Quota.getDefaultInstance(), Long.MAX_VALUE);
 
+    private static final int FILE_BYTES_MAX = 64 << 10;
     private static final int SECRET_CHARS_MIN = 32;
     private static final int SECRET_CHARS_MAX = 256;
 
@@ -29,16 +28,13 @@ final class RootKey {
     static RootKey read(Path file) throws AccessFileException {
         String expected = "a file with root.SECRET, the secret of " + SECRET_CHARS_MIN + " to " + SECRET_CHARS_MAX
                 + " characters";
-        try {
-            String text = Files.readString(file).strip();
-            int length = text.length() - ID.length() - 1;
-            if (!text.startsWith(ID + ".") || length < SECRET_CHARS_MIN || length > SECRET_CHARS_MAX) {
-                throw new AccessFileException(Checks.text("node.access.rootKey", file, expected), null);
-            }
-            return new RootKey(text.substring(ID.length() + 1));
-        } catch (IOException unreadable) {
-            throw new AccessFileException(Checks.text("node.access.rootKey", file, expected), unreadable);
+        String text =
+                SecretFiles.read("node.access.rootKey", file, FILE_BYTES_MAX).strip();
+        int length = text.length() - ID.length() - 1;
+        if (!text.startsWith(ID + ".") || length < SECRET_CHARS_MIN || length > SECRET_CHARS_MAX) {
+            throw new AccessFileException(Checks.text("node.access.rootKey", file, expected), null);
         }
+        return new RootKey(text.substring(ID.length() + 1));
     }
 
     boolean isSecret(String offered) {

@@ -2,140 +2,136 @@ package dev.skein.server.access;
 
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
+import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.Capability;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.Quota;
 import dev.skein.replication.control.AccessRules;
-import dev.skein.server.config.AccessConfig;
+import dev.skein.server.config.CapabilityRules;
+import dev.skein.server.config.ClaimRules;
+import dev.skein.server.config.IssuerConfig.Accepts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The claims of a token whose signature is good. A claim that is there and isn't of its type makes the token bad, as does a missing
- * one of {@code sub}, {@code aud}, {@code iat}, {@code exp} and {@code caps}.
- */
+/** Checks the claims of a token whose signature is valid, by the rules of its issuer. */
 final class TokenClaims {
 
-    /** How far the issuer's clock may be ahead of this node's. */
-    private static final long SKEW_MS = 30_000;
-
-    /** Beyond it, milliseconds would not fit. */
-    private static final long SECONDS_MAX = 1L << 40;
-
     private final Map<String, Object> claims;
-    private final AccessConfig.Tokens rules;
+    private final Issuer issuer;
+    private final ClaimRules rules;
+    private final VerificationKey key;
     private final long nowMs;
 
-    TokenClaims(Map<String, Object> claims, AccessConfig.Tokens rules, long nowMs) {
-        this.claims = claims;
-        this.rules = rules;
+    TokenClaims(ParsedToken token, Issuer issuer, VerificationKey key, long nowMs) {
+        this.rules = issuer.config().claims();
+        this.claims =
+                rules.isCentrifugo() ? CentrifugoClaims.normalize(token.claims(), rules.userClaim()) : token.claims();
+        this.issuer = issuer;
+        this.key = key;
         this.nowMs = nowMs;
     }
 
-    /** Of a token that lets somebody in. */
-    AccessVerdict judge(VerificationKey key) {
+    /**
+     * Reads a connection token.
+     *
+     * @param anonymous the capabilities of a token that has neither a user nor {@code caps}
+     */
+    Grant connection(Capabilities anonymous) throws RefusedCredential {
+        checkType(Accepts.CONNECTION);
+        checkAudience();
+        TokenTimes times = TokenTimes.read(claims, rules, nowMs);
         try {
-            String subject = text("sub", true);
-            String id = text("jti", false);
-            checkDestination();
-            // A token for one channel's subscription says nothing about its holder's other rights.
-            Checks.check(!claims.containsKey("channel"), "channel", "present", "none in a connection's token");
-            long issuedMs = millis("iat", 0);
-            long expiresMs = millis("exp", 0);
-            checkTimes(issuedMs, expiresMs);
-            String holder = "sub:" + subject;
-            Capabilities capabilities = capabilities();
-            ConnectionClaims connection = ConnectionClaims.of(claims);
-            return isOutOfTime(issuedMs, expiresMs)
-                    ? TokenVerifier.expired(holder)
-                    : new AccessVerdict.Granted(new Grant(
-                            new Grant.Token(key, id, subject, issuedMs, connection),
-                            holder,
-                            capabilities,
-                            Quota.getDefaultInstance(),
-                            expiresMs));
+            Grant.Token source = source(times, ConnectionClaims.of(claims));
+            Capabilities capabilities = capabilities(source.subject(), anonymous);
+            long endMs = rules.isCentrifugo() ? end(times) : times.expiresMs();
+            times.checkValidAt(nowMs);
+            if (endMs <= nowMs) {
+                throw TokenTimes.expired("token expire_at", endMs, nowMs);
+            }
+            return new Grant(source, source.holder(), capabilities, Quota.getDefaultInstance(), endMs);
         } catch (IllegalArgumentException wrong) {
-            return TokenVerifier.refused("token, " + wrong.getMessage());
+            throw new RefusedCredential(RefusalCause.CLAIMS, "token " + wrong.getMessage());
         }
     }
 
-    /** Of a token that lets somebody follow one channel. */
-    ChannelVerdict judgeChannel(VerificationKey key) {
+    /** Reads a subscription token. */
+    ChannelGrant subscription() throws RefusedCredential {
+        checkType(Accepts.SUBSCRIPTION);
+        checkAudience();
+        TokenTimes times = TokenTimes.read(claims, rules, nowMs);
         try {
-            String subject = text("sub", true);
-            String channel = text("channel", true);
-            checkDestination();
-            long issuedMs = millis("iat", 0);
-            long expiresMs = millis("exp", 0);
-            checkTimes(issuedMs, expiresMs);
             ChannelGrant grant = new ChannelGrant(
-                    new Grant.Token(key, text("jti", false), subject, issuedMs, ConnectionClaims.NONE),
-                    channel,
+                    source(times, ConnectionClaims.NONE),
+                    text("channel", true),
                     text("client", false),
-                    subscriptionEnd(expiresMs),
+                    end(times),
                     ChannelClaims.of(claims));
-            return isOutOfTime(issuedMs, expiresMs)
-                    ? new ChannelVerdict.Refused(TokenVerifier.expiredError("sub:" + subject))
-                    : new ChannelVerdict.Granted(grant);
+            times.checkValidAt(nowMs);
+            return grant;
         } catch (IllegalArgumentException wrong) {
-            return new ChannelVerdict.Refused(TokenVerifier.refusedError("token, " + wrong.getMessage()));
+            throw new RefusedCredential(RefusalCause.CLAIMS, "token " + wrong.getMessage());
         }
     }
 
-    /** The token's own end, unless it says another one; 0 and less: none. */
-    private long subscriptionEnd(long expiresMs) {
+    /** A token for one channel's subscription says nothing about its holder's other rights. */
+    private void checkType(Accepts used) throws RefusedCredential {
+        boolean connecting = used == Accepts.CONNECTION;
+        String type = connecting ? "connection" : "subscription";
+        if (claims.containsKey("channel") == connecting) {
+            throw new RefusedCredential(
+                    RefusalCause.TOKEN_TYPE,
+                    "token channel",
+                    connecting ? "present" : "missing",
+                    "a " + type + " token, which has " + (connecting ? "no" : "a") + " channel claim");
+        }
+        Accepts accepts = issuer.config().accepts();
+        if (accepts != Accepts.ALL && accepts != used) {
+            throw new RefusedCredential(
+                    RefusalCause.TOKEN_TYPE,
+                    "token",
+                    "signed by " + issuer.config().name(),
+                    "an issuer of " + type + " tokens");
+        }
+    }
+
+    private void checkAudience() throws RefusedCredential {
+        if (rules.audience().isEmpty()) {
+            return;
+        }
+        String wanted = rules.audience().get();
+        Object audience = claims.get("aud");
+        if (!(audience instanceof List<?> several ? several.contains(wanted) : wanted.equals(audience))) {
+            throw new RefusedCredential(
+                    RefusalCause.AUDIENCE,
+                    "token aud",
+                    audience == null ? "missing" : Printable.excerpt(audience.toString()),
+                    wanted);
+        }
+    }
+
+    private Grant.Token source(TokenTimes times, ConnectionClaims connection) {
+        // Applications often keep a numeric user id in a claim of their own.
+        String user = !rules.userClaim().equals("sub") && claims.get(rules.userClaim()) instanceof Long number
+                ? number.toString()
+                : text(rules.userClaim(), rules.required().contains("sub"));
+        return new Grant.Token(issuer, key, text("jti", false), user, times, connection);
+    }
+
+    /** When the connection or subscription ends: {@code expire_at} overrides {@code exp}, and 0 or less means never. */
+    private long end(TokenTimes times) {
         Object at = claims.get("expire_at");
         if (at == null) {
-            return expiresMs;
+            return times.expiresMs();
         }
         Checks.check(
-                at instanceof Long seconds && Math.abs(seconds) < SECONDS_MAX,
+                at instanceof Long seconds && Math.abs(seconds) < TokenTimes.SECONDS_MAX,
                 "expire_at",
                 "malformed",
-                "seconds since 1970");
+                "a whole number of seconds since 1970");
         return (Long) at <= 0 ? Long.MAX_VALUE : (Long) at * 1_000;
-    }
-
-    private void checkDestination() {
-        Object audience = claims.get("aud");
-        boolean meant = audience instanceof List<?> several
-                ? several.contains(rules.audience())
-                : rules.audience().equals(audience);
-        Checks.check(meant, "aud", "another", rules.audience());
-        boolean trusted = rules.issuer().isEmpty() || rules.issuer().get().equals(claims.get("iss"));
-        Checks.check(trusted, "iss", "another", "the configured issuer");
-    }
-
-    /** Expired, or not valid yet, as when the issuer's clock is ahead: another token may be good. */
-    private boolean isOutOfTime(long issuedMs, long expiresMs) {
-        return expiresMs <= nowMs || Math.max(issuedMs, millis("nbf", issuedMs)) > nowMs + SKEW_MS;
-    }
-
-    private void checkTimes(long issuedMs, long expiresMs) {
-        Checks.check(expiresMs > issuedMs, "exp", "before iat", "later");
-        long lifetimeMax = rules.lifetimeMax().toMillis();
-        Checks.check(
-                expiresMs - issuedMs <= lifetimeMax,
-                "exp - iat",
-                (expiresMs - issuedMs) / 1_000 + " s",
-                "at most " + lifetimeMax / 1_000 + " s");
-    }
-
-    /** @param byDefault for a claim that may be missing; 0: it may not */
-    private long millis(String name, long byDefault) {
-        Object value = claims.get(name);
-        if (value == null && byDefault != 0) {
-            return byDefault;
-        }
-        boolean valid = (value instanceof Long || value instanceof Integer || value instanceof Double)
-                && ((Number) value).doubleValue() > 0
-                && ((Number) value).doubleValue() < SECONDS_MAX;
-        Checks.check(valid, name, value == null ? "missing" : "malformed", "seconds since 1970");
-        return (long) (((Number) value).doubleValue() * 1_000);
     }
 
     private String text(String name, boolean required) {
@@ -143,25 +139,29 @@ final class TokenClaims {
         if (value == null && !required) {
             return "";
         }
+        // Centrifugo has no limit but that on channel names. A longer sub or jti cannot be revoked.
+        int bytesMax = rules.isCentrifugo() ? 1_024 : AccessRules.TEXT_BYTES_MAX;
         boolean valid = value instanceof String text
                 && !text.isEmpty()
-                && text.getBytes(StandardCharsets.UTF_8).length <= AccessRules.TEXT_BYTES_MAX;
-        Checks.check(
-                valid,
-                name,
-                value == null ? "missing" : "malformed",
-                "a text of 1 to " + AccessRules.TEXT_BYTES_MAX + " bytes");
+                && text.getBytes(StandardCharsets.UTF_8).length <= bytesMax;
+        String found = value == null ? "missing" : value instanceof String ? "empty or too long" : "not a string";
+        Checks.check(valid, name, found, "a string of 1 to " + bytesMax + " bytes");
         return String.valueOf(value);
     }
 
     /** Checked by the same rules as those of a key. */
-    private Capabilities capabilities() {
+    private Capabilities capabilities(String user, Capabilities anonymous) {
         Object caps = claims.get("caps");
+        List<Capability> defaults = issuer.config().allow();
+        if (caps == null && (rules.isCentrifugo() || !defaults.isEmpty())) {
+            return user.isEmpty() ? anonymous : Capabilities.of(defaults);
+        }
         Checks.check(
                 caps instanceof List<?> list && !list.isEmpty() && list.size() <= Limits.CAPABILITIES_MAX,
                 "caps",
                 caps == null ? "missing" : "malformed",
-                "a list of 1 to " + Limits.CAPABILITIES_MAX + " of {\"channels\": ..., \"permissions\": [...]}");
+                "a list of 1 to " + Limits.CAPABILITIES_MAX + " of {\"channels\": ..., \"permissions\": [...]}"
+                        + (caps == null ? ", or defaults in " + issuer.config().name() + ".allow" : ""));
         ApiKey.Builder key = ApiKey.newBuilder();
         for (Object each : (List<?>) caps) {
             key.addCapabilities(capability(each));
@@ -188,18 +188,8 @@ final class TokenClaims {
     }
 
     private static Permission permission(@Nullable Object name) {
-        for (Permission each : Permission.values()) {
-            boolean usable = each != Permission.UNRECOGNIZED && each != Permission.PERMISSION_UNSPECIFIED;
-            if (usable && wordOf(each).equals(name)) {
-                return each;
-            }
-        }
-        throw new IllegalArgumentException(
-                "permissions: unknown (expected: publish, subscribe, history, presence or admin)");
-    }
-
-    /** A permission as people write it. */
-    static String wordOf(Permission permission) {
-        return permission.name().substring("PERMISSION_".length()).toLowerCase(Locale.ROOT);
+        return CapabilityRules.permission(name instanceof String word ? word : "")
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "permissions: unknown (expected: publish, subscribe, history, presence or admin)"));
     }
 }

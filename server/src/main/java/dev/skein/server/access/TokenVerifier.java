@@ -1,99 +1,121 @@
 package dev.skein.server.access;
 
-import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JWSHeader;
-import com.nimbusds.jwt.SignedJWT;
-import dev.skein.core.Checks;
-import dev.skein.proto.error.v1.Error;
-import dev.skein.proto.error.v1.Reason;
-import dev.skein.server.config.AccessConfig;
-import dev.skein.wire.Errors;
-import java.text.ParseException;
-import java.util.Map;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import dev.skein.core.TimeSource;
+import dev.skein.core.text.Printable;
+import dev.skein.proto.admin.v1.Capability;
+import dev.skein.server.config.IssuerConfig;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Judges signed tokens: first the signature, by the key that the token names and that key's only algorithm, then the claims. A pure
- * function of the token, the keys and the time.
+ * Verifies tokens: first the signature, then the claims. The first issuer that accepts a token decides what it allows.
+ * Knows nothing of revocations. Thread-safe; verifying never blocks.
  */
-final class TokenVerifier {
+final class TokenVerifier implements AutoCloseable {
 
-    /** Longest token: it stands in a header. */
-    static final int TOKEN_CHARS_MAX = 8_192;
+    /** Among refusals of the signature by several issuers, the later one in this list is the more helpful. */
+    private static final List<RefusalCause> SIGNATURE_CAUSES = List.of(
+            RefusalCause.ALGORITHM,
+            RefusalCause.UNKNOWN_KEY,
+            RefusalCause.TOO_LARGE,
+            RefusalCause.SIGNATURE,
+            RefusalCause.KEYS_PENDING,
+            RefusalCause.TOKEN_TYPE);
 
-    private final AccessConfig.Tokens rules;
+    private final List<Issuer> issuers = new ArrayList<>();
+    private final Capabilities anonymous;
+    private final TimeSource time;
 
-    TokenVerifier(AccessConfig.Tokens rules) {
-        this.rules = rules;
-    }
-
-    /** A token that lets somebody in. */
-    AccessVerdict verify(String token, Map<String, VerificationKey> keys, long nowMs) {
-        return verify(
-                token,
-                keys,
-                (claims, key) -> new TokenClaims(claims, rules, nowMs).judge(key),
-                AccessVerdict.Refused::new);
-    }
-
-    /** A token that lets somebody follow one channel. */
-    ChannelVerdict verifyChannel(String token, Map<String, VerificationKey> keys, long nowMs) {
-        return verify(
-                token,
-                keys,
-                (claims, key) -> new TokenClaims(claims, rules, nowMs).judgeChannel(key),
-                ChannelVerdict.Refused::new);
-    }
-
-    private static <V> V verify(
-            String token,
-            Map<String, VerificationKey> keys,
-            BiFunction<Map<String, Object>, VerificationKey, V> judge,
-            Function<Error, V> refuse) {
-        if (token.length() > TOKEN_CHARS_MAX) {
-            return refuse.apply(
-                    refusedError(Checks.text("token characters", token.length(), "at most " + TOKEN_CHARS_MAX)));
+    /**
+     * Reads the issuers' files.
+     *
+     * @param anonymous the capabilities of a token that has neither a user nor {@code caps}
+     * @param onKeyChange runs after an issuer's keys have changed
+     */
+    TokenVerifier(List<IssuerConfig> configs, List<Capability> anonymous, TimeSource time, Runnable onKeyChange)
+            throws AccessFileException {
+        this.anonymous = Capabilities.of(anonymous);
+        this.time = time;
+        for (IssuerConfig config : configs) {
+            issuers.add(new Issuer(config, KeyProvider.of(config, time, onKeyChange)));
         }
-        try {
-            SignedJWT jwt = SignedJWT.parse(token);
-            VerificationKey key = keyOf(jwt.getHeader(), keys);
-            if (key == null || !key.verifier().verify(jwt.getHeader(), jwt.getSigningInput(), jwt.getSignature())) {
-                return refuse.apply(refusedError(
-                        "token: of a key, algorithm or signature that isn't known (expected: one of the JWKS file)"));
+    }
+
+    /** Verifies a connection token. */
+    Grant verify(String token) throws RefusedCredential {
+        return verify(token, claims -> claims.connection(anonymous));
+    }
+
+    /** Verifies a subscription token. */
+    ChannelGrant verifyChannel(String token) throws RefusedCredential {
+        return verify(token, TokenClaims::subscription);
+    }
+
+    List<Issuer> issuers() {
+        return List.copyOf(issuers);
+    }
+
+    /** Reloads files and starts the fetches that are due. Reads a disk. */
+    void tick() {
+        issuers.forEach(issuer -> issuer.keys().tick());
+    }
+
+    void registerMetrics(MetricRegistry metrics) {
+        for (Issuer issuer : issuers) {
+            if (issuer.keys() instanceof RemoteKeys remote) {
+                String label = "{issuer=" + issuer.config().name() + "}";
+                Gauge<Long> age = remote::ageSeconds;
+                Gauge<Long> failures = remote::failures;
+                metrics.register("auth.jwks.age_seconds" + label, age);
+                metrics.register("auth.jwks.consecutive_failures" + label, failures);
             }
-            Map<String, Object> claims = jwt.getPayload().toJSONObject();
-            return claims == null
-                    ? refuse.apply(refusedError("token: malformed (expected: claims)"))
-                    : judge.apply(claims, key);
-        } catch (ParseException | JOSEException | IllegalArgumentException malformed) {
-            return refuse.apply(refusedError("token: malformed (expected: a signed JWT)"));
         }
     }
 
-    /** Null when the token can't be verified with any key: {@code none} and extensions that aren't understood included. */
-    private static @Nullable VerificationKey keyOf(JWSHeader header, Map<String, VerificationKey> keys) {
-        VerificationKey key = header.getKeyID() == null ? null : keys.get(header.getKeyID());
-        boolean plain = header.getCriticalParams() == null && header.isBase64URLEncodePayload();
-        return key != null && plain && key.algorithm().equals(header.getAlgorithm()) ? key : null;
+    @Override
+    public void close() {
+        issuers.forEach(issuer -> issuer.keys().close());
     }
 
-    static AccessVerdict refused(String text) {
-        return new AccessVerdict.Refused(refusedError(text));
+    private interface Reading<T> {
+        T of(TokenClaims claims) throws RefusedCredential;
     }
 
-    static AccessVerdict expired(String holder) {
-        return new AccessVerdict.Refused(expiredError(holder));
+    private <T> T verify(String text, Reading<T> reading) throws RefusedCredential {
+        if (issuers.isEmpty()) {
+            throw new RefusedCredential(
+                    RefusalCause.NOT_ACCEPTED,
+                    "authorization",
+                    "a token",
+                    "an API key; node.access.tokens is not configured");
+        }
+        ParsedToken token = ParsedToken.parse(text);
+        RefusedCredential best = null;
+        for (Issuer issuer : issuers) {
+            try {
+                if (issuer.mayHaveIssued(token)) {
+                    return reading.of(new TokenClaims(token, issuer, issuer.signerOf(token), time.wallMillis()));
+                }
+            } catch (RefusedCredential refused) {
+                best = best == null || rank(refused) > rank(best) ? refused : best;
+            }
+        }
+        if (best != null) {
+            throw best;
+        }
+        Object named = token.claims().get("iss");
+        throw new RefusedCredential(
+                RefusalCause.ISSUER,
+                "token iss",
+                named == null ? "missing" : Printable.excerpt(named.toString()),
+                "exactly the value of a configured issuer");
     }
 
-    static Error refusedError(String text) {
-        return Errors.of(Reason.REASON_UNAUTHENTICATED, text);
-    }
-
-    static Error expiredError(String holder) {
-        return Errors.of(
-                Reason.REASON_CREDENTIAL_EXPIRED,
-                Checks.text("credential of " + holder, "expired, or not valid yet", "another one"));
+    /** A refusal of the claims ranks highest, because it comes from the issuer that signed the token. */
+    private static int rank(RefusedCredential refused) {
+        int index = SIGNATURE_CAUSES.indexOf(refused.refusal());
+        return index < 0 ? SIGNATURE_CAUSES.size() : index;
     }
 }

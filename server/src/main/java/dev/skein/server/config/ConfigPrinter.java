@@ -165,7 +165,7 @@ public final class ConfigPrinter {
         option("  ", "peer", quote(node.self().peer()), "Where other nodes reach it.");
         option("  ", "client", quote(node.self().client()), "Where clients reach it.");
         transport(node.transport());
-        access(node.access());
+        new AccessPrinter(this).print(node.access());
         edge(node.edge());
         option(
                 "  ",
@@ -282,45 +282,6 @@ public final class ConfigPrinter {
         option(in, "reload", text(tls.reload()), "How often the files are checked for changes; no restart is needed.");
     }
 
-    private void access(Optional<AccessConfig> access) {
-        if (access.isEmpty()) {
-            comment("  ", "access: {}   Who may use the client port, by API keys and tokens; unset: everybody.");
-            return;
-        }
-        comment("  ", "Who may use the client port: whatever no credential allows is denied.");
-        line("  ", "access:");
-        String in = "    ";
-        access.get()
-                .rootKey()
-                .ifPresent(path -> option(
-                        in,
-                        "rootKey",
-                        file(path),
-                        "root.SECRET: may do everything at this node, to make the first keys."));
-        AccessConfig.ConnectionQuota most = access.get().connection();
-        option(in, "connectionMessagesPerSecond", most.messagesPerSecond(), "Of one connection; 0: without limit.");
-        option(
-                in,
-                "connectionBytesPerSecond",
-                Sizes.format(most.bytesPerSecond()),
-                "Of one connection; 0B: without limit.");
-        option(in, "connectionStreams", most.streams(), "Sessions of one connection at once; 0: without limit.");
-        access.get().tokens().ifPresent(this::tokens);
-    }
-
-    private void tokens(AccessConfig.Tokens tokens) {
-        line("    ", "tokens:");
-        String in = "      ";
-        option(in, "jwks", file(tokens.jwks()), "JWK set that verifies tokens; looked at every second.");
-        option(in, "audience", quote(tokens.audience()), "What their aud must hold.");
-        tokens.issuer().ifPresent(issuer -> option(in, "issuer", quote(issuer), "What their iss must be."));
-        option(
-                in,
-                "lifetimeMax",
-                text(tokens.lifetimeMax()),
-                "Longest time from iat to exp. Higher: fewer refreshes. Lower: stolen tokens are good for less.");
-    }
-
     private void edge(Optional<EdgeConfig> edge) {
         if (edge.isEmpty()) {
             comment("  ", "edge: {}   The gateway for browsers and phones; unset: none.");
@@ -353,7 +314,7 @@ public final class ConfigPrinter {
         option("    ", "origins", origins, "Allowed browser origins; other clients are not checked.");
     }
 
-    private static String file(Path path) {
+    static String file(Path path) {
         return yamlString(path.toString().replace("$", "$$"));
     }
 
@@ -362,16 +323,16 @@ public final class ConfigPrinter {
                 + quote(node.zone()) + ", peer: " + quote(node.peer()) + ", client: " + quote(node.client()) + "}";
     }
 
-    private void option(String indent, String key, Object value, String comment) {
+    void option(String indent, String key, Object value, String comment) {
         comment(indent, comment);
         line(indent, key + ": " + value);
     }
 
-    private void comment(String indent, String text) {
+    void comment(String indent, String text) {
         line(indent, "# " + text);
     }
 
-    private void line(String indent, String text) {
+    void line(String indent, String text) {
         out.append(indent).append(text).append('\n');
     }
 
@@ -380,7 +341,7 @@ public final class ConfigPrinter {
     }
 
     /** Quoted, because YAML reads some words and numbers as something else. */
-    private static String quote(String text) {
+    static String quote(String text) {
         return yamlString(text.replace("${", "$${"));
     }
 

@@ -39,7 +39,9 @@ final class Section {
         this.variables = variables;
         this.node = node.isObject() ? node : MissingNode.getInstance();
         if (!node.isObject() && !node.isMissingNode()) {
-            problems.add(path.isEmpty() ? "file" : path, show(node), "a mapping");
+            // A text in the wrong place below node.access may be a secret.
+            boolean hidden = node.isTextual() && path.startsWith("node.access.");
+            problems.add(path.isEmpty() ? "file" : path, hidden ? "a text" : show(node), "a mapping");
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.skein.server.edge;
 
+import dev.skein.core.Checks;
+import dev.skein.core.text.Printable;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.proto.edge.v1.SubRefreshRequest;
 import dev.skein.proto.edge.v1.SubRefreshResult;
@@ -10,6 +12,7 @@ import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChannelGrant;
 import dev.skein.server.access.ChannelVerdict;
+import dev.skein.server.access.RefusalCause;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +50,7 @@ final class ChannelTokens {
         } else if (subscription == null || subscription.isByServer()) {
             session.refuse(commandId, Refusal.PERMISSION_DENIED.error());
         } else if (request.getToken().isEmpty()) {
-            session.refuse(commandId, Refusal.BAD_REQUEST.error("token: missing (expected: a channel's token)"));
+            session.refuse(commandId, Refusal.BAD_REQUEST.error("token: missing (expected: a subscription token)"));
         } else {
             renew(commandId, parts.access().get().channelToken(request.getToken()), subscription);
         }
@@ -76,12 +79,9 @@ final class ChannelTokens {
 
     /** A good token may still be somebody else's, or another channel's. */
     private Optional<Terms> usable(int commandId, ChannelGrant grant, String channel) {
-        Caller caller = session.credential().caller();
-        boolean mine = caller != null
-                && grant.holder().equals(caller.holder())
-                && grant.channel().equals(channel)
-                && (grant.client().isEmpty() || grant.client().equals(session.id()));
-        if (!mine) {
+        String mismatch = mismatch(grant, channel);
+        if (mismatch != null) {
+            parts.access().orElseThrow().refuse(RefusalCause.MISMATCH, mismatch);
             session.close(Farewell.INVALID_TOKEN);
             return Optional.empty();
         }
@@ -90,5 +90,21 @@ final class ChannelTokens {
             return Optional.empty();
         }
         return Optional.of(Terms.of(grant));
+    }
+
+    private @Nullable String mismatch(ChannelGrant grant, String channel) {
+        Caller caller = session.credential().caller();
+        String holder = caller == null ? "none" : caller.holder();
+        if (!grant.holder().equals(holder)) {
+            return Checks.text("subscription token user", grant.holder(), holder + ", the connection's user");
+        }
+        if (!grant.channel().equals(channel)) {
+            return Checks.text(
+                    "subscription token channel", Printable.excerpt(grant.channel()), Printable.excerpt(channel));
+        }
+        return grant.client().isEmpty() || grant.client().equals(session.id())
+                ? null
+                : Checks.text(
+                        "subscription token client", Printable.excerpt(grant.client()), "the connection's client id");
     }
 }

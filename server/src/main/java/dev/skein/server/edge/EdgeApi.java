@@ -22,7 +22,6 @@ import dev.skein.server.access.Usage;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.publish.JsonText;
 import dev.skein.wire.Errors;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -30,7 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,7 +51,6 @@ final class EdgeApi {
     private static final int METHOD_SHOWN_MAX = 64;
     private static final String BATCH = "batch";
 
-    private static final String SCHEME = "apikey ";
     private static final byte[] NOTHING = {'{', '}'};
 
     private final EdgeParts parts;
@@ -128,7 +125,7 @@ final class EdgeApi {
     }
 
     private AccessVerdict authenticate(HttpRequest request, QueryStringDecoder target) {
-        return parts.access().orElseThrow().authenticate(SCHEME + key(request, target));
+        return parts.access().orElseThrow().authenticateApiKeys(ApiKeyHeaders.offered(request, target));
     }
 
     private static Answer unauthorized(AccessVerdict.Refused refused) {
@@ -206,18 +203,6 @@ final class EdgeApi {
         } catch (BadFrameException malformed) {
             return ApiAnswer.badRequest("params: " + malformed.getMessage());
         }
-    }
-
-    private static String key(HttpRequest request, QueryStringDecoder target) {
-        String key = request.headers().get("X-API-Key");
-        if (key != null) {
-            return key;
-        }
-        String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
-        if (authorization.toLowerCase(Locale.ROOT).startsWith(SCHEME)) {
-            return authorization.substring(SCHEME.length());
-        }
-        return target.parameters().getOrDefault("api_key", List.of("")).get(0);
     }
 
     private static CompletableFuture<Answer> plain(HttpResponseStatus status, String text) {

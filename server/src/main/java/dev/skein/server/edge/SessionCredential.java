@@ -51,15 +51,13 @@ final class SessionCredential {
         if (parts.access().isEmpty()) {
             return true;
         }
-        if (token.isEmpty()) {
-            session.refuseConnect(
-                    commandId, Refusal.UNAUTHORIZED.error("connect.token: missing (expected: a signed token)"));
-            return false;
-        }
         AccessControl access = parts.access().get();
-        AccessVerdict verdict = access.authenticate(SCHEME + token);
+        AccessVerdict verdict = access.authenticate(token.isEmpty() ? null : SCHEME + token);
         if (verdict instanceof AccessVerdict.Refused refused) {
-            if (refused.error().getReason() == Reason.REASON_UNAUTHENTICATED) {
+            if (token.isEmpty()) {
+                session.refuseConnect(
+                        commandId, Refusal.UNAUTHORIZED.error("connect.token: missing (expected: a signed token)"));
+            } else if (refused.error().getReason() == Reason.REASON_UNAUTHENTICATED) {
                 session.close(Farewell.INVALID_TOKEN);
             } else {
                 session.refuseConnect(commandId, Refusal.of(refused.error()));
@@ -83,8 +81,9 @@ final class SessionCredential {
         }
         Error refused = caller.refresh(SCHEME + token);
         if (refused != null) {
-            boolean expired = refused.getReason() == Reason.REASON_CREDENTIAL_EXPIRED;
-            session.close(expired ? Farewell.EXPIRED : Farewell.INVALID_TOKEN);
+            // After any other refusal, such as a key that is still being fetched, the client connects again.
+            boolean invalid = refused.getReason() == Reason.REASON_UNAUTHENTICATED;
+            session.close(invalid ? Farewell.INVALID_TOKEN : Farewell.EXPIRED);
         }
         return refused == null;
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.TimeSource;
@@ -27,7 +28,6 @@ import dev.skein.wire.SectionView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -218,7 +218,7 @@ class AccessControlTest {
 
     @Test
     void aFreshNodeThatKnowsNoRevocationSaysSo() throws Exception {
-        AccessControl fresh = new AccessControl(config(ConnectionQuota.NONE), time);
+        AccessControl fresh = new AccessControl(config(ConnectionQuota.NONE), time, new MetricRegistry());
         for (String credential : List.of("Bearer " + token("t1", "ann"), "apikey abcdefghabcdefgh.x")) {
             AccessVerdict.Refused refused =
                     assertInstanceOf(AccessVerdict.Refused.class, fresh.authenticate(credential));
@@ -371,7 +371,7 @@ class AccessControlTest {
     }
 
     private AccessControl control(ConnectionQuota quota) throws Exception {
-        AccessControl started = new AccessControl(config(quota), time);
+        AccessControl started = new AccessControl(config(quota), time, new MetricRegistry());
         started.update(control.build());
         return started;
     }
@@ -380,9 +380,7 @@ class AccessControlTest {
         Path jwks = Files.writeString(directory.resolve("jwks"), ISSUER.jwks());
         Path root = Files.writeString(directory.resolve("root"), "root." + ROOT_SECRET + "\n");
         return new AccessConfig(
-                Optional.of(root),
-                Optional.of(new AccessConfig.Tokens(jwks, Tokens.AUDIENCE, Optional.empty(), Duration.ofHours(2))),
-                quota);
+                Optional.of(root), List.of(Tokens.issuer(jwks, Optional.empty())), List.of(), Optional.empty(), quota);
     }
 
     private static final class HandClock implements TimeSource {

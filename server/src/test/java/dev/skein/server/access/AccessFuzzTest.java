@@ -1,59 +1,98 @@
 package dev.skein.server.access;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.skein.server.config.AccessConfig;
+import com.nimbusds.jose.util.Base64URL;
+import dev.skein.proto.admin.v1.Capability;
+import dev.skein.server.config.CapabilityRules;
+import dev.skein.server.config.ClaimRules;
+import dev.skein.server.config.IssuerConfig;
+import dev.skein.server.config.KeySource;
+import dev.skein.server.config.Secret;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 
 /** What strangers show to be let in, and the keys it is verified with, of any content: nothing that nobody signed is believed. */
 final class AccessFuzzTest {
 
     private static final long NOW = 1_800_000_000_000L;
-    private static final Path FILE = Path.of("jwks");
     private static final Tokens ISSUER = new Tokens();
-    private static final Map<String, VerificationKey> KEYS = keys();
+    private static final String SECRET = "secret";
 
-    private final TokenVerifier verifier =
-            new TokenVerifier(new AccessConfig.Tokens(FILE, Tokens.AUDIENCE, Optional.empty(), Duration.ofHours(2)));
+    /** A strict issuer with every type of key, and one with Centrifugo's rules. */
+    private static final TokenVerifier VERIFIER = verifier();
 
-    private static Map<String, VerificationKey> keys() {
+    private static TokenVerifier verifier() {
         try {
-            return JwksFile.parse(FILE, ISSUER.jwks());
-        } catch (AccessFileException impossible) {
+            Path jwks = Files.writeString(Files.createTempFile("jwks", ".json"), ISSUER.jwks());
+            IssuerConfig shared = IssuerConfig.of(
+                    "shared", new KeySource.SharedSecret(new Secret.Inline(SECRET)), ClaimRules.CENTRIFUGO);
+            TokenVerifier verifier = new TokenVerifier(
+                    List.of(Tokens.issuer(jwks, Optional.empty()), shared), List.of(), new TestClock(NOW), () -> {});
+            Files.delete(jwks);
+            return verifier;
+        } catch (AccessFileException | IOException impossible) {
             throw new AssertionError(impossible);
         }
     }
 
     @FuzzTest(maxDuration = "1m")
     void tokens(byte[] bytes) {
-        String token = new String(bytes, StandardCharsets.UTF_8);
-        assertInstanceOf(AccessVerdict.Refused.class, verifier.verify(token, KEYS, NOW));
-        assertInstanceOf(ChannelVerdict.Refused.class, verifier.verifyChannel(token, KEYS, NOW));
+        assertRefused(new String(bytes, StandardCharsets.UTF_8));
+    }
+
+    @FuzzTest(maxDuration = "1m")
+    void headers(byte[] bytes) {
+        assertRefused(Base64URL.encode(bytes) + ".e30.c2lnbmF0dXJl");
     }
 
     /** An issuer may sign nonsense. */
     @FuzzTest(maxDuration = "1m")
     void signedClaims(byte[] bytes) {
         String claims = new String(bytes, StandardCharsets.UTF_8);
-        String token = ISSUER.signed("{\"alg\":\"HS256\",\"kid\":\"hs\"}", claims, "hs");
-        assertNotNull(verifier.verify(token, KEYS, NOW));
-        assertNotNull(verifier.verifyChannel(token, KEYS, NOW));
+        String strict = ISSUER.signed("{\"alg\":\"HS256\",\"kid\":\"hs\"}", claims, "hs");
+        for (String token : List.of(strict, Tokens.withSecret("HS256", SECRET, claims))) {
+            try {
+                assertNotNull(claims.contains("\"channel\"") ? VERIFIER.verifyChannel(token) : VERIFIER.verify(token));
+            } catch (RefusedCredential refused) {
+                assertFalse(refused.text().contains("\n"));
+            }
+        }
     }
 
     @FuzzTest(maxDuration = "1m")
     void keySets(byte[] bytes) {
         try {
-            assertFalse(JwksFile.parse(FILE, new String(bytes, StandardCharsets.UTF_8))
+            assertFalse(KeySet.parse("jwks", new String(bytes, StandardCharsets.UTF_8), false)
+                    .keys()
                     .isEmpty());
         } catch (AccessFileException refused) {
             return;
         }
+    }
+
+    @FuzzTest(maxDuration = "1m")
+    void capabilityRules(byte[] bytes) {
+        Capability capability;
+        try {
+            capability = CapabilityRules.parse("allow", new String(bytes, StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException refused) {
+            return;
+        }
+        assertEquals(capability, CapabilityRules.parse("allow", CapabilityRules.format(capability)));
+    }
+
+    private static void assertRefused(String token) {
+        assertThrows(RefusedCredential.class, () -> VERIFIER.verify(token));
+        assertThrows(RefusedCredential.class, () -> VERIFIER.verifyChannel(token));
+        assertNotNull(TokenInspection.decode(token));
     }
 }

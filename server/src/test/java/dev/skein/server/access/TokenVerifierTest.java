@@ -1,26 +1,19 @@
 package dev.skein.server.access;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
-import com.nimbusds.jose.jwk.KeyUse;
-import com.nimbusds.jose.jwk.OctetSequenceKey;
-import com.nimbusds.jose.jwk.RSAKey;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
-import dev.skein.server.config.AccessConfig;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,14 +36,16 @@ class TokenVerifierTest {
     @TempDir
     private static Path directory;
 
-    private static Map<String, VerificationKey> keys = Map.of();
-
-    private final TokenVerifier verifier = new TokenVerifier(new AccessConfig.Tokens(
-            directory.resolve("jwks"), Tokens.AUDIENCE, Optional.of("https://issuer.test"), Duration.ofHours(2)));
+    private static TokenVerifier verifier;
 
     @BeforeAll
     static void readKeys() throws Exception {
-        keys = read(ISSUER.jwks());
+        Path jwks = Files.writeString(directory.resolve("jwks"), ISSUER.jwks());
+        verifier = new TokenVerifier(
+                List.of(Tokens.issuer(jwks, Optional.of("https://issuer.test"))),
+                List.of(),
+                new TestClock(NOW),
+                () -> {});
     }
 
     @ParameterizedTest
@@ -209,32 +204,7 @@ class TokenVerifierTest {
 
     @Test
     void aHugeTokenIsRefusedUnread() {
-        refused("a".repeat(TokenVerifier.TOKEN_CHARS_MAX + 1));
-    }
-
-    @Test
-    void filesThatLeaveARoomForDoubtAreRefused() throws Exception {
-        OctetSequenceKey secret = ISSUER.secret;
-        unfit(Tokens.jwks(List.of(secret, secret)));
-        unfit(Tokens.jwks(
-                List.of(new OctetSequenceKey.Builder(secret).algorithm(null).build())));
-        unfit(Tokens.jwks(
-                List.of(new OctetSequenceKey.Builder(secret).keyID(null).build())));
-        unfit(Tokens.jwks(List.of(new OctetSequenceKey.Builder(secret)
-                .algorithm(JWSAlgorithm.RS256)
-                .build())));
-        unfit(Tokens.jwks(List.of(new OctetSequenceKey.Builder("short".getBytes(StandardCharsets.US_ASCII))
-                .keyID("hs")
-                .algorithm(JWSAlgorithm.HS256)
-                .build())));
-        unfit(Tokens.jwks(List.of(new RSAKey.Builder(ISSUER.rsa.toRSAPublicKey())
-                .keyID("rs")
-                .algorithm(JWSAlgorithm.RS256)
-                .keyUse(KeyUse.ENCRYPTION)
-                .build())));
-        unfit(Tokens.jwks(List.of()));
-        unfit("{}");
-        unfit("");
+        refused("a".repeat(ParsedToken.CHARS_MAX + 1));
     }
 
     private static Arguments bad(String what, Consumer<Map<String, String>> change) {
@@ -254,9 +224,7 @@ class TokenVerifierTest {
     }
 
     private Grant granted(String token) {
-        AccessVerdict verdict = verifier.verify(token, keys, NOW);
-        return assertInstanceOf(AccessVerdict.Granted.class, verdict, verdict::toString)
-                .grant();
+        return assertDoesNotThrow(() -> verifier.verify(token));
     }
 
     private void refused(String token) {
@@ -264,17 +232,7 @@ class TokenVerifierTest {
     }
 
     private Error refusal(String token) {
-        AccessVerdict verdict = verifier.verify(token, keys, NOW);
-        return assertInstanceOf(AccessVerdict.Refused.class, verdict, verdict::toString)
+        return assertThrows(RefusedCredential.class, () -> verifier.verify(token))
                 .error();
-    }
-
-    private static void unfit(String jwks) {
-        AccessFileException refused = assertThrows(AccessFileException.class, () -> read(jwks));
-        assertTrue(String.valueOf(refused.getMessage()).startsWith("jwks"), refused.getMessage());
-    }
-
-    private static Map<String, VerificationKey> read(String jwks) throws IOException, AccessFileException {
-        return JwksFile.read(Files.writeString(directory.resolve("jwks"), jwks));
     }
 }

@@ -17,16 +17,24 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.OctetSequenceKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
+import dev.skein.server.config.ClaimRules;
+import dev.skein.server.config.IssuerConfig;
+import dev.skein.server.config.KeySource;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /** Keys and tokens of an issuer, good ones and others. */
 public final class Tokens {
@@ -61,6 +69,24 @@ public final class Tokens {
                     .algorithm(JWSAlgorithm.EdDSA)
                     .build();
         } catch (JOSEException | GeneralSecurityException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /** The strict rules for a JWKS file, with a lifetime of two hours. */
+    static IssuerConfig issuer(Path jwks, Optional<String> name) {
+        return IssuerConfig.of(
+                "tokens", new KeySource.JwksFile(jwks), ClaimRules.strict(AUDIENCE, name, Duration.ofHours(2)));
+    }
+
+    /** Signs as any JWT library does, with the JDK alone and a secret of any length. */
+    public static String withSecret(String algorithm, String secret, String claims) {
+        String input = encoded("{\"alg\":\"" + algorithm + "\",\"typ\":\"JWT\"}") + "." + encoded(claims);
+        try {
+            Mac mac = Mac.getInstance("HmacSHA" + algorithm.substring(2));
+            mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), mac.getAlgorithm()));
+            return input + "." + Base64URL.encode(mac.doFinal(input.getBytes(StandardCharsets.US_ASCII)));
+        } catch (GeneralSecurityException impossible) {
             throw new IllegalStateException(impossible);
         }
     }
