@@ -18,8 +18,8 @@ function problem(error) {
 }
 
 class Client {
-  constructor(number, { codec, transports, emulation, tokens }) {
-    const { Centrifuge, UnauthorizedError } = SDKS[codec];
+  constructor(number, { codec, release, transports, emulation, tokens }) {
+    const { Centrifuge, UnauthorizedError } = release ? require(`centrifuge-${release}`) : SDKS[codec];
     this.number = number;
     this.binary = codec === 'protobuf';
     this.sdk = new Centrifuge(transports, {
@@ -92,6 +92,13 @@ class Client {
 
   unsubscribe({ channel }) {
     this.sdk.getSubscription(channel).unsubscribe();
+  }
+
+  // What React's strict mode does when a component mounts: all three calls in one turn of the event loop.
+  remount({ channel }) {
+    this.subscribe({ channel, options: {} });
+    this.unsubscribe({ channel });
+    this.subscribe({ channel, options: {} });
   }
 
   publish({ channel, data }) {

@@ -12,6 +12,11 @@ final class JsClient implements SdkClient {
     private final int number;
 
     JsClient(NodeJs nodeJs, String codec, String transport, Door door) {
+        this(nodeJs, codec, transport, door, "");
+    }
+
+    /** @param release an older version from {@code package.json}, with the JSON codec; empty: the newest */
+    JsClient(NodeJs nodeJs, String codec, String transport, Door door, String release) {
         this.nodeJs = nodeJs;
         this.number = nodeJs.add(events);
         String scheme = transport.equals("websocket") ? "ws" : "http";
@@ -21,6 +26,8 @@ final class JsClient implements SdkClient {
                 Map.of(
                         "codec",
                         codec,
+                        "release",
+                        release,
                         "transports",
                         List.of(Map.of("transport", transport, "endpoint", endpoint)),
                         "emulation",
@@ -42,6 +49,11 @@ final class JsClient implements SdkClient {
     @Override
     public void unsubscribe(String channel) {
         ask("unsubscribe", Map.of("channel", channel));
+    }
+
+    /** Subscribes, unsubscribes and subscribes again without waiting. */
+    void remount(String channel) {
+        ask("remount", Map.of("channel", channel));
     }
 
     @Override

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Published SDKs, as they are, against three regions of processes that control access. */
 @Timeout(180)
@@ -332,6 +333,27 @@ class SdkSystemTest {
         assertEquals("{}", speaker.publish(channel, Map.of("n", 61)).toString());
         clients.values().forEach(client -> client.events().takeNumbers(channel, 61, 61));
         cluster.restore(EdgeCluster.HOME);
+    }
+
+    /** Older releases send the three commands without waiting, and take any final error as the subscription's end. */
+    @ParameterizedTest
+    @ValueSource(strings = {"5.0.0", "5.3.5", "5.7.4", ""})
+    void aSubscriptionSurvivesBeingRemounted(String release) throws IOException {
+        String channel = "default:remounted." + release;
+        String edge = cluster.edge("eu");
+        Door door = new Door(edge, edge, List.of(cluster.issuer().token("ann", HOUR)));
+        JsClient client = new JsClient(nodeJs, "json", "websocket", door, release);
+        opened.add(client);
+        client.connect();
+        client.events().take("connected");
+
+        client.remount(channel);
+
+        client.events().take("subscribed", channel);
+        client.publish(channel, Map.of("n", 1));
+        client.events().takeNumbers(channel, 1, 1);
+        assertEquals(1, client.events().count("unsubscribed"), client.events()::toString);
+        assertEquals(0, client.events().count("subscriptionError"), client.events()::toString);
     }
 
     private SdkClient connected(Sdk sdk, String address, String user) throws IOException {
