@@ -41,7 +41,7 @@ function verdict(state) {
     return ['warn', `${named('draining')} draining`, leading];
   }
   if (named('degraded')) {
-    return ['warn', `Not all nodes of ${named('degraded')} are well`, leading];
+    return ['warn', `Not all nodes of ${named('degraded')}  are healthy`, leading];
   }
   return ['good', `All ${count(state.regions.length, 'region')} healthy`, `${count(shards, 'shard')}, ${leading}`];
 }

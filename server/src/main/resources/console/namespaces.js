@@ -25,7 +25,7 @@ class NamespaceCard {
     this.showSquares(namespace, state);
     this.losses.replaceChildren(...namespace.losses.map((loss) => el('span', {
       class: `loss ${loss.survives ? 'survives' : 'dies'} ${colourOf(state.regions, loss.region)}`,
-      title: loss.survives ? `all shards would go on without ${loss.region}` : `${count(loss.shardsLost, 'shard')} would stand still`,
+      title: loss.survives ? `all shards would go on without ${loss.region}` : `${count(loss.shardsLost, 'shard')} would be unavailable`,
     }, el('i', { class: 'swatch' }), loss.region,
     el('b', {}, loss.survives ? '✓ goes on' : `✗ ${count(loss.shardsLost, 'shard')}`))));
   }

@@ -4,9 +4,17 @@ import { colourOf, count, el } from './dom.js';
 
 const MEBIBYTE = 1 << 20;
 
-function nodeRow(node) {
+// Behind a reverse proxy the page has another port than any node, and the nodes' own addresses lead nowhere.
+function isDirect(state) {
+  const port = location.port || (location.protocol === 'https:' ? '443' : '80');
+  return state.regions.some((region) => region.nodes.some((node) => node.edge.endsWith(`:${port}`)));
+}
+
+function nodeRow(node, direct) {
   const state = node.state === 'alive' && node.draining ? 'draining' : node.state;
-  const link = node.edge ? el('a', { href: `${location.protocol}//${node.edge}/console`, rel: 'noreferrer' }, node.name) : node.name;
+  const link = direct && node.edge
+    ? el('a', { href: `${location.protocol}//${node.edge}/console`, rel: 'noreferrer' }, node.name)
+    : node.name;
   return el('li', { class: `node ${state}`, 'data-node': node.name, title: node.trouble || `${node.name} is ${state}` },
     el('i', { class: 'dot' }),
     el('span', { class: 'node-name' }, link),
@@ -23,7 +31,7 @@ function card(state, region) {
     el('p', { class: 'figures' },
       el('b', {}, String(region.shardsLed)), ` ${region.shardsLed === 1 ? 'leader' : 'leaders'} `,
       el('b', {}, region.sessions.toLocaleString('en')), ` ${region.sessions === 1 ? 'client' : 'clients'}`),
-    el('ul', { class: 'nodes' }, ...region.nodes.map(nodeRow)));
+    el('ul', { class: 'nodes' }, ...region.nodes.map((node) => nodeRow(node, isDirect(state)))));
 }
 
 export function showRegions(place, state) {

@@ -69,17 +69,21 @@ final class Happenings {
         }
         boolean drainedBefore = before != null && before.getDraining();
         if (drainedBefore != now.getDraining()) {
-            add(nowMs, "drain", !now.getDraining(), name + (now.getDraining() ? " drains" : " takes clients again"));
+            add(
+                    nowMs,
+                    "drain",
+                    !now.getDraining(),
+                    name + (now.getDraining() ? " is draining" : " accepts clients again"));
         }
         if (before != null && !before.getDisk().equals(now.getDisk())) {
             boolean well = now.getDisk().isEmpty();
-            add(nowMs, "node", well, name + (well ? ": its disk is well again" : ": " + now.getDisk()));
+            add(nowMs, "node", well, name + (well ? ": the disk has recovered" : ": " + now.getDisk()));
         }
     }
 
     private void compare(long nowMs, NamespaceStatus before, NamespaceStatus now) {
         if (before == null) {
-            add(nowMs, "goal", true, now.getName() + " is there, with " + now.getShards() + " shards");
+            add(nowMs, "goal", true, now.getName() + " exists, with " + now.getShards() + " shards");
         } else if (before.getGoalMet() != now.getGoalMet()) {
             add(
                     nowMs,

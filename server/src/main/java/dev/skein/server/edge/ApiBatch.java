@@ -59,8 +59,8 @@ final class ApiBatch {
     private CompletableFuture<String> reply(Caller caller, ApiCommand command) {
         Map<FieldDescriptor, Object> asked = command.getAllFields();
         if (asked.size() != 1) {
-            return CompletableFuture.completedFuture(refused(
-                    Refusal.BAD_REQUEST.error(Checks.text("command", asked.size() + " methods", "one of the API"))));
+            return CompletableFuture.completedFuture(refused(Refusal.BAD_REQUEST.error(
+                    Checks.text("command", asked.size() + " methods", "exactly one supported method"))));
         }
         Map.Entry<FieldDescriptor, Object> only = asked.entrySet().iterator().next();
         String name = only.getKey().getName();

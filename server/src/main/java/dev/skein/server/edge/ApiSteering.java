@@ -96,7 +96,7 @@ final class ApiSteering {
         if (ByteString.copyFromUtf8(reason).size() > Farewell.REASON_BYTES_MAX
                 || EdgeParts.JSON.carries(ByteString.copyFromUtf8(reason).toByteArray())) {
             return ApiAnswer.badRequest("disconnect.reason: " + reason + " (expected: at most "
-                    + Farewell.REASON_BYTES_MAX + " bytes that are no JSON)");
+                    + Farewell.REASON_BYTES_MAX + " bytes of text that is not JSON)");
         }
         return steer(of(request.getUser(), request.getClient(), request.getSession())
                 .setDisconnect(DisconnectOrder.newBuilder()
@@ -147,8 +147,8 @@ final class ApiSteering {
             all.answers().values().forEach(edge -> edge.getChannelsList()
                     .forEach(each -> clients.merge(each.getName(), each.getSessions(), Integer::sum)));
             if (all.answers().values().stream().anyMatch(edge -> edge.getCut())) {
-                return new ApiAnswer.Refused(Refusal.BAD_REQUEST.error("pattern: of more than "
-                        + EdgeLimits.CHANNELS_TOLD_MAX + " channels of a node (expected: a narrower one)"));
+                return new ApiAnswer.Refused(Refusal.BAD_REQUEST.error("pattern: matches more than "
+                        + EdgeLimits.CHANNELS_TOLD_MAX + " channels on one node (expected: a narrower pattern)"));
             }
             ApiChannelsResult.Builder result = ApiChannelsResult.newBuilder().addAllUnreached(all.unreached());
             clients.forEach((channel, count) -> result.putChannels(

@@ -60,7 +60,7 @@ record ChannelRules(String channel, EdgeOptions options) {
     @Nullable
     Error subscribe(@Nullable Caller caller) {
         return caller != null && isPrivate()
-                ? denied("subscribe", "those who have a token for it")
+                ? denied("subscribe", "only clients with a subscription token")
                 : subscribe(SessionCredential.user(caller));
     }
 
@@ -84,7 +84,7 @@ record ChannelRules(String channel, EdgeOptions options) {
     private @Nullable Error ofUsers(String what, String user) {
         String users = channel.substring(channel.indexOf(USERS_BEGIN) + 1);
         boolean named = !user.isEmpty() && List.of(users.split(",")).contains(user);
-        return named ? null : denied(what, "those that its name lists");
+        return named ? null : denied(what, "only the users listed in the channel name");
     }
 
     /**
@@ -130,7 +130,7 @@ record ChannelRules(String channel, EdgeOptions options) {
     /** Whoever may not subscribe to a channel by its own wish may do nothing else there either, unless somebody let it in. */
     private @Nullable Error inside(String what, EdgeClients clients, String user, BooleanSupplier subscribed) {
         if (isPrivate() && !user.isEmpty() && !subscribed.getAsBoolean()) {
-            return denied(what, "those who follow it by a token");
+            return denied(what, "only clients subscribed with a token");
         }
         Error denied = isOfUsers() && !subscribed.getAsBoolean() ? ofUsers(what, user) : null;
         return denied != null ? denied : allowed(clients, user, subscribed, what);
@@ -150,8 +150,8 @@ record ChannelRules(String channel, EdgeOptions options) {
     }
 
     private Error denied(String what, String whom) {
-        return Refusal.PERMISSION_DENIED.error(
-                Checks.text("channel", channel, "one whose namespace lets this client " + what + "; it lets " + whom));
+        return Refusal.PERMISSION_DENIED.error(Checks.text(
+                "channel", channel, "one whose namespace lets this client " + what + "; it allows " + whom));
     }
 
     private static String word(EdgeClients clients) {

@@ -80,7 +80,7 @@ final class EdgePresence {
                 .setChannelInfo(info.getChanInfo());
         parts.presence().enter(place.shard(), enter.build()).ifPresent(malformed -> {
             // Better seen without what its token says of it than not at all.
-            log.debug("{} is in {} without its info: {}", info.getClient(), place.full(), malformed.getText());
+            log.debug("{} joined {} without its info: {}", info.getClient(), place.full(), malformed.getText());
             parts.presence()
                     .enter(place.shard(), enter.clearInfo().clearChannelInfo().build());
         });
@@ -146,8 +146,8 @@ final class EdgePresence {
         } else if (inFlight >= EdgeLimits.PRESENCE_IN_FLIGHT_MAX) {
             session.refuse(
                     commandId,
-                    Refusal.TOO_MANY_REQUESTS.error("unanswered questions: " + (inFlight + 1) + " (expected: at most "
-                            + EdgeLimits.PRESENCE_IN_FLIGHT_MAX + ")"));
+                    Refusal.TOO_MANY_REQUESTS.error("presence requests in flight: " + (inFlight + 1)
+                            + " (expected: at most " + EdgeLimits.PRESENCE_IN_FLIGHT_MAX + ")"));
         } else {
             inFlight++;
             question.get().thenAccept(answer -> loop.execute(() -> answered(commandId, answer)));

@@ -86,7 +86,11 @@ final class PublishLine {
             while (!closed && underWay == 0 && !waiting.isEmpty()) {
                 if (leftMillis(waiting.element()) <= 0) {
                     // The client has been told by its SDK that it failed, and may have sent it again.
-                    refuse(1, Errors.of(Reason.REASON_DEADLINE, "publish: earlier ones took too long"));
+                    refuse(
+                            1,
+                            Errors.of(
+                                    Reason.REASON_DEADLINE,
+                                    "publish: timed out behind earlier publishes to this channel; retry"));
                 } else {
                     submit(oneByOne > 0 ? 1 : waiting.size());
                 }

@@ -115,7 +115,7 @@ final class ServerSubscriptions {
 
     /** It takes too long. */
     void giveUp() {
-        refused(Refusal.INTERNAL.error("subscriptions of the token: not begun in time (expected: try again)"));
+        refused(Refusal.INTERNAL.error("the token's subscriptions did not start in time; connect again"));
     }
 
     /** Forgets them. */

@@ -42,7 +42,7 @@ final class SessionOrders {
             }
             case DISCONNECT -> disconnect(request.getDisconnect());
             case REFRESH -> refresh(request.getRefresh());
-            case ORDER_NOT_SET -> log.debug("an order of a later version was left out");
+            case ORDER_NOT_SET -> log.debug("ignored a server API command of a later release");
         }
     }
 
@@ -51,7 +51,7 @@ final class SessionOrders {
             return;
         }
         if (session.channels().count() >= EdgeLimits.CHANNELS_MAX) {
-            log.debug("session {} follows as many channels as it may", session.id());
+            log.debug("session {} has reached its subscription limit", session.id());
             return;
         }
         ChannelClaims claims = new ChannelClaims(
@@ -128,7 +128,7 @@ final class SessionOrders {
 
         @Override
         public void refused(Error error) {
-            log.debug("session {} can't follow {}: {}", session.id(), channel, error.getMessage());
+            log.debug("session {} cannot subscribe to {}: {}", session.id(), channel, error.getMessage());
         }
     }
 }

@@ -143,10 +143,12 @@ final class ForwardLink {
     private synchronized @Nullable Error tryCall(ForwardFrame.Builder frame, Consumer<PublishOutcome> whenDone) {
         int size = frame.getSection().size() + FRAME_OVERHEAD_BYTES;
         if (calls.size() >= CALLS_MAX || bytes + size > BYTES_MAX) {
-            return Errors.overloaded("node " + peer + ": " + calls.size() + " calls under way");
+            return Errors.overloaded(
+                    "node " + peer + ": " + calls.size() + " forwarded requests in flight; retry later");
         }
         if (closed || stream == null && !open()) {
-            return Errors.of(Reason.REASON_NO_LEADER, "node: " + peer + " (expected: one that takes publishes)");
+            return Errors.of(
+                    Reason.REASON_NO_LEADER, "node: " + peer + " (expected: a reachable node that accepts publishes)");
         }
         Stream present = Objects.requireNonNull(stream);
         Call call = new Call(frame.setCallId(++lastCall).build(), size, whenDone);
@@ -231,7 +233,7 @@ final class ForwardLink {
             }
         }
         if (which != null && present != null && present.established) {
-            LOG.info("the stream of publishes to node {} broke; {} unanswered", peer, unanswered.size());
+            LOG.info("the stream of publishes to node {} broke with {} requests in flight", peer, unanswered.size());
         }
         unanswered.forEach(call -> call.whenDone.accept(NodeProposals.refused(
                 call.sent ? Reason.REASON_OUTCOME_UNKNOWN : Reason.REASON_NO_LEADER,

@@ -74,7 +74,7 @@ public final class PublishCheck {
                 ? Errors.of(
                         Reason.REASON_UNKNOWN_NAMESPACE,
                         Checks.text("namespace", namespace, "the name of an existing namespace"))
-                : Errors.of(Reason.REASON_STARTING, "the node has not heard of any namespace yet");
+                : Errors.of(Reason.REASON_STARTING, "the node is starting and has not received the namespaces yet");
     }
 
     private static @Nullable Error wrongShape(SectionView section) {

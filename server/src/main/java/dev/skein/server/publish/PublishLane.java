@@ -269,7 +269,7 @@ final class PublishLane {
 
     private static Error lateError(PendingPublish each) {
         String text =
-                Checks.text("timeout_ms", each.publish.timeoutMillis(), "an answer of the shard's leader in time");
+                Checks.text("timeout_ms", each.publish.timeoutMillis(), "a response from the shard's leader in time");
         return Errors.of(each.mayTakeEffect() ? Reason.REASON_OUTCOME_UNKNOWN : Reason.REASON_DEADLINE, text);
     }
 

@@ -42,7 +42,7 @@ final class SparedShards {
             return Optional.empty();
         }
         int millis = (int) TimeUnit.NANOSECONDS.toMillis(nanos) + 1;
-        return Optional.of(new Refused(Errors.overloaded("shard " + shard + " has too much to do", millis)));
+        return Optional.of(new Refused(Errors.overloaded("shard " + shard + " is overloaded; retry later", millis)));
     }
 
     /** What a leader said. It is spared for half of the time that it asks for, so that it doesn't run out of work. */

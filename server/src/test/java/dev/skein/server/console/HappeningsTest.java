@@ -51,8 +51,8 @@ class HappeningsTest {
         look(status("alive", "us-a"));
         assertEquals(
                 List.of(
-                        "us-a (us) takes clients again",
-                        "us-a (us) drains",
+                        "us-a (us) accepts clients again",
+                        "us-a (us) is draining",
                         "us-a (us) is alive",
                         "us-a (us) is dead",
                         "us-a (us) is suspect"),
