@@ -48,7 +48,7 @@ skein_build() {
     # Jars of earlier versions would stay beside the new ones.
     rm -rf "$skein_modules/lib" "$skein_root/benchmarks/target/lib"
     # Maven resets colours that it never set.
-    mvn -B -q -DskipTests -Dspotless.check.skip -Dmaven.javadoc.skip -pl '!compatibility' package 2>&1 |
+    mvn -B -q -DskipTests -Dspotless.check.skip -Dmaven.javadoc.skip -pl '!compatibility' package < /dev/null 2>&1 |
       sed $'s/\e\\[0m//g' >&2 || exit 1
     touch "$skein_jar"
     skein_archive_classes
@@ -60,7 +60,7 @@ skein_build() {
 skein_archive_classes() {
   rm -f "$skein_classes"
   _JAVA_SR_SIGNUM=40 "$(skein_java)" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$skein_classes" \
-    -cp "$skein_jar:$skein_modules/lib/*" dev.skein.systemtests.launch.Rehearsal > "$skein_root/.skein/rehearsal.log" 2>&1 ||
+    -cp "$skein_jar:$skein_modules/lib/*" dev.skein.systemtests.launch.Rehearsal < /dev/null > "$skein_root/.skein/rehearsal.log" 2>&1 ||
     rm -f "$skein_classes"
 }
 

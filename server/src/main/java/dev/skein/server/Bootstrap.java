@@ -51,8 +51,6 @@ final class Bootstrap {
 
     void start() {
         house.execute(this::step);
-        house.scheduleWithFixedDelay(
-                new ReplicaGrowth(replication, control), 0, ReplicaGrowth.CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**

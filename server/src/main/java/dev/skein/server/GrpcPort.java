@@ -44,7 +44,11 @@ final class GrpcPort implements AutoCloseable {
 
     private static final Logger CONNECTION_LOG = Logger.getLogger("io.grpc.netty.NettyServerHandler");
 
+    private static final Logger TRANSPORT_LOG = Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
+
     static {
+        // It logs a stack trace at INFO for every client that speaks the wrong protocol, such as TLS to plaintext.
+        TRANSPORT_LOG.setLevel(Level.WARNING);
         // What a client does to its own stream, a frame over the limit or leaving before it has taken everything, is no
         // trouble of the node; each would leave a stack trace in the log.
         STREAM_LOG.setLevel(Level.OFF);

@@ -139,8 +139,10 @@ public final class SkeinServer implements AutoCloseable {
             StandardParts.start(node);
             Bootstrap bootstrap = new Bootstrap(config.cluster(), replication, control, house.timed());
             bootstrap.start();
+            house.every(ReplicaGrowth.CHECK_MILLIS, new ReplicaGrowth(replication, control));
             if (!bootstrap.await(NAMESPACES_PATIENCE)) {
-                log.warn("serving before all configured namespaces are known: no word from the control group yet");
+                log.warn("serving before all configured namespaces exist; check with skein status that the control"
+                        + " group has a leader");
             }
             List<ServerServiceDefinition> forClients = access.guarded(clientServices(admin));
             cleanup.add(GrpcPort.open("node.client", self.client(), forClients, loops, loops.io(), port -> {
@@ -276,6 +278,9 @@ public final class SkeinServer implements AutoCloseable {
     }
 
     private void awaitHandedOver() {
+        if (replication.control().getNodesCount() == 1) {
+            return;
+        }
         long giveUpAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MILLIS_MAX);
         try {
             while ((replication.leaderships() > 0 || hasSessionsToGo()) && System.nanoTime() - giveUpAt < 0) {

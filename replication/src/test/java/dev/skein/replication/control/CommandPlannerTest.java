@@ -40,7 +40,7 @@ final class CommandPlannerTest {
                 ControlCommand command = atLevelTwo(history.next());
                 if (refusal(planner, command).isEmpty()) {
                     other.apply(index, log.get(index - 1));
-                    computing.apply(index, command);
+                    computing.apply(index, SmallCluster.fit(command, computing.state(), REGIONS));
                     assertEquals(computing.state(), leader.state(), "seed " + seed);
                     assertEquals(leader.state(), other.state(), "seed " + seed);
                 }

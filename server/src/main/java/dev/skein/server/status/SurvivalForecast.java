@@ -103,7 +103,8 @@ public final class SurvivalForecast {
         if (!lostAlready.isEmpty()) {
             return new Verdict(false, "has no quorum now: " + describe(lostAlready, NOTHING, "has"));
         }
-        if (shards.stream().allMatch(shard -> shard.voters().size() == 1)) {
+        if (goal == SurvivalGoal.SURVIVAL_GOAL_ZONE
+                && shards.stream().allMatch(shard -> shard.voters().size() == 1)) {
             return new Verdict(
                     false,
                     "survives nothing: each shard has a single voter; add nodes in three zones of " + homeRegion);

@@ -78,9 +78,8 @@ class SurvivalForecastTest {
                 forecast(five(0, Set.of("ap-a")), five(1, Set.of("ap-a")), five(2, Set.of()), five(3, Set.of("ap-a")));
 
         assertEquals(3, of(forecast.regions(), "us").getShardsLost());
-        assertTrue(forecast.verdict(SurvivalGoal.SURVIVAL_GOAL_REGION, "us")
-                .text()
-                .endsWith("; 2 more affected"));
+        assertTrue(
+                forecast.verdict(SurvivalGoal.SURVIVAL_GOAL_REGION, "us").text().endsWith("; 2 more affected"));
     }
 
     @Test
