@@ -18,7 +18,7 @@ public record ClientTls(Optional<Path> trust, Optional<Path> certificate, Option
                 certificate.isPresent() == key.isPresent(),
                 "tls.key",
                 key.map(Path::toString).orElse("none"),
-                "a key with a certificate, none without");
+                "both a certificate and its key, or neither");
     }
 
     /** Believes the authorities that the Java platform believes. */

@@ -18,7 +18,7 @@ public record Credential(String scheme, String secret) {
                         && secret.chars().allMatch(c -> c > ' ' && c < 0x7f),
                 "credential",
                 secret.length() + " characters",
-                "1 to " + SECRET_CHARS_MAX + " of printable ASCII without blanks");
+                "1 to " + SECRET_CHARS_MAX + "  printable ASCII characters without spaces");
     }
 
     /** An API key as it was given out, {@code id.secret}. */

@@ -139,7 +139,7 @@ class LifecycleIT {
             case 2 -> node.goAway();
             case 3 -> client.reattach();
             case 4 -> node.kill();
-            default -> Thread.yield();
+            default -> {}
         }
     }
 

@@ -84,7 +84,7 @@ final class GossipCalls {
                     Errors.shortName(reason),
                     error.getText());
         } else {
-            log.debug("no gossip with {}: {}", exchange.address(), cause.getMessage());
+            log.debug("Gossip exchange with {} failed: {}", exchange.address(), cause.getMessage());
         }
         core.onFailure(exchange, reason, now);
         ended.run();

@@ -23,8 +23,8 @@ final class GossipService extends GossipGrpc.GossipImplBase {
     @Override
     public void exchange(ExchangeRequest request, StreamObserver<ExchangeResponse> caller) {
         if (!loop.offer(() -> answer(request, caller))) {
-            caller.onError(
-                    Errors.toStatus(Errors.of(Reason.REASON_OVERLOADED, "the router's inbox is full or closed")));
+            caller.onError(Errors.toStatus(
+                    Errors.of(Reason.REASON_OVERLOADED, "the router is overloaded or stopping; retry later")));
         }
     }
 

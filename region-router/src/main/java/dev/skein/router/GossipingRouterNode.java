@@ -112,7 +112,8 @@ final class GossipingRouterNode implements RouterNode {
     public AutoCloseable watch(ResolveRequest request, Consumer<RouteTable> onChange) {
         if (watchers.incrementAndGet() > RouteWatches.WATCHERS_MAX) {
             watchers.decrementAndGet();
-            throw new IllegalStateException("watchers: more than " + RouteWatches.WATCHERS_MAX + " follow already");
+            throw new IllegalStateException("route watchers: " + RouteWatches.WATCHERS_MAX
+                    + " are connected, which is the limit; try another node");
         }
         RouteWatches.Watch watch = RouteWatches.watch(request, clientOf(request), table -> {
             metrics.pushes.mark();
@@ -164,7 +165,7 @@ final class GossipingRouterNode implements RouterNode {
         });
         try {
             if (!goodbyes.await(GOODBYE.toMillis() * 2, TimeUnit.MILLISECONDS)) {
-                log.info("some peers did not hear the goodbye");
+                log.info("Some nodes did not confirm that this one is leaving; they will detect it by timeout");
             }
         } catch (InterruptedException hurry) {
             Thread.currentThread().interrupt();
@@ -177,7 +178,7 @@ final class GossipingRouterNode implements RouterNode {
         if (answer instanceof ExchangeAnswer.Refused refused) {
             metrics.refused.mark();
             log.debug(
-                    "refused gossip of {}: {}",
+                    "Rejected a gossip exchange from {}: {}",
                     request.getFrom(),
                     refused.error().getText());
         } else {

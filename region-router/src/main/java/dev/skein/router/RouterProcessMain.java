@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         name = "router",
         mixinStandardHelpOptions = true,
         version = "Skein router 0.1.0",
-        description = "Answers clients where to connect, without serving messages itself.",
+        description = "Tells clients which nodes to connect to. Stores and serves no messages.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:stopped", "1:failed", "2:bad usage", "3:the port is in use"})
 public final class RouterProcessMain implements Callable<Integer> {
@@ -29,7 +29,11 @@ public final class RouterProcessMain implements Callable<Integer> {
     private static final int BAD_USAGE = 2;
     private static final int PORT_IN_USE = 3;
 
-    @Option(names = "--listen", required = true, paramLabel = "HOST:PORT", description = "where to serve and gossip")
+    @Option(
+            names = "--listen",
+            required = true,
+            paramLabel = "HOST:PORT",
+            description = "Address for clients and gossip.")
     private String listen = "";
 
     @Option(
@@ -37,24 +41,22 @@ public final class RouterProcessMain implements Callable<Integer> {
             required = true,
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "peer addresses of some nodes of the cluster")
+            description = "Peer addresses of some nodes of the cluster.")
     private List<String> seeds = List.of();
 
-    @Option(names = "--region", required = true, description = "the region this router stands in")
+    @Option(names = "--region", required = true, description = "The region that this router runs in.")
     private String region = "";
 
-    @Option(names = "--name", required = true, description = "its name, unlike any node's")
+    @Option(names = "--name", required = true, description = "The router's name, which must differ from every node id.")
     private String name = "";
 
-    @Option(names = "--cluster-id", description = "refuse any other cluster (default: learnt from the seeds)")
+    @Option(names = "--cluster-id", description = "Join only the cluster with this id. Default: that of the seeds.")
     private String clusterId = "";
 
-    @Option(
-            names = "--plaintext",
-            description = "don't protect connections: needed for now, and good for loopback addresses only")
+    @Option(names = "--plaintext", description = "Run without TLS. Required, and allowed only on loopback addresses.")
     private boolean plaintext;
 
-    @Option(names = "--json", description = "print the ready line as JSON")
+    @Option(names = "--json", description = "Print the ready line as JSON.")
     private boolean json;
 
     private final PrintStream out;

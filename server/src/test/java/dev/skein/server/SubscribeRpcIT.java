@@ -27,6 +27,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -107,6 +109,17 @@ class SubscribeRpcIT {
         assertEquals(
                 Reason.REASON_FUTURE_POSITION,
                 end(subscribe(0, ROOT, "empty", Start.newBuilder().setSerial(9))));
+    }
+
+    @Test
+    void reflectionKnowsTheCallAndTheErrorDetails() throws Exception {
+        var call = ServerReflectionGrpc.newBlockingV2Stub(channel(0, ROOT)).serverReflectionInfo();
+        for (String symbol : List.of("skein.client.v1.Messaging.Subscribe", "google.rpc.ErrorInfo")) {
+            call.write(ServerReflectionRequest.newBuilder()
+                    .setFileContainingSymbol(symbol)
+                    .build());
+            assertTrue(call.read().hasFileDescriptorResponse(), symbol);
+        }
     }
 
     @Test

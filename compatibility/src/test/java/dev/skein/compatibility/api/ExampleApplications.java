@@ -1,15 +1,15 @@
 package dev.skein.compatibility.api;
 
-import java.io.Reader;
-import java.util.Properties;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -25,7 +25,8 @@ final class ExampleApplications {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path SOURCES = Path.of("applications").toAbsolutePath();
     private static final List<String> NAMES = List.of("spring-boot-3", "other-versions");
-    private static final String BUILD_CLASSPATH = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath";
+    private static final String BUILD_CLASSPATH =
+            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath";
 
     private final Path work;
 
@@ -42,9 +43,20 @@ final class ExampleApplications {
         Path repository = privateRepository(work.resolve("repository"));
         Files.copy(SOURCES.resolve("pom.xml"), work.resolve("pom.xml"));
         for (String name : NAMES) {
-            Files.copy(SOURCES.resolve(name + "/pom.xml"), Files.createDirectory(work.resolve(name)).resolve("pom.xml"));
+            Files.copy(
+                    SOURCES.resolve(name + "/pom.xml"),
+                    Files.createDirectory(work.resolve(name)).resolve("pom.xml"));
         }
-        run(work, List.of("mvn", "-B", "-q", "-Dmaven.repo.local=" + repository, "-Dskein.version=" + version(), "-Dmdep.outputFile=classpath", BUILD_CLASSPATH));
+        run(
+                work,
+                List.of(
+                        "mvn",
+                        "-B",
+                        "-q",
+                        "-Dmaven.repo.local=" + repository,
+                        "-Dskein.version=" + version(),
+                        "-Dmdep.outputFile=classpath",
+                        BUILD_CLASSPATH));
         ExampleApplications applications = new ExampleApplications(work);
         for (String name : NAMES) {
             applications.compile(name);
@@ -87,14 +99,25 @@ final class ExampleApplications {
     }
 
     private void compile(String name) throws IOException {
-        int status = ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-d", classes(name).toString(), "-cp", resolved(name),
-                SOURCES.resolve("Conversation.java").toString(), SOURCES.resolve(name + "/Application.java").toString());
+        int status = ToolProvider.getSystemJavaCompiler()
+                .run(
+                        null,
+                        null,
+                        null,
+                        "-proc:none",
+                        "-d",
+                        classes(name).toString(),
+                        "-cp",
+                        resolved(name),
+                        SOURCES.resolve("Conversation.java").toString(),
+                        SOURCES.resolve(name + "/Application.java").toString());
         assertEquals(0, status, "javac's exit status for " + name);
     }
 
     private static Path privateRepository(Path repository) throws IOException {
         // The test runner sets this property.
-        Path shared = Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
+        Path shared =
+                Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
         linkAllBut("dev", shared, repository);
         linkAllBut("skein", shared.resolve("dev"), repository.resolve("dev"));
         install(repository, "skein-parent", ".pom", ROOT.resolve("pom.xml"));

@@ -1,28 +1,25 @@
 package dev.skein.compatibility.api;
 
-import org.bouncycastle.asn1.sec.ECPrivateKey;
-import java.io.BufferedOutputStream;
-import java.io.File;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.Reader;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 import org.bouncycastle.util.io.pem.PemWriter;
@@ -70,33 +67,51 @@ class PackagedClientIT {
 
     @Test
     void worksInAFatJarThatLostItsServiceFiles() throws Exception {
-        String output = run(applications.classes("other-versions") + File.pathSeparator + fatJar(applications.libraries("other-versions")));
+        String output = run(applications.classes("other-versions")
+                + File.pathSeparator
+                + fatJar(applications.libraries("other-versions")));
         assertTrue(output.contains(CONVERSATION), output);
     }
 
     @Test
     void bringsNothingThatCouldCollide() throws IOException {
-        assertEquals(List.of(), entries(ExampleApplications.packaged("")).stream()
-                .filter(name -> !name.matches("dev/skein/client/.*|META-INF/(MANIFEST.MF|maven/.*|skein-client-.*|services/dev.skein.client.*)"))
-                .toList());
-        assertEquals(List.of(), applications.libraries("spring-boot-3").stream()
-                .map(jar -> jar.getFileName().toString())
-                .filter(name -> name.matches("(grpc|proto|guava|bcprov|skein-(?!client)).*"))
-                .toList());
+        assertEquals(
+                List.of(),
+                entries(ExampleApplications.packaged("")).stream()
+                        .filter(
+                                name -> !name.matches(
+                                        "dev/skein/client/.*|META-INF/(MANIFEST.MF|maven/.*|skein-client-.*|services/dev.skein.client.*)"))
+                        .toList());
+        assertEquals(
+                List.of(),
+                applications.libraries("spring-boot-3").stream()
+                        .map(jar -> jar.getFileName().toString())
+                        .filter(name -> name.matches("(grpc|proto|guava|bcprov|skein-(?!client)).*"))
+                        .toList());
     }
 
     @Test
     void comesWithSourcesAndJavadoc() throws IOException {
         assertTrue(entries(ExampleApplications.packaged("-sources")).contains("dev/skein/client/SkeinClient.java"));
         List<String> javadoc = entries(ExampleApplications.packaged("-javadoc"));
-        assertTrue(javadoc.containsAll(List.of("dev/skein/client/SkeinClient.html", "dev/skein/client/admin/Admin.html")));
+        assertTrue(
+                javadoc.containsAll(List.of("dev/skein/client/SkeinClient.html", "dev/skein/client/admin/Admin.html")));
         assertFalse(javadoc.stream().anyMatch(name -> name.contains("/internal/")));
     }
 
     private static String run(String classPath) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String endpoint = "-Dendpoint=" + cluster.servers().get(0).clientAddress();
-        return ExampleApplications.run(cluster.directory(), List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", endpoint, "-cp", classPath, "example.Application"));
+        return ExampleApplications.run(
+                cluster.directory(),
+                List.of(
+                        java,
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        endpoint,
+                        "-cp",
+                        classPath,
+                        "example.Application"));
     }
 
     /** The first file of each name wins, and {@code META-INF} is dropped: the worst that a fat jar can do. */
@@ -127,7 +142,10 @@ class PackagedClientIT {
 
     private static List<String> entries(Path jar) throws IOException {
         try (ZipFile zip = new ZipFile(jar.toFile())) {
-            return zip.stream().filter(entry -> !entry.isDirectory()).map(ZipEntry::getName).toList();
+            return zip.stream()
+                    .filter(entry -> !entry.isDirectory())
+                    .map(ZipEntry::getName)
+                    .toList();
         }
     }
 
@@ -137,7 +155,8 @@ class PackagedClientIT {
                 PemWriter out = new PemWriter(Files.newBufferedWriter(directory.resolve("traditional-key.pem")))) {
             PrivateKeyInfo pkcs8 = PrivateKeyInfo.getInstance(in.readPemObject().getContent());
             ECPrivateKey bare = ECPrivateKey.getInstance(pkcs8.parsePrivateKey());
-            ECPrivateKey withCurve = new ECPrivateKey(256, bare.getKey(), pkcs8.getPrivateKeyAlgorithm().getParameters());
+            ECPrivateKey withCurve = new ECPrivateKey(
+                    256, bare.getKey(), pkcs8.getPrivateKeyAlgorithm().getParameters());
             out.writeObject(new PemObject("EC PRIVATE KEY", withCurve.getEncoded()));
         }
     }

@@ -224,7 +224,7 @@ public final class GossipCore {
                 || !caller.getNode().equals(request.getFrom())) {
             refusedRecords++;
             String from = RecordChecks.isNode(request.getFrom()) ? request.getFrom() : "?";
-            return refused(Reason.REASON_INVALID_ARGUMENT, "self", from, "a sound record of the caller");
+            return refused(Reason.REASON_INVALID_ARGUMENT, "self", from, "a valid member record of the caller");
         }
         if (request.getKnownCount() > GossipConfig.MEMBERS_MAX
                 || request.getRecordsCount() > GossipConfig.MEMBERS_MAX) {

@@ -108,7 +108,7 @@ public final class RouteWatches {
         try {
             watch.onChange.accept(table);
         } catch (RuntimeException broken) {
-            log.warn("watcher {} failed and is dropped", watch.client, broken);
+            log.warn("Dropped the route watch of client {} after an error", watch.client, broken);
             watches.remove(watch);
         }
     }

@@ -76,7 +76,8 @@ public final class ChannelReads {
         Error carried = Errors.fromThrowable(cause);
         return carried != null
                 ? carried
-                : Errors.of(Reason.REASON_READ_NOT_CONFIRMED, "no replica answered: " + cause.getMessage());
+                : Errors.of(
+                        Reason.REASON_READ_NOT_CONFIRMED, "no replica of the shard responded:  " + cause.getMessage());
     }
 
     private <T> CompletableFuture<T> start(ShardId shard, Function<ChannelSource, CompletableFuture<T>> read) {

@@ -46,8 +46,8 @@ public final class ReaderPool implements AutoCloseable {
         try {
             return CompletableFuture.supplyAsync(read, executor);
         } catch (RejectedExecutionException full) {
-            return CompletableFuture.failedFuture(
-                    new ReplicationException(Errors.of(Reason.REASON_OVERLOADED, "too many reads wait for the disk")));
+            return CompletableFuture.failedFuture(new ReplicationException(
+                    Errors.of(Reason.REASON_OVERLOADED, "the node's disk read queue is full; retry after a pause")));
         }
     }
 

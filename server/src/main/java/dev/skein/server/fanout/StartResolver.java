@@ -94,7 +94,7 @@ final class StartResolver {
         if (decoded.isEmpty()) {
             return refuse(
                     Reason.REASON_INVALID_TOKEN,
-                    Checks.text("start.resume_token", token.size() + " bytes", "a token as it was given out"));
+                    Checks.text("start.resume_token", token.size() + " bytes", "an unmodified resume token"));
         }
         ResumeTokenContent content = decoded.get();
         if (!content.getClusterId().equals(clusterId)) {

@@ -40,7 +40,7 @@ final class MessagingCalls implements BindableService {
     public ServerServiceDefinition bindService() {
         ServiceDescriptor generated = MessagingGrpc.getServiceDescriptor();
         ServiceDescriptor descriptor = ServiceDescriptor.newBuilder(generated.getName())
-                .setSchemaDescriptor(generated.getSchemaDescriptor())
+                .setSchemaDescriptor(new MessagingSchema())
                 .addMethod(SESSION)
                 .addMethod(SUBSCRIBE)
                 .addMethod(MessagingGrpc.getPublishMethod())

@@ -60,7 +60,8 @@ final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
             if (shards.presence(name.namespace()).isEmpty()) {
                 throw refused(
                         Reason.REASON_PRESENCE_OFF,
-                        "namespace: " + name.namespace() + " (expected: one with presence switched on)");
+                        "namespace: " + name.namespace()
+                                + " (expected: one with presence enabled; see skein namespaces alter --presence)");
             }
             return new Place(shard, name.full());
         }

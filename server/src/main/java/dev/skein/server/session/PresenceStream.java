@@ -250,7 +250,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         if (unheard >= UNHEARD_MAX) {
             throw refused(
                     Reason.REASON_OVERLOADED,
-                    Checks.text("changes not heard of yet", unheard + 1, "at most " + UNHEARD_MAX));
+                    Checks.text("unconfirmed presence changes", unheard + 1, "at most " + UNHEARD_MAX));
         }
     }
 
@@ -292,7 +292,10 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         if (changesAhead > CHANGES_AHEAD_MAX) {
             fail(Errors.of(
                     Reason.REASON_SLOW_CONSUMER,
-                    Checks.text("changes of members not taken", changesAhead, "at most " + CHANGES_AHEAD_MAX)));
+                    Checks.text(
+                            "presence events that the client has not read",
+                            changesAhead,
+                            "at most " + CHANGES_AHEAD_MAX)));
             return;
         }
         MemberChanges.Builder changes = MemberChanges.newBuilder().setChannel(channel);

@@ -267,7 +267,7 @@ class BadClientSystemTest {
         assertFails(
                 closedBy("room", SubscribeOptions.resume(ResumeToken.of(damaged))),
                 Reason.INVALID_TOKEN,
-                "start.resume_token: " + foreign.length + " bytes (expected: a token as it was given out)");
+                "start.resume_token: " + foreign.length + " bytes (expected: an unmodified resume token)");
     }
 
     @Test

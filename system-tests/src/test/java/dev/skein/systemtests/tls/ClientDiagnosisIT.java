@@ -19,6 +19,7 @@ import dev.skein.systemtests.launch.Ports;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,7 +152,7 @@ class ClientDiagnosisIT {
     }
 
     private static NettyServerBuilder server() {
-        return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0));
+        return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
     private String start(NettyServerBuilder builder) throws IOException {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class Failures {
 
     /** The likely cause and next step when a node is reachable and still cannot answer. */
-    public static final String QUORUM_HINT =
-            "the cluster may have no quorum: check with `skein status` that a majority of its nodes are running and connected";
+    public static final String QUORUM_HINT = "the cluster may have no quorum: check with `skein status`"
+            + " that a majority of its nodes are running and connected";
 
     /** Reasons that a cluster without a quorum keeps giving. */
     private static final Set<Reason> NO_QUORUM = EnumSet.of(

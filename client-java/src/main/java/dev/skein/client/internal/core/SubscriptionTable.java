@@ -136,7 +136,7 @@ final class SubscriptionTable {
         }
         if (next == SubscriptionState.Next.RESTART) {
             LOG.warn(
-                    "Restarting the subscription to {} from {}: the server sent messages out of order (subscription id {})",
+                    "Restarting the subscription to {} from {}: messages came out of order (subscription id {})",
                     entry.state.channelName(),
                     entry.state.position(),
                     id);

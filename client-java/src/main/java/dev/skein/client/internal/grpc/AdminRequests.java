@@ -106,7 +106,7 @@ public final class AdminRequests implements Admin {
     public CompletableFuture<DrainProgress> drain(String node) {
         if (node.isEmpty() && endpoint.isEmpty()) {
             // The answering node sends this client away, so each further call would drain another one.
-            throw new IllegalArgumentException("node: '' (expected: a node's name; none only with adminAt)");
+            throw new IllegalArgumentException("node: '' (expected: a node id; empty is allowed only with adminAt)");
         }
         return drain(DrainRequest.newBuilder().setNode(node).build());
     }
