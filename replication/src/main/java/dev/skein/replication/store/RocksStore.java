@@ -2,7 +2,6 @@ package dev.skein.replication.store;
 
 import dev.skein.core.ShardId;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -104,11 +103,7 @@ public final class RocksStore implements AutoCloseable {
     }
 
     private static void loadLibrary() {
-        try {
-            NativeRocks.load();
-        } catch (IOException e) {
-            throw new UncheckedIOException("RocksDB's native library can't be loaded", e);
-        }
+        NativeRocks.load();
         RocksDB.loadLibrary();
     }
 
