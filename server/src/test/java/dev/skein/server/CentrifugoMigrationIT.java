@@ -43,12 +43,17 @@ class CentrifugoMigrationIT {
     static void start(@TempDir Path directory) throws Exception {
         jwks = new JwksServer(directory);
         jwks.serve(Tokens.jwks(List.of(PROVIDER.rsa.toPublicJWK())));
-        nodes = new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap")
+        nodes = new TestNodes(
+                        directory,
+                        "[{name: default, shards: 1}, {name: chat, shards: 1, presence: {enabled: true}}]",
+                        "us",
+                        "eu",
+                        "ap")
                 .withNodeOptions(
                         """
                           edge: {listen: "127.0.0.1:0"}
                           access:
-                            tokens: {secret: %s, profile: centrifugo, allow: ["subscribe,publish=default:room*"]}
+                            tokens: {secret: %s, profile: centrifugo, allow: ["subscribe,publish=default:room*", "subscribe,publish,history,presence=chat:*"]}
                             issuers:
                               - {jwksUrl: "%s", jwksTrust: "%s", issuer: idp, audience: app, allow: ["subscribe=*"]}
                             apiKeys: [{key: %s}]
@@ -95,6 +100,41 @@ class CentrifugoMigrationIT {
             assertTrue(subscribe(guest, "$club", token("{'sub':'','channel':'$club'}"))
                     .has("subscribe"));
             assertEquals(109, code(subscribe(user, "$old", token("{'sub':'7','channel':'$old','exp':1}"))));
+        }
+    }
+
+    @Test
+    void aPrivateChannelMayHaveItsDollarSignBeforeTheNamespace() {
+        String request = "{\"channel\":\"$chat:club\",\"data\":1,\"limit\":9}";
+        try (EdgeClient user = connected(token("{'sub':'7'}"));
+                EdgeClient guest = connected("")) {
+            assertEquals(103, code(subscribe(user, "$chat:club", "")));
+            for (String command : List.of("publish", "history", "presence")) {
+                assertEquals(103, code(user.ask(command, request)), command);
+                assertEquals(103, code(guest.ask(command, request)), command);
+            }
+            assertEquals(
+                    403,
+                    EdgeHttpCall.get(edge(), "/poll?channel=$chat:club&token=" + token("{'sub':'7'}"))
+                            .statusCode());
+
+            assertTrue(subscribe(user, "$chat:club", token("{'sub':'7','channel':'$chat:club'}"))
+                    .has("subscribe"));
+            EdgeHttpCall.post(edge(), "/api/publish", request, "X-API-Key", API_KEY);
+
+            assertEquals(
+                    "$chat:club",
+                    user.push(push -> push.has("pub")).path("channel").asText());
+            assertTrue(user.ask("publish", request).has("publish"));
+            assertEquals(
+                    2, user.ask("history", request).at("/history/publications").size());
+            eventually(
+                    "the user is present",
+                    () -> user.ask("presence", request).at("/presence/presence").size() == 1);
+            String stored = EdgeHttpCall.post(
+                            edge(), "/api/history", "{\"channel\":\"chat:$club\"}", "X-API-Key", API_KEY)
+                    .body();
+            assertEquals(2, EdgeHttpCall.parsed(stored).at("/result/offset").asInt(), stored);
         }
     }
 

@@ -202,9 +202,9 @@ public final class Caller {
         Integer mask = rights.get(written);
         if (mask == null) {
             try {
-                ChannelName channel = ChannelName.parse(written);
+                ChannelName channel = ChannelName.parse(clientPort ? written : PrivateChannels.normalize(written));
                 // Guests get into a private channel only by a subscription token, and only to receive.
-                boolean closed = grant.isAnonymous() && channel.name().startsWith("$");
+                boolean closed = grant.isAnonymous() && PrivateChannels.isPrivate(written);
                 mask = closed ? 0 : grant.capabilities().on(channel.full());
             } catch (IllegalArgumentException invalid) {
                 return Errors.of(Reason.REASON_INVALID_CHANNEL, String.valueOf(invalid.getMessage()));

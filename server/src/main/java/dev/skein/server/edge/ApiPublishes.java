@@ -17,6 +17,7 @@ import dev.skein.proto.edge.v1.ApiPublishResult;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.PrivateChannels;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.publish.PublishCheck;
 import dev.skein.server.publish.Publisher;
@@ -155,7 +156,7 @@ final class ApiPublishes {
                         body.addHeaders(Header.newBuilder().setKey(tag).setValue(ByteString.copyFromUtf8(value))));
         Section section = Section.newBuilder()
                 .addChannels(ChannelMessages.newBuilder()
-                        .setChannel(request.getChannel())
+                        .setChannel(PrivateChannels.normalize(request.getChannel()))
                         .addMessages(body))
                 .setEphemeral(request.getSkipHistory())
                 .build();

@@ -18,6 +18,7 @@ import dev.skein.proto.node.v1.RefreshOrder;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.proto.node.v1.SubscribeOrder;
 import dev.skein.proto.node.v1.UnsubscribeOrder;
+import dev.skein.server.access.PrivateChannels;
 import dev.skein.server.publish.PublishCheck;
 import java.util.Map;
 import java.util.TreeMap;
@@ -176,7 +177,7 @@ final class ApiSteering {
                     "channel: " + bytes + " bytes (expected: 1 to " + EdgeLimits.CHANNEL_BYTES_MAX + ")");
         }
         try {
-            ChannelName name = ChannelName.parse(channel);
+            ChannelName name = ChannelName.parse(PrivateChannels.normalize(channel));
             return parts.shards().shardOf(name).isPresent()
                     ? null
                     : ApiAnswer.refused(PublishCheck.unknownNamespace(parts.shards(), name.namespace()));

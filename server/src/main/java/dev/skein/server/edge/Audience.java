@@ -2,6 +2,7 @@ package dev.skein.server.edge;
 
 import dev.skein.core.ChannelName;
 import dev.skein.proto.node.v1.EdgeChannel;
+import dev.skein.server.access.PrivateChannels;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,6 +71,9 @@ final class Audience {
     private static boolean matches(String pattern, String written) {
         return Wildcards.fit(pattern, written)
                 || pattern.startsWith(ChannelName.DEFAULT_NAMESPACE + ":")
-                        && Wildcards.fit(pattern, ChannelName.parse(written).full());
+                        && Wildcards.fit(
+                                pattern,
+                                ChannelName.parse(PrivateChannels.normalize(written))
+                                        .full());
     }
 }

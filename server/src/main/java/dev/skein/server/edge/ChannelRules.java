@@ -11,6 +11,7 @@ import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.SubscribeRequest;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChannelClaims;
+import dev.skein.server.access.PrivateChannels;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.publish.JsonText;
 import java.util.List;
@@ -27,9 +28,6 @@ record ChannelRules(String channel, EdgeOptions options) {
 
     private static final char USERS_BEGIN = '#';
 
-    /** Begins the names of channels that need a token of their own. */
-    private static final String PRIVATE = "$";
-
     /**
      * What a subscription gets.
      *
@@ -44,7 +42,9 @@ record ChannelRules(String channel, EdgeOptions options) {
     static ChannelRules of(ShardMap shards, String channel) {
         try {
             return new ChannelRules(
-                    channel, shards.edge(ChannelName.parse(channel).namespace()));
+                    channel,
+                    shards.edge(ChannelName.parse(PrivateChannels.normalize(channel))
+                            .namespace()));
         } catch (IllegalArgumentException invalid) {
             return new ChannelRules(channel, EdgeOptions.getDefaultInstance());
         }
@@ -65,7 +65,7 @@ record ChannelRules(String channel, EdgeOptions options) {
     }
 
     private boolean isPrivate() {
-        return channel.startsWith(PRIVATE, channel.indexOf(':') + 1);
+        return PrivateChannels.isPrivate(channel);
     }
 
     /** @param user empty: nobody in particular */

@@ -16,6 +16,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChannelGrant;
+import dev.skein.server.access.PrivateChannels;
 import dev.skein.server.edge.ChannelRules.Granted;
 import dev.skein.server.fanout.Fanout;
 import dev.skein.server.fanout.Subscription;
@@ -105,7 +106,7 @@ final class EdgeSubscription {
 
     /** With its namespace. */
     private String fullName() {
-        return ChannelName.parse(channel()).full();
+        return ChannelName.parse(PrivateChannels.normalize(channel())).full();
     }
 
     /** Whether it has begun, and is of that channel. */
@@ -220,7 +221,7 @@ final class EdgeSubscription {
         number = session.channels().register(this);
         Subscribe subscribe = Subscribe.newBuilder()
                 .setSubscriptionId(number)
-                .setChannel(channel())
+                .setChannel(PrivateChannels.normalize(channel()))
                 .setStart(start)
                 // One message proves a position; what else was missed may be much, and waits until the answer is out.
                 .setDemand(recovering ? 1 : released ? Long.MAX_VALUE : 0)

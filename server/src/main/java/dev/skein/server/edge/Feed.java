@@ -10,6 +10,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.PrivateChannels;
 import dev.skein.server.fanout.Fanout;
 import dev.skein.server.fanout.Outlet;
 import dev.skein.server.fanout.Pump;
@@ -112,7 +113,7 @@ final class Feed implements Outlet, Live {
                 .open(
                         Subscribe.newBuilder()
                                 .setSubscriptionId(1)
-                                .setChannel(channel)
+                                .setChannel(PrivateChannels.normalize(channel))
                                 .setStart(start)
                                 .setDemand(Long.MAX_VALUE)
                                 .build(),

@@ -8,6 +8,7 @@ import dev.skein.proto.edge.v1.Publication;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
+import dev.skein.server.access.PrivateChannels;
 import dev.skein.server.fanout.ChannelReads;
 import dev.skein.server.publish.PublishCheck;
 import java.util.List;
@@ -38,7 +39,7 @@ final class Histories {
     CompletableFuture<Answer> read(HistoryRequest request) {
         ChannelName channel;
         try {
-            channel = ChannelName.parse(request.getChannel());
+            channel = ChannelName.parse(PrivateChannels.normalize(request.getChannel()));
         } catch (IllegalArgumentException invalid) {
             return refused(Refusal.BAD_REQUEST.error(String.valueOf(invalid.getMessage())));
         }

@@ -8,6 +8,7 @@ import dev.skein.proto.edge.v1.PresenceResult;
 import dev.skein.proto.edge.v1.PresenceStatsResult;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.replication.presence.MemberPage;
+import dev.skein.server.access.PrivateChannels;
 import dev.skein.server.fanout.ChannelReads;
 import dev.skein.server.publish.PublishCheck;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class MemberReads {
     @Nullable
     Place place(String channel) {
         try {
-            ChannelName name = ChannelName.parse(channel);
+            ChannelName name = ChannelName.parse(PrivateChannels.normalize(channel));
             return parts.shards()
                     .shardOf(name)
                     .map(shard -> new Place(shard, name.full(), parts.shards().presence(name.namespace())))
@@ -79,7 +80,7 @@ final class MemberReads {
 
     private Error noSuchChannel(String channel) {
         try {
-            ChannelName name = ChannelName.parse(channel);
+            ChannelName name = ChannelName.parse(PrivateChannels.normalize(channel));
             return Refusal.of(PublishCheck.unknownNamespace(parts.shards(), name.namespace()));
         } catch (IllegalArgumentException invalid) {
             return Refusal.BAD_REQUEST.error(String.valueOf(invalid.getMessage()));

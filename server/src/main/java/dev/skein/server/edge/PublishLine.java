@@ -11,6 +11,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.error.v1.RetryClass;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.PrivateChannels;
 import dev.skein.server.publish.Publisher;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
@@ -141,7 +142,7 @@ final class PublishLine {
     }
 
     private SectionView section(List<Waiting> together) {
-        ChannelMessages.Builder messages = ChannelMessages.newBuilder().setChannel(channel);
+        ChannelMessages.Builder messages = ChannelMessages.newBuilder().setChannel(PrivateChannels.normalize(channel));
         for (Waiting each : together) {
             messages.addMessages(Publications.body(each.request.getData(), session.info(channel), each.messageId));
         }

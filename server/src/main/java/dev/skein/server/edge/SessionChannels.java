@@ -5,6 +5,7 @@ import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.edge.v1.SubscribeRequest;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.TailMessage;
+import dev.skein.server.access.PrivateChannels;
 import dev.skein.server.fanout.Outlet;
 import dev.skein.server.fanout.Pump;
 import dev.skein.server.fanout.Subscription;
@@ -49,7 +50,7 @@ final class SessionChannels implements Outlet {
     boolean follows(String channel) {
         String full;
         try {
-            full = ChannelName.parse(channel).full();
+            full = ChannelName.parse(PrivateChannels.normalize(channel)).full();
         } catch (IllegalArgumentException malformed) {
             return false;
         }
