@@ -68,7 +68,10 @@ public final class PemFile {
     /** The certificates in file order, at least one. Also reads DER and PKCS #7. */
     public List<X509Certificate> certificates() throws CredentialsException {
         List<PemObject> blocks = blocks();
-        List<X509Certificate> certificates = decode("a malformed certificate", CERTIFICATES_EXPECTED, () -> {
+        String cause = blocks.isEmpty()
+                ? "a binary file that is not a DER certificate, such as PKCS #12"
+                : "a malformed certificate, or one whose EC key has explicit parameters or a compressed point";
+        List<X509Certificate> certificates = decode(cause, CERTIFICATES_EXPECTED, () -> {
             List<X509Certificate> found = new ArrayList<>();
             for (PemObject block : blocks) {
                 if (CERTIFICATES.contains(block.getType())) {

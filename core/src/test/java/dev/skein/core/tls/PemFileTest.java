@@ -178,7 +178,7 @@ class PemFileTest {
         }
 
         assertRefused("too large (expected: at most 1MiB)", () -> file(new byte[(1 << 20) + 1]));
-        assertRefused("a malformed certificate", () -> file(nested).certificates());
+        assertRefused("not a DER certificate", () -> file(nested).certificates());
         assertRefused("a malformed certificate", () -> file(pem("CERTIFICATE", nested))
                 .certificates());
         assertRefused("a malformed private key", () -> file(pem("PRIVATE KEY", nested))
