@@ -6,6 +6,7 @@ import dev.skein.client.admin.FsyncMode;
 import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.Presence;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.SurvivalGoal;
@@ -84,7 +85,8 @@ final class NamespacesCommand implements Runnable {
                 policy.dedup().orElse(Duration.ZERO),
                 policy.messageBytes().orElse(0),
                 policy.presence().orElse(Presence.off()),
-                edge.options());
+                edge.options(),
+                policy.payload);
         try (SkeinClient client = cluster.connect()) {
             print(cluster.output(), List.of(BlockingClient.await(client.admin().createNamespace(spec))));
         }
@@ -107,7 +109,8 @@ final class NamespacesCommand implements Runnable {
                 policy.dedup(),
                 policy.messageBytes(),
                 policy.presence(),
-                edge.options());
+                edge.options(),
+                policy.payload);
         try (SkeinClient client = cluster.connect()) {
             print(cluster.output(), List.of(BlockingClient.await(client.admin().alterNamespace(change))));
         }
@@ -154,32 +157,52 @@ final class NamespacesCommand implements Runnable {
     private static Map<String, Object> json(Namespace namespace) {
         NamespaceSpec spec = namespace.spec();
         return Json.of(
-                "name", spec.name(),
-                "shards", spec.shards(),
-                "survivalGoal", spec.survivalGoal().name(),
-                "homeRegion", spec.homeRegion(),
-                "voters", spec.voters(),
-                "fsync", spec.fsync().name(),
-                "retentionAgeMs", spec.retention().age().toMillis(),
-                "retentionBytesPerChannel", spec.retention().bytesPerChannel(),
-                "retentionMessagesPerChannel", spec.retention().messagesPerChannel(),
+                "name",
+                spec.name(),
+                "shards",
+                spec.shards(),
+                "survivalGoal",
+                spec.survivalGoal().name(),
+                "homeRegion",
+                spec.homeRegion(),
+                "voters",
+                spec.voters(),
+                "fsync",
+                spec.fsync().name(),
+                "retentionAgeMs",
+                spec.retention().age().toMillis(),
+                "retentionBytesPerChannel",
+                spec.retention().bytesPerChannel(),
+                "retentionMessagesPerChannel",
+                spec.retention().messagesPerChannel(),
                 "retentionForgetChannelsAfterMs",
-                        spec.retention().forgetChannelsAfter().toMillis(),
-                "dedupWindowMs", spec.dedupWindow().toMillis(),
-                "messageBytesMax", spec.messageBytesMax(),
-                "presence", spec.presence().enabled(),
-                "presenceLeaseMs", spec.presence().lease().toMillis(),
-                "membersMax", spec.presence().membersMax(),
-                "joinLeave", spec.presence().joinLeave(),
-                "forceJoinLeave", spec.presence().forceJoinLeave(),
-                "edge", EdgePolicy.json(spec.edge()),
-                "version", namespace.version(),
-                "epoch", namespace.epoch(),
+                spec.retention().forgetChannelsAfter().toMillis(),
+                "dedupWindowMs",
+                spec.dedupWindow().toMillis(),
+                "messageBytesMax",
+                spec.messageBytesMax(),
+                "presence",
+                spec.presence().enabled(),
+                "presenceLeaseMs",
+                spec.presence().lease().toMillis(),
+                "membersMax",
+                spec.presence().membersMax(),
+                "joinLeave",
+                spec.presence().joinLeave(),
+                "forceJoinLeave",
+                spec.presence().forceJoinLeave(),
+                "edge",
+                EdgePolicy.json(spec.edge()),
+                "payload",
+                (spec.payload() == PayloadFormat.DEFAULT ? PayloadFormat.ANY : spec.payload()).name(),
+                "version",
+                namespace.version(),
+                "epoch",
+                namespace.epoch(),
                 "placements",
-                        namespace.placements().stream()
-                                .map(at ->
-                                        Json.of("shard", at.shard(), "voters", at.voters(), "learners", at.learners()))
-                                .toList());
+                namespace.placements().stream()
+                        .map(at -> Json.of("shard", at.shard(), "voters", at.voters(), "learners", at.learners()))
+                        .toList());
     }
 
     /** Options that both create and alter take. */
@@ -193,6 +216,13 @@ final class NamespacesCommand implements Runnable {
 
         @Option(names = "--fsync", paramLabel = "MODE", description = "ALWAYS or INTERVAL.")
         private @Nullable FsyncMode fsync;
+
+        @Option(
+                names = "--payload",
+                paramLabel = "FORMAT",
+                defaultValue = "DEFAULT",
+                description = "What every publisher must send: ANY, JSON or JSON_OBJECT. Use JSON for browsers.")
+        private PayloadFormat payload = PayloadFormat.DEFAULT;
 
         @Option(
                 names = "--retention-age",

@@ -12,8 +12,11 @@ public final class FeatureLevel {
     /** Snapshots without the message index, log compaction, retention driven by the leader, bounded tables. */
     public static final int BOUNDED_STATE = 2;
 
+    /** The namespace option {@code payload}. Every node must enforce it, because each checks its own publishers. */
+    public static final int PAYLOAD_FORMAT = 3;
+
     /** The highest level that this build supports. */
-    public static final int SUPPORTED = BOUNDED_STATE;
+    public static final int SUPPORTED = PAYLOAD_FORMAT;
 
     private FeatureLevel() {}
 

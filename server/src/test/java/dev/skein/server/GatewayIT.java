@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.DrainRequest;
+import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.server.access.Tokens;
 import dev.skein.server.config.Address;
 import io.grpc.ManagedChannel;
@@ -57,7 +59,12 @@ class GatewayIT {
     static void start() throws IOException {
         Path root = Files.writeString(directory.resolve("root"), ROOT);
         Path jwks = Files.writeString(directory.resolve("jwks"), ISSUER.jwks());
-        nodes = new TestNodes(directory, "[{name: default, shards: 1}, {name: web, shards: 1}]", "us", "eu", "ap")
+        nodes = new TestNodes(
+                        directory,
+                        "[{name: default, shards: 1}, {name: web, shards: 1, payload: JSON}]",
+                        "us",
+                        "eu",
+                        "ap")
                 .withNodeOptions("  metrics: \"127.0.0.1:0\"\n  access:\n    rootKey: " + root + "\n    tokens: {jwks: "
                         + jwks + ", audience: " + Tokens.AUDIENCE + "}\n  edge: {listen: \"127.0.0.1:0\", origins: [\""
                         + PAGE + "\"]}\n")
@@ -258,6 +265,44 @@ class GatewayIT {
         assertEquals(
                 0,
                 api("history", "{\"channel\":\"never\"}").at("/result/offset").asInt(-1));
+    }
+
+    @Test
+    void aJsonNamespaceRefusesOtherPayloadsFromEveryPublisher() {
+        JsonNode refused = publish("web:strict", "hello".getBytes(UTF_8)).path("error");
+        assertEquals(107, refused.path("code").asInt());
+        assertTrue(refused.path("message").asText().endsWith("(expected: JSON, which namespace web requires)"));
+        assertEquals(
+                107,
+                api("publish", "{\"channel\":\"web:strict\",\"b64data\":\"/w==\",\"skip_history\":true}")
+                        .at("/error/code")
+                        .asInt());
+        assertTrue(publish("web:strict", "7".getBytes(UTF_8)).has("result"));
+
+        setPayload(PayloadFormat.PAYLOAD_FORMAT_JSON_OBJECT);
+        try (EdgeClient client = connected()) {
+            assertEquals(
+                    107,
+                    client.ask("publish", "{\"channel\":\"web:strict\",\"data\":7}")
+                            .at("/error/code")
+                            .asInt());
+            assertTrue(client.ask("publish", "{\"channel\":\"web:strict\",\"data\":{}}")
+                    .has("publish"));
+        }
+        setPayload(PayloadFormat.PAYLOAD_FORMAT_ANY);
+        assertEquals(
+                3,
+                publish("web:strict", "hello".getBytes(UTF_8))
+                        .at("/result/offset")
+                        .asInt());
+    }
+
+    private static void setPayload(PayloadFormat format) {
+        AdminGrpc.newBlockingStub(grpc)
+                .alterNamespace(AlterNamespaceRequest.newBuilder()
+                        .setName("web")
+                        .setPayload(format)
+                        .build());
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
+import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Retention;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -50,6 +51,10 @@ class RetentionIT {
         }
         StatusRuntimeException refused = assertThrows(StatusRuntimeException.class, () -> alter(forgetting));
         assertTrue(refused.getMessage().contains("2 for forgetting idle channels"), refused::getMessage);
+        refused = assertThrows(
+                StatusRuntimeException.class,
+                () -> alter(AlterNamespaceRequest.newBuilder().setPayload(PayloadFormat.PAYLOAD_FORMAT_JSON)));
+        assertTrue(refused.getMessage().contains("3 for the namespace option payload"), refused::getMessage);
         stop();
 
         nodes = recipe.withNodeOptions(EDGE).startAll();
@@ -84,6 +89,10 @@ class RetentionIT {
     }
 
     private void alter(Retention.Builder retention) {
+        alter(AlterNamespaceRequest.newBuilder().setRetention(retention));
+    }
+
+    private void alter(AlterNamespaceRequest.Builder change) {
         ManagedChannel channel = NettyChannelBuilder.forTarget(nodes.get(0).clientAddress())
                 .usePlaintext()
                 .build();
@@ -91,10 +100,7 @@ class RetentionIT {
             var unused = AdminGrpc.newBlockingStub(channel)
                     .withWaitForReady()
                     .withDeadlineAfter(30, TimeUnit.SECONDS)
-                    .alterNamespace(AlterNamespaceRequest.newBuilder()
-                            .setName("default")
-                            .setRetention(retention)
-                            .build());
+                    .alterNamespace(change.setName("default").build());
         } finally {
             channel.shutdownNow();
         }

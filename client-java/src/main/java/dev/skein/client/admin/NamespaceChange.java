@@ -16,6 +16,7 @@ import java.util.OptionalLong;
  * @param messageBytesMax new largest message
  * @param presence new presence, as a whole
  * @param edge what changes of what clients of the edge may do
+ * @param payload new payload format for later publishes
  */
 public record NamespaceChange(
         String name,
@@ -26,7 +27,32 @@ public record NamespaceChange(
         Optional<Duration> dedupWindow,
         OptionalLong messageBytesMax,
         Optional<Presence> presence,
-        EdgeOptions edge) {
+        EdgeOptions edge,
+        PayloadFormat payload) {
+
+    /** With the payload format {@link PayloadFormat#DEFAULT}. */
+    public NamespaceChange(
+            String name,
+            Optional<SurvivalGoal> survivalGoal,
+            Optional<String> homeRegion,
+            Optional<FsyncMode> fsync,
+            Optional<Retention> retention,
+            Optional<Duration> dedupWindow,
+            OptionalLong messageBytesMax,
+            Optional<Presence> presence,
+            EdgeOptions edge) {
+        this(
+                name,
+                survivalGoal,
+                homeRegion,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                PayloadFormat.DEFAULT);
+    }
 
     /** No change yet. */
     public static NamespaceChange of(String name) {
@@ -53,13 +79,23 @@ public record NamespaceChange(
                 dedupWindow,
                 messageBytesMax,
                 presence,
-                edge);
+                edge,
+                payload);
     }
 
     /** To this goal. */
     public NamespaceChange withSurvivalGoal(SurvivalGoal goal) {
         return new NamespaceChange(
-                name, Optional.of(goal), homeRegion, fsync, retention, dedupWindow, messageBytesMax, presence, edge);
+                name,
+                Optional.of(goal),
+                homeRegion,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload);
     }
 
     /** To this retention. */
@@ -73,7 +109,8 @@ public record NamespaceChange(
                 dedupWindow,
                 messageBytesMax,
                 presence,
-                edge);
+                edge,
+                payload);
     }
 
     /** To this presence. */
@@ -87,12 +124,37 @@ public record NamespaceChange(
                 dedupWindow,
                 messageBytesMax,
                 Optional.of(presence),
-                edge);
+                edge,
+                payload);
     }
 
     /** With this changed of what clients of the edge may do. */
     public NamespaceChange withEdge(EdgeOptions edge) {
         return new NamespaceChange(
-                name, survivalGoal, homeRegion, fsync, retention, dedupWindow, messageBytesMax, presence, edge);
+                name,
+                survivalGoal,
+                homeRegion,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload);
+    }
+
+    /** With this payload format for every publisher. */
+    public NamespaceChange withPayload(PayloadFormat payload) {
+        return new NamespaceChange(
+                name,
+                survivalGoal,
+                homeRegion,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload);
     }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
  * @param messageBytesMax largest message; 0: 262,144
  * @param presence who is in its channels
  * @param edge what clients of the edge may do
+ * @param payload what every publisher must send
  */
 public record NamespaceSpec(
         String name,
@@ -28,7 +29,36 @@ public record NamespaceSpec(
         Duration dedupWindow,
         long messageBytesMax,
         Presence presence,
-        EdgeOptions edge) {
+        EdgeOptions edge,
+        PayloadFormat payload) {
+
+    /** With the payload format {@link PayloadFormat#DEFAULT}. */
+    public NamespaceSpec(
+            String name,
+            int shards,
+            SurvivalGoal survivalGoal,
+            String homeRegion,
+            int voters,
+            FsyncMode fsync,
+            Retention retention,
+            Duration dedupWindow,
+            long messageBytesMax,
+            Presence presence,
+            EdgeOptions edge) {
+        this(
+                name,
+                shards,
+                survivalGoal,
+                homeRegion,
+                voters,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                PayloadFormat.DEFAULT);
+    }
 
     /** A namespace with the cluster's defaults. */
     public static NamespaceSpec named(String name) {
@@ -59,13 +89,25 @@ public record NamespaceSpec(
                 dedupWindow,
                 messageBytesMax,
                 presence,
-                edge);
+                edge,
+                payload);
     }
 
     /** With this goal. */
     public NamespaceSpec withSurvivalGoal(SurvivalGoal goal) {
         return new NamespaceSpec(
-                name, shards, goal, homeRegion, voters, fsync, retention, dedupWindow, messageBytesMax, presence, edge);
+                name,
+                shards,
+                goal,
+                homeRegion,
+                voters,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload);
     }
 
     /** With this home region. */
@@ -81,7 +123,8 @@ public record NamespaceSpec(
                 dedupWindow,
                 messageBytesMax,
                 presence,
-                edge);
+                edge,
+                payload);
     }
 
     /** With this retention. */
@@ -97,7 +140,8 @@ public record NamespaceSpec(
                 dedupWindow,
                 messageBytesMax,
                 presence,
-                edge);
+                edge,
+                payload);
     }
 
     /** With this presence. */
@@ -113,7 +157,8 @@ public record NamespaceSpec(
                 dedupWindow,
                 messageBytesMax,
                 presence,
-                edge);
+                edge,
+                payload);
     }
 
     /** With these options for clients of the edge. */
@@ -129,6 +174,24 @@ public record NamespaceSpec(
                 dedupWindow,
                 messageBytesMax,
                 presence,
-                edge);
+                edge,
+                payload);
+    }
+
+    /** With this payload format for every publisher. */
+    public NamespaceSpec withPayload(PayloadFormat payload) {
+        return new NamespaceSpec(
+                name,
+                shards,
+                survivalGoal,
+                homeRegion,
+                voters,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload);
     }
 }

@@ -264,7 +264,7 @@ public final class ControlMachine {
         for (int i = 0; i < next.getNamespacesCount(); i++) {
             Namespace present = next.getNamespaces(i);
             if (present.getSpec().getName().equals(change.getName())) {
-                NamespaceSpec spec = NamespaceRules.alter(present.getSpec(), change);
+                NamespaceSpec spec = NamespaceRules.alter(present.getSpec(), change, FeatureGate.level(next));
                 checkSpec(spec);
                 Namespace.Builder altered = present.toBuilder().setSpec(spec).setVersion(present.getVersion() + 1);
                 if (change.hasSurvivalGoal() || change.hasHomeRegion()) {

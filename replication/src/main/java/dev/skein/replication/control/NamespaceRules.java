@@ -1,10 +1,12 @@
 package dev.skein.replication.control;
 
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.FsyncMode;
 import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import java.util.List;
@@ -45,7 +47,7 @@ final class NamespaceRules {
     }
 
     /** The policy after a change. Values that this version doesn't know stay what they are, for {@link #problem} to name them. */
-    static NamespaceSpec alter(NamespaceSpec present, AlterNamespaceRequest change) {
+    static NamespaceSpec alter(NamespaceSpec present, AlterNamespaceRequest change, int level) {
         NamespaceSpec.Builder spec = present.toBuilder();
         if (change.hasSurvivalGoal()) {
             spec.setSurvivalGoalValue(change.getSurvivalGoalValue());
@@ -70,6 +72,10 @@ final class NamespaceRules {
         }
         if (change.hasEdge()) {
             spec.getEdgeBuilder().mergeFrom(change.getEdge());
+        }
+        // A node of an earlier release forwards this field without knowing it, and ignores it when it applies.
+        if (level >= FeatureLevel.PAYLOAD_FORMAT && change.getPayload() != PayloadFormat.PAYLOAD_FORMAT_UNSPECIFIED) {
+            spec.setPayloadValue(change.getPayloadValue());
         }
         return spec.build();
     }

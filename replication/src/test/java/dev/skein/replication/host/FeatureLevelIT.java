@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class FeatureLevelIT {
 
     private static final ShardId SHARD = new ShardId("chat", 0);
+    private static final int NEWEST = FeatureLevel.SUPPORTED;
     private static final List<String> NODES = List.of("us-a", "eu-a", "ap-a");
     private static final ByteString PRODUCER = ByteString.copyFromUtf8("0123456789abcdef");
 
@@ -48,7 +49,7 @@ final class FeatureLevelIT {
     @Test
     void aStaleReportNeitherRaisesTheLevelNorMarksADirectory() throws Exception {
         try (TestCluster cluster = cluster().featureLevelMax("eu-a", 1).startAll()) {
-            eventually("ap-a reports 2", () -> reported(cluster, "ap-a") == 2);
+            eventually("ap-a reports its level", () -> reported(cluster, "ap-a") == NEWEST);
             cluster.stop("ap-a");
             cluster.stop("eu-a");
             cluster.featureLevelMax("eu-a", 2).start("eu-a");
@@ -66,6 +67,14 @@ final class FeatureLevelIT {
             cluster.featureLevelMax("ap-a", 2).start("ap-a");
             eventually("level 2", () -> FeatureGate.level(state(cluster)) == 2);
             NODES.forEach(node -> assertEquals("skein-storage 2", mark(cluster, node)));
+
+            for (String node : List.of("eu-a", "ap-a")) {
+                assertEquals(2, FeatureGate.level(state(cluster)));
+                cluster.stop(node);
+                cluster.featureLevelMax(node, NEWEST).start(node);
+            }
+            eventually("the newest level", () -> FeatureGate.level(state(cluster)) == NEWEST);
+            NODES.forEach(node -> assertEquals("skein-storage " + NEWEST, mark(cluster, node)));
         }
     }
 
@@ -73,7 +82,7 @@ final class FeatureLevelIT {
     void aNewStorageJoinsOnlyAtTheClustersLevel() throws Exception {
         try (TestCluster cluster = cluster().startAll()) {
             createShard(cluster);
-            eventually("level 2", () -> FeatureGate.level(state(cluster)) == 2);
+            eventually("the newest level", () -> FeatureGate.level(state(cluster)) == NEWEST);
             assertEquals(0, cluster.join("us-a", "new").getState().getNamespacesCount());
             cluster.stop("ap-a");
             cluster.wipe("ap-a");
@@ -82,15 +91,16 @@ final class FeatureLevelIT {
             String refusal = assertThrows(ReplicationException.class, () -> cluster.start("ap-a"))
                     .error()
                     .getText();
-            assertTrue(refusal.startsWith("feature level of node ap-a: 1 (expected: 2 or higher"), refusal);
+            assertTrue(
+                    refusal.startsWith("feature level of node ap-a: 1 (expected: " + NEWEST + " or higher"), refusal);
             cluster.stop("ap-a");
 
             eventually(
                     "the old link is down",
                     () -> cluster.join("us-a", "ap-a").getLiveStorageId().isEmpty()
                             && cluster.join("eu-a", "ap-a").getLiveStorageId().isEmpty());
-            cluster.featureLevelMax("ap-a", 2).start("ap-a");
-            assertEquals("skein-storage 2", mark(cluster, "ap-a"));
+            cluster.featureLevelMax("ap-a", NEWEST).start("ap-a");
+            assertEquals("skein-storage " + NEWEST, mark(cluster, "ap-a"));
         }
     }
 
@@ -113,8 +123,8 @@ final class FeatureLevelIT {
     private void assertStops(String group, byte[] entry, String expected) throws IOException {
         try (TestCluster cluster = cluster().startAll()) {
             createShard(cluster);
-            eventually("all nodes have applied level 2", () -> NODES.stream()
-                    .allMatch(node -> FeatureGate.level(cluster.node(node).control()) == 2));
+            eventually("all nodes have applied the newest level", () -> NODES.stream()
+                    .allMatch(node -> FeatureGate.level(cluster.node(node).control()) == NEWEST));
             cluster.awaitEqualReplicas(SHARD);
             NODES.forEach(cluster::stop);
             NODES.forEach(node -> append(cluster.directoryOf(node), node, group, entry));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.FileTree;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
@@ -67,7 +68,9 @@ class HistoryIT {
                 .setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_REGION)
                 .setHomeRegion("us")
                 .build());
-        eventually("feature level 2", () -> cluster.node("us-a").control().getFeatureLevel() == 2);
+        eventually(
+                "the newest feature level",
+                () -> cluster.node("us-a").control().getFeatureLevel() == FeatureLevel.SUPPORTED);
     }
 
     /** Entries that make much index: every message goes to another channel with a long name. */

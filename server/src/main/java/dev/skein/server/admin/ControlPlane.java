@@ -3,6 +3,7 @@ package dev.skein.server.admin;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -95,6 +96,12 @@ public final class ControlPlane {
                 : command.getAlterNamespace().getRetention();
         if (retention.getForgetChannelsAfterMs() != 0) {
             FeatureGate.require(replication.control(), FeatureLevel.BOUNDED_STATE, "forgetting idle channels");
+        }
+        PayloadFormat payload = command.hasCreateNamespace()
+                ? command.getCreateNamespace().getPayload()
+                : command.getAlterNamespace().getPayload();
+        if (payload != PayloadFormat.PAYLOAD_FORMAT_UNSPECIFIED && payload != PayloadFormat.PAYLOAD_FORMAT_ANY) {
+            FeatureGate.require(replication.control(), FeatureLevel.PAYLOAD_FORMAT, "the namespace option payload");
         }
     }
 

@@ -6,6 +6,7 @@ import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.FsyncMode;
 import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.replication.control.EdgeRules;
@@ -40,6 +41,7 @@ final class NamespaceChecks {
                 "1 to " + Limits.SHARDS_MAX + ", or 0 for " + Limits.SHARDS_DEFAULT);
         known("survival_goal", spec.getSurvivalGoal() != SurvivalGoal.UNRECOGNIZED, spec.getSurvivalGoalValue());
         known("fsync", spec.getFsync() != FsyncMode.UNRECOGNIZED, spec.getFsyncValue());
+        known("payload", spec.getPayload() != PayloadFormat.UNRECOGNIZED, spec.getPayloadValue());
         voters(spec);
         homeRegion(spec.getHomeRegion(), regions);
         dedupWindow(spec.getDedupWindowMs());
@@ -60,6 +62,7 @@ final class NamespaceChecks {
         ChannelName.checkNamespace(request.getName());
         known("survival_goal", request.getSurvivalGoal() != SurvivalGoal.UNRECOGNIZED, request.getSurvivalGoalValue());
         known("fsync", request.getFsync() != FsyncMode.UNRECOGNIZED, request.getFsyncValue());
+        known("payload", request.getPayload() != PayloadFormat.UNRECOGNIZED, request.getPayloadValue());
         homeRegion(request.getHomeRegion(), regions);
         dedupWindow(request.getDedupWindowMs());
         messageBytes(request.getMessageBytesMax());

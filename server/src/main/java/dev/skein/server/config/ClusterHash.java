@@ -87,6 +87,9 @@ final class ClusterHash {
         if (!namespace.forgetChannelsAfter().isZero()) {
             line(out, "forgetChannelsAfter", namespace.forgetChannelsAfter().toMillis());
         }
+        if (namespace.payload() != NamespaceConfig.Payload.ANY) {
+            line(out, "payload", namespace.payload());
+        }
         PresenceConfig presence = namespace.presence();
         if (!presence.equals(PresenceConfig.OFF)) {
             line(

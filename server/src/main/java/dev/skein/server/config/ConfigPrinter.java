@@ -129,6 +129,11 @@ public final class ConfigPrinter {
                 "messageSizeMax",
                 Sizes.format(namespace.messageSizeMax()),
                 "Largest message. Higher: others wait longer behind it.");
+        option(
+                in,
+                "payload",
+                word(namespace.payload()),
+                "any, json or json_object: what every publisher must send. Choose json where browsers subscribe.");
         presence(in, namespace.presence());
         comment(in, "What gateway clients may do, if their credentials also allow it.");
         line(in, "edge:");
@@ -173,9 +178,11 @@ public final class ConfigPrinter {
                 file(node.dataDirectory()),
                 "Everything it stores. Belongs to this node of this cluster only.");
         if (node.metrics().isPresent()) {
-            option("  ", "metrics", quote(node.metrics().get()), "Where /metrics and /health are served.");
+            option("  ", "metrics", quote(node.metrics().get()), "Where /metrics, /health and /ready are served.");
         } else {
-            comment("  ", "metrics: \"127.0.0.1:7301\"   Where /metrics and /health are served; unset: nowhere.");
+            comment(
+                    "  ",
+                    "metrics: \"127.0.0.1:7301\"   Where /metrics, /health and /ready are served; unset: nowhere.");
         }
         option(
                 "  ",

@@ -5,6 +5,7 @@ import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.FsyncMode;
 import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.server.publish.PublishCheck;
@@ -29,6 +30,7 @@ import java.util.regex.Pattern;
  * @param messageSizeMax bytes of the largest message
  * @param presence whether its channels know who is in them
  * @param edge what clients of the edge may do
+ * @param payload what every publisher must send
  */
 public record NamespaceConfig(
         String name,
@@ -44,7 +46,15 @@ public record NamespaceConfig(
         Duration dedupWindow,
         long messageSizeMax,
         PresenceConfig presence,
-        EdgeOptions edge) {
+        EdgeOptions edge,
+        Payload payload) {
+
+    /** What every publisher must send. */
+    public enum Payload {
+        ANY,
+        JSON,
+        JSON_OBJECT
+    }
 
     /** What a namespace's messages must outlive. */
     public enum Goal {
@@ -87,7 +97,8 @@ public record NamespaceConfig(
                 section.duration("dedupWindow", ClusterDefaults.DEDUP_WINDOW, DEDUP_WINDOW_MIN, Duration.ofDays(7)),
                 section.size("messageSizeMax", ClusterDefaults.MESSAGE_BYTES, 1, Limits.MESSAGE_BYTES_CEILING),
                 section.optionalSection("presence").map(PresenceConfig::read).orElse(PresenceConfig.OFF),
-                section.optionalSection("edge").map(EdgeRuleWords::read).orElse(EdgeOptions.getDefaultInstance()));
+                section.optionalSection("edge").map(EdgeRuleWords::read).orElse(EdgeOptions.getDefaultInstance()),
+                section.word("payload", Payload.class, Payload.ANY));
         if (kept) {
             retention.refuseUnknownKeys();
         }
@@ -115,6 +126,9 @@ public record NamespaceConfig(
                 .setDedupWindowMs(dedupWindow.toMillis())
                 .setMessageBytesMax(messageSizeMax)
                 .setEdge(edge);
+        if (payload != Payload.ANY) {
+            spec.setPayload(PayloadFormat.valueOf("PAYLOAD_FORMAT_" + payload));
+        }
         return presence.equals(PresenceConfig.OFF)
                 ? spec.build()
                 : spec.setPresence(presence.toProto()).build();
@@ -136,7 +150,8 @@ public record NamespaceConfig(
                 ClusterDefaults.DEDUP_WINDOW,
                 ClusterDefaults.MESSAGE_BYTES,
                 PresenceConfig.OFF,
-                EdgeOptions.getDefaultInstance());
+                EdgeOptions.getDefaultInstance(),
+                Payload.ANY);
     }
 
     private static String homeRegion(Section section, List<String> regions) {

@@ -1,6 +1,7 @@
 package dev.skein.server.locate;
 
 import dev.skein.core.NodeId;
+import dev.skein.proto.admin.v1.PayloadFormat;
 import java.util.List;
 
 /**
@@ -10,10 +11,16 @@ import java.util.List;
  * @param shards number of shards
  * @param homeRegion where its leaders should be
  * @param messageBytesMax largest message
+ * @param payload what publishers must send
  * @param placements by shard number; shorter than {@code shards} while placements are missing
  */
 public record NamespaceFacts(
-        String name, int shards, String homeRegion, long messageBytesMax, List<Placement> placements) {
+        String name,
+        int shards,
+        String homeRegion,
+        long messageBytesMax,
+        PayloadFormat payload,
+        List<Placement> placements) {
 
     public NamespaceFacts {
         placements = List.copyOf(placements);

@@ -122,7 +122,12 @@ public final class ShardMap {
         int shards = spec.getShards() == 0 ? Limits.SHARDS_DEFAULT : spec.getShards();
         long bytesMax = spec.getMessageBytesMax() == 0 ? Limits.MESSAGE_BYTES_DEFAULT : spec.getMessageBytesMax();
         return new NamespaceFacts(
-                spec.getName(), shards, spec.getHomeRegion(), bytesMax, placements(namespace, shards));
+                spec.getName(),
+                shards,
+                spec.getHomeRegion(),
+                bytesMax,
+                spec.getPayload(),
+                placements(namespace, shards));
     }
 
     private static List<Placement> placements(Namespace namespace, int shards) {

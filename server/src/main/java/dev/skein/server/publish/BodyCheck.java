@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import dev.skein.core.Limits;
+import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
@@ -86,9 +87,12 @@ final class BodyCheck {
     private void walk() throws InvalidProtocolBufferException, WrongField {
         boolean named = false;
         int headers = 0;
+        int payloadBytes = 0;
+        int payloadEnd = body.position();
         for (int tag = body.tag(); tag != 0; tag = body.tag()) {
             if (tag == PAYLOAD) {
-                body.length();
+                payloadBytes = body.length();
+                payloadEnd = body.position();
             } else if (tag == MESSAGE_ID) {
                 named = messageId(body.length());
             } else if (tag == HEADERS) {
@@ -100,6 +104,19 @@ final class BodyCheck {
             }
         }
         allNamed &= named;
+        payload(payloadEnd - payloadBytes, payloadEnd);
+    }
+
+    private void payload(int from, int to) throws WrongField {
+        boolean objectOnly = facts.payload() == PayloadFormat.PAYLOAD_FORMAT_JSON_OBJECT;
+        if (!objectOnly && facts.payload() != PayloadFormat.PAYLOAD_FORMAT_JSON) {
+            return;
+        }
+        String problem = JsonText.problem(body.slice(from, to).toByteArray(), objectOnly);
+        if (problem != null) {
+            String format = objectOnly ? "a JSON object" : "JSON";
+            throw new WrongField(".payload", problem, format + ", which namespace " + facts.name() + " requires");
+        }
     }
 
     private boolean messageId(int bytes) throws WrongField {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Test;
 
 class BodyCheckTest {
 
-    private static final NamespaceFacts FACTS = new NamespaceFacts("chat", 8, "us", 1_024, List.of());
+    private static final NamespaceFacts FACTS =
+            new NamespaceFacts("chat", 8, "us", 1_024, PayloadFormat.PAYLOAD_FORMAT_ANY, List.of());
     private static final ByteString NOT_UTF8 = ByteString.copyFrom(new byte[] {'a', (byte) 0xED, (byte) 0xA0, 0x10});
 
     @Test

@@ -27,6 +27,7 @@ import dev.skein.client.admin.EdgeGrant;
 import dev.skein.client.admin.EdgeOptions;
 import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.NamespaceChange;
+import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
 import java.io.IOException;
@@ -208,6 +209,27 @@ class AccessClientIT {
                 eventually(() -> assertTrue(root.adminAt(endpoint).keys().join().contains(created.key())));
             }
             return created;
+        }
+    }
+
+    @Test
+    void aJsonNamespaceRefusesOnlyThePublishesThatAreNotJson() {
+        JsonNode created = cli("namespaces", "create", "web", "--shards", "1", "--payload", "json");
+        assertEquals("JSON", created.at("/namespaces/0/payload").asText(), created::toString);
+        try (SkeinClient root = client(Credential.apiKey(ROOT))) {
+            eventually(() -> root.publish("web:ready", OutgoingMessage.of("{}")).join());
+            var before = root.publish("web:room", OutgoingMessage.of("1"));
+            var refused = root.publish("web:room", OutgoingMessage.of("hello"));
+            var after = root.publish("web:room", OutgoingMessage.of("2"));
+
+            Throwable failure =
+                    assertThrows(CompletionException.class, refused::join).getCause();
+            assertTrue(failure.getMessage().contains("JSON, which namespace web requires"), failure::getMessage);
+            assertEquals(before.join().serial() + 1, after.join().serial());
+            NamespaceChange anyBytes = NamespaceChange.of("web").withPayload(PayloadFormat.ANY);
+            assertEquals(
+                    PayloadFormat.ANY,
+                    root.admin().alterNamespace(anyBytes).join().spec().payload());
         }
     }
 

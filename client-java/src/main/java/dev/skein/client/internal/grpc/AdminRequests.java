@@ -11,6 +11,7 @@ import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.ReplicaRow;
 import dev.skein.client.internal.core.Failures;
 import dev.skein.proto.admin.v1.AdminGrpc;
@@ -40,6 +41,8 @@ import dev.skein.proto.admin.v1.StatusResponse;
 import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.admin.v1.TransferLeadershipRequest;
 import dev.skein.proto.admin.v1.TransferLeadershipResponse;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.wire.Errors;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -82,7 +85,19 @@ public final class AdminRequests implements Admin {
         var request = AdminValues.change(change);
         return this.<dev.skein.proto.admin.v1.Namespace>send(
                         true, (channel, millis, answer) -> stub(channel, millis).alterNamespace(request, answer))
-                .thenApply(AdminValues::namespace);
+                .thenApply(AdminValues::namespace)
+                .thenApply(altered -> requirePayload(change.payload(), altered));
+    }
+
+    /** A node of an earlier release drops the option and reports success. */
+    private static Namespace requirePayload(PayloadFormat wanted, Namespace altered) {
+        boolean strict = wanted == PayloadFormat.JSON || wanted == PayloadFormat.JSON_OBJECT;
+        if (strict && altered.spec().payload() == PayloadFormat.DEFAULT) {
+            throw Failures.of(Errors.of(
+                    Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                    "payload was not changed: it needs feature level 3; upgrade every node"));
+        }
+        return altered;
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.skein.client.admin.FsyncMode;
 import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.Presence;
 import dev.skein.client.admin.ReplicaRow;
 import dev.skein.client.admin.Retention;
@@ -40,7 +41,8 @@ final class AdminValues {
                 .setRetention(retention(spec.retention()))
                 .setDedupWindowMs(spec.dedupWindow().toMillis())
                 .setMessageBytesMax(spec.messageBytesMax())
-                .setPresence(presence(spec.presence()));
+                .setPresence(presence(spec.presence()))
+                .setPayload(payload(spec.payload()));
         if (!spec.edge().equals(EdgeOptions.defaults())) {
             wire.setEdge(EdgeValues.options(spec.edge()));
         }
@@ -49,7 +51,7 @@ final class AdminValues {
 
     static AlterNamespaceRequest change(NamespaceChange change) {
         AlterNamespaceRequest.Builder request =
-                AlterNamespaceRequest.newBuilder().setName(change.name());
+                AlterNamespaceRequest.newBuilder().setName(change.name()).setPayload(payload(change.payload()));
         change.survivalGoal().ifPresent(goal -> request.setSurvivalGoal(goal(goal)));
         change.homeRegion().ifPresent(request::setHomeRegion);
         change.fsync().ifPresent(mode -> request.setFsync(fsync(mode)));
@@ -77,7 +79,8 @@ final class AdminValues {
                         Duration.ofMillis(spec.getDedupWindowMs()),
                         spec.getMessageBytesMax(),
                         presence(spec.getPresence()),
-                        EdgeValues.options(spec.getEdge())),
+                        EdgeValues.options(spec.getEdge()),
+                        payload(spec.getPayload())),
                 namespace.getVersion(),
                 namespace.getEpoch(),
                 namespace.getPlacementsList().stream()
@@ -245,6 +248,24 @@ final class AdminValues {
             case FSYNC_MODE_ALWAYS -> FsyncMode.ALWAYS;
             case FSYNC_MODE_INTERVAL -> FsyncMode.INTERVAL;
             default -> FsyncMode.DEFAULT;
+        };
+    }
+
+    private static dev.skein.proto.admin.v1.PayloadFormat payload(PayloadFormat format) {
+        return switch (format) {
+            case DEFAULT -> dev.skein.proto.admin.v1.PayloadFormat.PAYLOAD_FORMAT_UNSPECIFIED;
+            case ANY -> dev.skein.proto.admin.v1.PayloadFormat.PAYLOAD_FORMAT_ANY;
+            case JSON -> dev.skein.proto.admin.v1.PayloadFormat.PAYLOAD_FORMAT_JSON;
+            case JSON_OBJECT -> dev.skein.proto.admin.v1.PayloadFormat.PAYLOAD_FORMAT_JSON_OBJECT;
+        };
+    }
+
+    private static PayloadFormat payload(dev.skein.proto.admin.v1.PayloadFormat format) {
+        return switch (format) {
+            case PAYLOAD_FORMAT_ANY -> PayloadFormat.ANY;
+            case PAYLOAD_FORMAT_JSON -> PayloadFormat.JSON;
+            case PAYLOAD_FORMAT_JSON_OBJECT -> PayloadFormat.JSON_OBJECT;
+            default -> PayloadFormat.DEFAULT;
         };
     }
 }
