@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
         name = "certificates",
         description = {
             "Creates a certificate authority (CA) and certificates for nodes and clients, for trying TLS.",
-            "An existing CA in the directory (ca.pem, ca-key.pem) is reused. Certificates are reissued on every run, and running nodes load them without a restart.",
+            "An existing CA in the directory (ca.pem, ca-key.pem) is reused.",
+            "Certificates are reissued on every run, and running nodes load them without a restart.",
             "Not for production: the CA's private key is stored beside the other files."
         },
         footer = {

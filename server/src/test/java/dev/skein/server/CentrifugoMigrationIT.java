@@ -53,7 +53,10 @@ class CentrifugoMigrationIT {
                         """
                           edge: {listen: "127.0.0.1:0"}
                           access:
-                            tokens: {secret: %s, profile: centrifugo, allow: ["subscribe,publish=default:room*", "subscribe,publish,history,presence=chat:*"]}
+                            tokens:
+                              secret: %s
+                              profile: centrifugo
+                              allow: ["subscribe,publish=default:room*", "subscribe,publish,history,presence=chat:*"]
                             issuers:
                               - {jwksUrl: "%s", jwksTrust: "%s", issuer: idp, audience: app, allow: ["subscribe=*"]}
                             apiKeys: [{key: %s}]

@@ -190,7 +190,7 @@ final class CreateTokenCommand implements Callable<Integer> {
         return signer.sign(claims.toString(), Optional.ofNullable(algorithm));
     }
 
-    /** Zero means no expiry. That has to be written as a word, so that a computed 0 cannot make a token last for ever. */
+    /** Zero means no expiry. It must be written as a word, so that a computed 0 is not taken for it. */
     private Duration lifetime(ClaimRules rules) {
         if (ttl == null) {
             return rules.lifetimeMax()

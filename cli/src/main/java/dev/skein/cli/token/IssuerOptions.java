@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where the token commands take keys and rules from. No option takes the secret itself, because others can see a command line. */
+/** The source of keys and rules. No option takes the secret itself, because others can see a command line. */
 final class IssuerOptions {
 
     static final String SECRET_VARIABLE = "SKEIN_TOKEN_SECRET";

@@ -57,7 +57,7 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
 
     @Override
     public @Nullable String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
-        throw new UnsupportedOperationException("connections are made by engines");
+        throw new UnsupportedOperationException("only SSLEngine connections are supported");
     }
 
     @Override
@@ -67,7 +67,7 @@ final class ReloadingKeyManager extends X509ExtendedKeyManager {
 
     @Override
     public @Nullable String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
-        throw new UnsupportedOperationException("connections are made by engines");
+        throw new UnsupportedOperationException("only SSLEngine connections are supported");
     }
 
     private static @Nullable String aliased(Generation now, @Nullable String chosen) {

@@ -85,7 +85,7 @@ public final class AccessControl implements AutoCloseable {
         return authenticate(authorization, false);
     }
 
-    /** Judges the API keys that one request offers in different places, until one is valid. Counts one refusal at most. */
+    /** Checks the API keys that one request offers, until one is valid. Counts one refusal at most. */
     public AccessVerdict authenticateApiKeys(List<String> offered) {
         RefusedCredential first = null;
         for (String key : offered) {

@@ -9,8 +9,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keys from a JWKS URL. They are fetched on a thread of their own: periodically, after a failure, and when a token names
- * an unknown key. Verification only reads the cached set, because it runs on event loops.
+ * Keys from a JWKS URL. They are fetched on a thread of their own: periodically, after a failure, and when a token
+ * names an unknown key. Verification only reads the cached set, because it runs on event loops.
  *
  * <p>An unknown key id is refused for good only after a fetch that began later than its first appearance. Until then
  * the client is told to retry. A flood of made-up ids therefore uses up the rate limit, but cannot make a newly

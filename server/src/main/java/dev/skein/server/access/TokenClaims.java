@@ -126,6 +126,9 @@ final class TokenClaims {
         if (at == null) {
             return times.expiresMs();
         }
+        if (rules.isCentrifugo() && at instanceof Long seconds && seconds >= TokenTimes.SECONDS_MAX) {
+            return Long.MAX_VALUE;
+        }
         Checks.check(
                 at instanceof Long seconds && Math.abs(seconds) < TokenTimes.SECONDS_MAX,
                 "expire_at",

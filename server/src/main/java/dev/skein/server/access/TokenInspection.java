@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a node with a given configuration makes of a token, for {@code skein token inspect}. Uses the node's own verifier.
- * Revocations live in the cluster and are not checked.
+ * What a node with a given configuration makes of a token, for {@code skein token inspect}. Uses the node's own
+ * verifier. Revocations live in the cluster and are not checked.
  *
  * @param header the decoded header; empty if it is malformed
  * @param claims the decoded claims; empty if they are malformed

@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that verifies signatures. Its type fixes the algorithms it is used with, and an {@code alg} narrows them to one.
- * A token cannot widen them. Two keys are equal if their id, algorithms and key material are.
+ * A key that verifies signatures. Its type fixes the algorithms it is used with, and an {@code alg} narrows them to
+ * one. A token cannot widen them. Two keys are equal if their id, algorithms and key material are.
  */
 final class VerificationKey {
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Writes {@code node.access} for {@link ConfigPrinter}. An inline secret is written as a variable, never as its value. */
+/** Writes {@code node.access} for {@link ConfigPrinter}. An inline secret is replaced by a variable. */
 final class AccessPrinter {
 
     private static final String ACCESS = "    ";
@@ -89,7 +89,7 @@ final class AccessPrinter {
                                 indent,
                                 "lifetimeMax",
                                 Durations.format(value),
-                                "Longest time from iat to exp. Higher: fewer refreshes. Lower: a stolen token expires sooner."));
+                                "From iat to exp. Higher: fewer refreshes. Lower: stolen tokens expire sooner."));
         out.option(indent, "userClaim", quote(claims.userClaim()), "The claim that names the user.");
         out.option(indent, "allow", rules(issuer.allow()), "Capabilities of tokens without a caps claim.");
         out.option(indent, "accepts", word(issuer.accepts()), "Token types: all, connection or subscription.");

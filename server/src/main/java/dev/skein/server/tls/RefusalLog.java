@@ -3,6 +3,7 @@ package dev.skein.server.tls;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
+import dev.skein.core.text.Printable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +42,8 @@ final class RefusalLog implements Consumer<String> {
     public void accept(String text) {
         refused.mark();
         if (isNew(text)) {
-            log.warn("refused {}", text.length() <= CHARACTERS_MAX ? text : text.substring(0, CHARACTERS_MAX) + "...");
+            String shown = text.length() <= CHARACTERS_MAX ? text : text.substring(0, CHARACTERS_MAX) + "...";
+            log.warn("refused {}", Printable.escape(shown));
         }
     }
 

@@ -65,7 +65,7 @@ class IssuersTest {
                 "{'sub':'a','aud':'other','iss':'anyone','meta':{'x':1},'jti':''}",
                 "{'sub':'a','exp':1800000060.5,'iat':1900000000}",
                 "{'sub':'a','exp':'1800000060'}",
-                "{'sub':'a','exp':1800000060000}",
+                "{'sub':'a','exp':1800000060000,'expire_at':1800000060000}",
                 "{'sub':'a','exp':null,'info':null,'channels':null,'subs':null,'channel':'','caps':null}"
             })
     void centrifugosProfileAcceptsWhatCentrifugoAcceptsAndTheStrictOneDoesNot(String claims) throws Exception {
@@ -76,7 +76,8 @@ class IssuersTest {
     @Test
     void aTokenWithoutCapsGetsTheIssuersDefaultsAndAnAnonymousOneThoseOfGuests() throws Exception {
         AccessControl access = start(
-                "tokens: {secret: secret, profile: centrifugo, allow: ['subscribe=chat:*']}, guests: {allow: ['subscribe=news:*']}");
+                "tokens: {secret: secret, profile: centrifugo, allow: ['subscribe=chat:*']},"
+                        + " guests: {allow: ['subscribe=news:*']}");
         Caller user = caller(access, token("{'sub':'a'}"));
         Caller anonymous = caller(access, token("{'sub':''}"));
         Caller narrow = caller(access, token("{'sub':'a','caps':[{'channels':'chat:a','permissions':['subscribe']}]}"));

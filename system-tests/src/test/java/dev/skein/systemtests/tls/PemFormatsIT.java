@@ -71,7 +71,7 @@ class PemFormatsIT {
                         "--tls-key=" + key);
     }
 
-    /** EC PARAMETERS, a SEC 1 key, the authority and the certificate, with bag attributes, a byte order mark and CRLF. */
+    /** EC PARAMETERS, a SEC 1 key, the authority and the certificate, with bag attributes, a BOM and CRLF. */
     private String combined(CertifiedKey certified) throws IOException {
         StringWriter text = new StringWriter();
         try (PEMParser parser = new PEMParser(new StringReader(certified.key()));
