@@ -84,12 +84,11 @@ final class AccessPrinter {
         claims.issuer().ifPresent(value -> out.option(indent, "issuer", quote(value), "The required value of iss."));
         out.option(indent, "requiredClaims", new TreeSet<>(claims.required()), "Claims that every token must have.");
         claims.lifetimeMax()
-                .ifPresent(
-                        value -> out.option(
-                                indent,
-                                "lifetimeMax",
-                                Durations.format(value),
-                                "From iat to exp. Higher: fewer refreshes. Lower: stolen tokens expire sooner."));
+                .ifPresent(value -> out.option(
+                        indent,
+                        "lifetimeMax",
+                        Durations.format(value),
+                        "From iat to exp. Higher: fewer refreshes. Lower: stolen tokens expire sooner."));
         out.option(indent, "userClaim", quote(claims.userClaim()), "The claim that names the user.");
         out.option(indent, "allow", rules(issuer.allow()), "Capabilities of tokens without a caps claim.");
         out.option(indent, "accepts", word(issuer.accepts()), "Token types: all, connection or subscription.");

@@ -75,9 +75,8 @@ class IssuersTest {
 
     @Test
     void aTokenWithoutCapsGetsTheIssuersDefaultsAndAnAnonymousOneThoseOfGuests() throws Exception {
-        AccessControl access = start(
-                "tokens: {secret: secret, profile: centrifugo, allow: ['subscribe=chat:*']},"
-                        + " guests: {allow: ['subscribe=news:*']}");
+        AccessControl access = start("tokens: {secret: secret, profile: centrifugo, allow: ['subscribe=chat:*']},"
+                + " guests: {allow: ['subscribe=news:*']}");
         Caller user = caller(access, token("{'sub':'a'}"));
         Caller anonymous = caller(access, token("{'sub':''}"));
         Caller narrow = caller(access, token("{'sub':'a','caps':[{'channels':'chat:a','permissions':['subscribe']}]}"));
