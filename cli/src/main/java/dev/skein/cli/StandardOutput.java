@@ -73,6 +73,7 @@ final class StandardOutput extends PrintWriter {
     }
 
     /** {@code System.console()} alone is not enough: it is null whenever standard input is redirected. */
+    @SuppressWarnings("SystemConsoleNull") // where it is never null, escaping is the safe choice
     private static Kind detect() {
         try {
             int type = (Integer) Files.getAttribute(Path.of("/dev/fd/1"), "unix:mode") & TYPE_MASK;

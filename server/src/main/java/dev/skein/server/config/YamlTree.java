@@ -62,7 +62,7 @@ final class YamlTree {
         LoaderOptions options = new LoaderOptions();
         options.setNestingDepthLimit(DEPTH_MAX);
         options.setMaxAliasesForCollections(VALUES_MAX);
-        options.setTagInspector(tag -> true); // Nothing is constructed from a tag, and convert() names unknown ones.
+        options.setTagInspector(tag -> true); // Nothing is constructed from a tag, and convert() refuses unknown ones.
         JsonNode tree = MissingNode.getInstance();
         for (Node document : new Yaml(options).composeAll(new StringReader(source.text()))) {
             JsonNode value = convert(document, 0);
@@ -82,10 +82,9 @@ final class YamlTree {
             throw source.refuse("too many values (expected: at most " + VALUES_MAX + ", with aliases expanded)");
         }
         if (!TAGS.contains(node.getTag())) {
-            String tag = Printable.excerpt(node.getTag().getValue().replace(Tag.PREFIX, "!!"));
+            // The tag is not shown: it may be a secret that starts with an exclamation mark.
             throw source.refuse(
-                    node.getStartMark(),
-                    "the YAML tag " + tag + " is not supported (expected: a plain or quoted value, or ${VARIABLE})");
+                    node.getStartMark(), "an unsupported YAML tag (expected: ${NAME}, or quotes around a leading !)");
         }
         if (node instanceof ScalarNode scalar) {
             return scalar.getTag().equals(Tag.NULL) ? NullNode.getInstance() : TextNode.valueOf(scalar.getValue());
