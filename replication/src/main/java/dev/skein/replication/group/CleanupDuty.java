@@ -8,6 +8,7 @@ import dev.skein.replication.shard.ShardMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A leader's timer for expired state: old messages, channels over their limits, idle channels, message ids and silent
@@ -21,6 +22,9 @@ final class CleanupDuty {
 
     /** Half of the entries that may be in flight, so that publishes go on. */
     private static final int ROUND_ENTRIES_MAX = 16;
+
+    /** Publishes wait behind a round, so it has only as many entries as the leader applies in this time. */
+    static final long ROUND_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Expiry is checked this often, and at every tick while the last round left work over. */
     private static final long PAUSE_MILLIS = 5_000;
@@ -54,7 +58,7 @@ final class CleanupDuty {
         long now = stamp.getAsLong();
         boolean bounded = machine.featureLevel() >= FeatureLevel.BOUNDED_STATE;
         ChannelBacklog.Due due = bounded ? backlog.step(machine.policy(), now) : ChannelBacklog.Due.NOTHING;
-        channelEntries = due.trim().isEmpty() ? 0 : Math.max(1, Math.min(2 * channelEntries, ROUND_ENTRIES_MAX));
+        channelEntries = due.trim().isEmpty() ? 0 : Math.max(1, Math.min(2 * channelEntries, roundEntriesMax()));
         int expiryEntries = expiryEntries(now);
         int entries = Math.max(Math.max(channelEntries, expiryEntries), due.isEmpty() ? 0 : 1);
 
@@ -72,6 +76,11 @@ final class CleanupDuty {
         proposer.proposeCleanup(round);
     }
 
+    private int roundEntriesMax() {
+        long affordable = ROUND_NANOS_MAX / Math.max(1, machine.housekeeping().cleanupNanos());
+        return (int) Math.max(1, Math.min(ROUND_ENTRIES_MAX, affordable));
+    }
+
     /** Entries that expired messages, ids and producers need now. */
     private int expiryEntries(long now) {
         boolean paused = now - checkedMillis < PAUSE_MILLIS;
@@ -87,7 +96,7 @@ final class CleanupDuty {
         if (!leftOver) {
             return expiryProposed ? 1 : 0;
         }
-        return (int) Math.min(ROUND_ENTRIES_MAX, 1 + (now - since) / OVERDUE_MILLIS_PER_ENTRY);
+        return (int) Math.min(roundEntriesMax(), 1 + (now - since) / OVERDUE_MILLIS_PER_ENTRY);
     }
 
     /** The log time at which the oldest expired state became due. Ids and producers are left to traffic at first. */

@@ -35,7 +35,7 @@ public final class ApplyBatch {
         }
         try {
             long previous = state.progress.index;
-            List<PublishOutcome> outcomes = state.apply(index, term, EntryView.of(shardEntryBytes));
+            List<PublishOutcome> outcomes = apply(index, term, EntryView.of(shardEntryBytes));
             presence = state.presenceOutcomes;
             machine.points().applied(previous, index, state.progress.digest.value());
             machine.metrics().applied(outcomes);
@@ -47,6 +47,16 @@ public final class ApplyBatch {
             machine.broke(e);
             throw e;
         }
+    }
+
+    private List<PublishOutcome> apply(long index, long term, EntryView entry) throws InvalidProtocolBufferException {
+        if (entry.cleanup() == null) {
+            return state.apply(index, term, entry);
+        }
+        long started = machine.nanoTime();
+        List<PublishOutcome> outcomes = state.apply(index, term, entry);
+        machine.housekeeping().cleanupTook(machine.nanoTime() - started);
+        return outcomes;
     }
 
     /** What became of the last entry's changes of presence, in order; empty when it was applied before. */

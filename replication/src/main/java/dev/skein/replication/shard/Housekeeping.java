@@ -26,9 +26,22 @@ public final class Housekeeping {
 
     private boolean leftOverDropped;
 
+    /** Written by the apply thread only. */
+    private volatile long cleanupNanos;
+
     Housekeeping(ShardStore store, LoadGuard guard) {
         this.store = store;
         this.guard = guard;
+    }
+
+    /** How long an entry of cleanup has recently taken to apply here. Rises at once and falls gradually. */
+    public long cleanupNanos() {
+        return cleanupNanos;
+    }
+
+    void cleanupTook(long nanos) {
+        long before = cleanupNanos;
+        cleanupNanos = Math.max(nanos, (3 * before + nanos) / 4);
     }
 
     /**

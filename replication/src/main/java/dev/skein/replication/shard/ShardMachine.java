@@ -45,6 +45,7 @@ public final class ShardMachine implements AutoCloseable {
 
     private final ShardStore store;
     private final ShardMetrics metrics;
+    private final TimeSource time;
     private final Followers followers = new Followers();
     private final ChannelReader reader;
     private final StateSnapshots snapshots;
@@ -82,6 +83,7 @@ public final class ShardMachine implements AutoCloseable {
             Optional<IndexFiles> index) {
         this.store = store;
         this.metrics = metrics;
+        this.time = time;
         this.reader = new ChannelReader(store, entries, time, guard);
         this.housekeeping = new Housekeeping(store, guard);
         this.presence = new PresenceReader(store, guard);
@@ -352,6 +354,11 @@ public final class ShardMachine implements AutoCloseable {
     @Override
     public void close() {
         loseFollowers();
+    }
+
+    /** For measuring only. */
+    long nanoTime() {
+        return time.nanoTime();
     }
 
     ShardMetrics metrics() {

@@ -101,6 +101,25 @@ final class CleanupDutyTest {
     }
 
     @Test
+    void aSlowLeaderProposesSmallerRounds() {
+        shard.policy(BOUNDED_STATE, Retention.newBuilder());
+        publish(8 * CleanupDuty.BUDGET);
+        shard.skip(Duration.ofHours(1).toMillis());
+        shard.stepNanos = CleanupDuty.ROUND_NANOS_MAX / 2;
+        shard.policy(BOUNDED_STATE, Retention.newBuilder().setAgeMs(60_000));
+
+        long largestRound = 0;
+        for (int tick = 0; tick < 10; tick++) {
+            long before = shard.machine.appliedIndex();
+            shard.run(LedShard.TICK_MILLIS);
+            largestRound = Math.max(largestRound, shard.machine.appliedIndex() - before);
+        }
+
+        assertEquals(2, largestRound);
+        assertEquals(0, retained(ROOM));
+    }
+
+    @Test
     void expiredIdsAndSilentProducersLeaveAQuietShardAtBothLevels() {
         for (int level : new int[] {INITIAL, BOUNDED_STATE}) {
             shard.policy(level, Retention.newBuilder().setAgeMs(60_000));

@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
+import dev.skein.core.TimeSource;
 import dev.skein.core.testing.VirtualTime;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.Retention;
@@ -41,6 +42,9 @@ final class LedShard extends ProposalLog implements AutoCloseable {
     final VirtualTime time = new VirtualTime();
     ShardMachine machine;
 
+    /** How long the machine measures for whatever it times. */
+    long stepNanos;
+
     private final ShardStore store;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Queue<Map.Entry<ByteString, Proposal>> proposed = new ArrayDeque<>();
@@ -62,7 +66,8 @@ final class LedShard extends ProposalLog implements AutoCloseable {
 
     /** A new process on the same store, which leads in the next term. */
     void restart() {
-        machine = new ShardMachine(ID, store, index -> Optional.empty(), time, new ShardMetrics(new MetricRegistry()));
+        machine = new ShardMachine(
+                ID, store, index -> Optional.empty(), new MachineTime(), new ShardMetrics(new MetricRegistry()));
         proposer =
                 new Proposer(() -> this, new LogClock(time), time, ByteBudget.ofHeap(), timer, machine::logTimeMillis);
         presence = new HostedPresence(machine, proposer, time, Optional::empty, Optional::empty, () -> {});
@@ -147,6 +152,21 @@ final class LedShard extends ProposalLog implements AutoCloseable {
             } else {
                 ((Proposer.ProposedEntry) next.getValue()).applied(outcomes);
             }
+        }
+    }
+
+    private final class MachineTime implements TimeSource {
+        private long nanos;
+
+        @Override
+        public long wallMillis() {
+            return time.wallMillis();
+        }
+
+        @Override
+        public long nanoTime() {
+            nanos += stepNanos;
+            return nanos;
         }
     }
 }
