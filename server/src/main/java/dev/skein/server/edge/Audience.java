@@ -57,23 +57,21 @@ final class Audience {
         return channels.size();
     }
 
-    /** Channels that fit a pattern. */
+    /**
+     * Channels that fit a pattern, named as their subscribers wrote them. A pattern that starts with the default
+     * namespace gets full names instead, so a name may occur twice.
+     */
     Stream<EdgeChannel> channels(String pattern) {
+        boolean fullNames = pattern.startsWith(ChannelName.DEFAULT_NAMESPACE + ":");
         return channels.entrySet().stream()
-                .filter(each -> matches(pattern, each.getKey()))
                 .map(each -> EdgeChannel.newBuilder()
-                        .setName(each.getKey())
+                        .setName(fullNames ? fullName(each.getKey()) : each.getKey())
                         .setSessions(each.getValue())
-                        .build());
+                        .build())
+                .filter(channel -> Wildcards.fit(pattern, channel.getName()));
     }
 
-    /** A pattern that names the default namespace also finds the channels that were written without it. */
-    private static boolean matches(String pattern, String written) {
-        return Wildcards.fit(pattern, written)
-                || pattern.startsWith(ChannelName.DEFAULT_NAMESPACE + ":")
-                        && Wildcards.fit(
-                                pattern,
-                                ChannelName.parse(PrivateChannels.normalize(written))
-                                        .full());
+    private static String fullName(String written) {
+        return ChannelName.parse(PrivateChannels.normalize(written)).full();
     }
 }
