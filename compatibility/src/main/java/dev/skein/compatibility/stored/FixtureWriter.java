@@ -101,6 +101,7 @@ public final class FixtureWriter {
     private void write() throws IOException, InterruptedException, StatusException {
         cluster.awaitFeatureLevel();
         createNamespace();
+        createJsonNamespace();
         traffic.conversation();
         leaveGapsInTheLog();
 
@@ -150,6 +151,24 @@ public final class FixtureWriter {
                 .createNamespace(
                         CreateNamespaceRequest.newBuilder().setSpec(spec).build());
         eventually(() -> FixtureTraffic.shardOf(node, "aged:news"));
+        cluster.awaitLeaders();
+    }
+
+    /** The option is found by name, because this class is also compiled against releases without it. */
+    private void createJsonNamespace() {
+        var payload = NamespaceSpec.getDescriptor().findFieldByName("payload");
+        if (payload == null) {
+            return;
+        }
+        NamespaceSpec.Builder spec = NamespaceSpec.newBuilder()
+                .setName("json")
+                .setShards(1)
+                .setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_ZONE)
+                .setField(payload, payload.getEnumType().findValueByName("PAYLOAD_FORMAT_JSON"));
+        node.admin()
+                .createNamespace(
+                        CreateNamespaceRequest.newBuilder().setSpec(spec).build());
+        eventually(() -> FixtureTraffic.shardOf(node, "json:news"));
         cluster.awaitLeaders();
     }
 

@@ -90,6 +90,10 @@ final class ObservedState {
                 name,
                 spec.getPresence().getEnabled(),
                 spec.getPresence().getLeaseMs());
+        var payload = spec.getDescriptorForType().findFieldByName("payload");
+        if (payload != null && spec.hasField(payload)) {
+            add("payload", name, spec.getField(payload));
+        }
         for (String channel : channels(node, spec)) {
             history(channel);
             if (spec.getPresence().getEnabled()) {
