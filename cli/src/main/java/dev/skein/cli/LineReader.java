@@ -15,8 +15,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a stream into lines of bytes, in bounded memory. A line ends with LF or CRLF. A byte order mark at the start is
- * dropped, and text that it marks as UTF-16 or UTF-32 becomes UTF-8. All other bytes are kept. Not thread-safe.
+ * Splits a stream into lines of bytes, in bounded memory. A line ends with LF or CRLF. A byte order mark at the start
+ * is dropped, and text that it marks as UTF-16 or UTF-32 becomes UTF-8. All other bytes are kept. Not thread-safe.
  */
 final class LineReader {
 

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Picks whom to talk to: random peers nearby, random peers in other random regions, each round somebody believed lost, so
- * that two halves of a healed partition find each other, and seeds while nobody is known.
+ * Picks whom to talk to: random peers nearby, random peers in other random regions, each round somebody believed lost,
+ * so that two halves of a healed partition find each other, and seeds while nobody is known.
  */
 final class PeerChooser {
 

@@ -144,11 +144,11 @@ public final class ClusterJoin {
         if (newest.isPresent()
                 && newest.get().getVersion() >= incarnation
                 && recordOfSelf(newest.get()).isEmpty()) {
-            throw new ReplicationException(
-                    Errors.of(
-                            Reason.REASON_NOT_FOUND,
-                            "node: " + request.getNode()
-                                    + " was removed from the cluster (expected: a member, or an empty data directory to join again)"));
+            throw new ReplicationException(Errors.of(
+                    Reason.REASON_NOT_FOUND,
+                    "node: " + request.getNode()
+                            + " was removed from the cluster (expected: a member, or an"
+                            + " empty data directory to join again)"));
         }
     }
 

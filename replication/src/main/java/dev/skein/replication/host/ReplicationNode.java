@@ -149,7 +149,8 @@ public final class ReplicationNode implements Replication {
             if (!toldRemoved) {
                 toldRemoved = true;
                 LOG.warn(
-                        "{} was removed from the cluster: stop this process; it can join again with an empty data directory",
+                        "{} was removed from the cluster: stop this process; it can join again with"
+                                + " an empty data directory",
                         wanted.getNode());
             }
             return;

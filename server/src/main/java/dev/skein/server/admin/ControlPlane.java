@@ -134,10 +134,10 @@ public final class ControlPlane {
             try {
                 Optional<String> target = hint.isPresent() ? hint : leader();
                 if (target.isEmpty()) {
-                    failed(
-                            Errors.of(
-                                    Reason.REASON_NO_LEADER,
-                                    "the control group has no leader; check with skein status that a majority of its voters is alive"));
+                    failed(Errors.of(
+                            Reason.REASON_NO_LEADER,
+                            "the control group has no leader; check with skein status that"
+                                    + " a majority of its voters is alive"));
                 } else if (target.get().equals(self.value())) {
                     proposeHere();
                 } else {

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Expands environment variables in one value, after the YAML is parsed. A variable's content is never parsed or expanded
- * again.
+ * Expands environment variables in one value, after the YAML is parsed. A variable's content is never parsed or
+ * expanded again.
  */
 final class Variables {
 

@@ -24,9 +24,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Turns YAML into mappings, lists, nulls and strings, with aliases and merge keys resolved. A scalar stays the text that
- * was written: the key that reads it decides its type, so YAML 1.1 never turns {@code no} into false or {@code 010}
- * into 8.
+ * Turns YAML into mappings, lists, nulls and strings, with aliases and merge keys resolved. A scalar stays the text
+ * that was written: the key that reads it decides its type, so YAML 1.1 never turns {@code no} into false or {@code
+ * 010} into 8.
  */
 final class YamlTree {
 

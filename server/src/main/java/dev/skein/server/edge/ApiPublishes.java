@@ -118,7 +118,8 @@ final class ApiPublishes {
             return "idempotency_key bytes: " + keyBytes + " (expected: at most " + Limits.MESSAGE_ID_BYTES_MAX + ")";
         }
         if (keyBytes > 0 && request.getSkipHistory()) {
-            return "idempotency_key: set with skip_history (expected: only one of them; deduplication needs a stored message)";
+            return "idempotency_key: set with skip_history (expected: only one of them;"
+                    + " deduplication needs a stored message)";
         }
         return request.getTagsMap().keySet().stream().anyMatch(tag -> tag.startsWith(PublishCheck.RESERVED_HEADERS))
                 ? "tags: a reserved name (expected: no name that begins with " + PublishCheck.RESERVED_HEADERS + ")"

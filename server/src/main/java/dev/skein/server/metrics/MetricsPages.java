@@ -23,7 +23,8 @@ import java.util.function.Supplier;
 
 /**
  * The metrics port: {@code /metrics}, {@code /health} and {@code /ready}. One event loop serves all connections without
- * blocking, so a slow or idle client delays nobody. A second thread collects the metrics, so that does not delay probes.
+ * blocking, so a slow or idle client delays nobody. A second thread collects the metrics, so that does not delay
+ * probes.
  */
 public final class MetricsPages implements AutoCloseable {
     /** Open connections. Reached: the oldest is closed, so idle ones cannot lock a probe out. */

@@ -9,8 +9,8 @@ import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import java.util.stream.Stream;
 
 /**
- * What reflection shows of the Messaging service: its file, with an import of {@code google.rpc.ErrorInfo} added so that
- * tools such as grpcurl can print a refusal's reason. The source file lacks that import, because every user who
+ * What reflection shows of the Messaging service: its file, with an import of {@code google.rpc.ErrorInfo} added so
+ * that tools such as grpcurl can print a refusal's reason. The source file lacks that import, because every user who
  * generates a stub would need Google's API definitions for it.
  */
 final class MessagingSchema implements ProtoFileDescriptorSupplier {
