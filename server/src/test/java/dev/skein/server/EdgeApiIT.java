@@ -244,7 +244,7 @@ class EdgeApiIT {
             JsonNode channels =
                     result(2, "channels", "{\"pattern\":\"default:list-*\"}").path("channels");
             assertEquals(2, channels.at("/default:list-a/num_clients").asInt(), channels::toString);
-            assertEquals(1, channels.at("/list-b/num_clients").asInt(), channels::toString);
+            assertEquals(1, channels.at("/default:list-b/num_clients").asInt(), channels::toString);
             assertEquals(2, channels.size(), channels::toString);
 
             JsonNode info = result(2, "info", "{}");

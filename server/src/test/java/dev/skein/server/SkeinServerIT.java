@@ -1,5 +1,6 @@
 package dev.skein.server;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -91,11 +92,13 @@ class SkeinServerIT {
                 .usePlaintext()
                 .build();
         try {
-            ServingStatus status = HealthGrpc.newBlockingStub(channel)
-                    .check(HealthCheckRequest.getDefaultInstance())
-                    .getStatus();
-
-            assertEquals(ServingStatus.SERVING, status);
+            // With no namespace to wait for, start returns before the node has the control state.
+            eventually(
+                    "the node is serving",
+                    () -> HealthGrpc.newBlockingStub(channel)
+                                    .check(HealthCheckRequest.getDefaultInstance())
+                                    .getStatus()
+                            == ServingStatus.SERVING);
         } finally {
             channel.shutdownNow();
             server.closeAtOnce();
