@@ -278,7 +278,7 @@ class BadClientSystemTest {
 
         Error end = stuck.end().orElseThrow(() -> new AssertionError(stuck.status()));
         assertError(end, Reason.SLOW_CONSUMER, "ms since the client last read: ");
-        assertTrue(end.getText().endsWith(" (expected: at most 30000)"), end.getText());
+        assertTrue(end.getText().contains(" (expected: at most 30000;"), end.getText());
     }
 
     @Test
