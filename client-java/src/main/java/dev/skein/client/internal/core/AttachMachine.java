@@ -2,6 +2,7 @@ package dev.skein.client.internal.core;
 
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
+import dev.skein.core.Backoff;
 import dev.skein.proto.client.v1.GoAway;
 import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.proto.client.v1.Welcome;
@@ -97,8 +98,8 @@ public final class AttachMachine implements Dialer.Events {
         this.dialer = dialer;
         this.session = session;
         this.observer = observer;
-        this.backoff = new Backoff(Duration.ofMillis(50), BACKOFF_MAX, random);
-        this.backoffRefused = new Backoff(Duration.ofMillis(50), BACKOFF_REFUSED_MAX, random);
+        this.backoff = Backoff.withFullJitter(Duration.ofMillis(50), BACKOFF_MAX, random);
+        this.backoffRefused = Backoff.withFullJitter(Duration.ofMillis(50), BACKOFF_REFUSED_MAX, random);
     }
 
     /** Hears of attaching, for the application and for what hangs on the attached node. */

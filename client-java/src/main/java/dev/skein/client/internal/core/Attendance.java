@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
+import dev.skein.core.Backoff;
 import dev.skein.proto.client.v1.EnterChannel;
 import dev.skein.proto.client.v1.LeaveChannel;
 import dev.skein.proto.client.v1.MemberChanges;
@@ -85,7 +86,7 @@ public final class Attendance {
 
     private @Nullable Stream stream;
     private long lastRequest;
-    private int failures;
+    private final Backoff backoff;
     private @Nullable SkeinException closed;
 
     /**
@@ -97,6 +98,7 @@ public final class Attendance {
     public Attendance(Timers timers, RandomGenerator random, ByteString secret, Duration timeout) {
         this.timers = timers;
         this.random = random;
+        this.backoff = Backoff.withEqualJitter(PAUSE, PAUSE_MAX, random);
         this.secret = secret;
         this.timeout = timeout;
     }
@@ -270,7 +272,7 @@ public final class Attendance {
     public void attached(Function<Events, Stream> opener) {
         detached();
         attached = opener;
-        failures = 0;
+        backoff.reset();
         open();
     }
 
@@ -395,7 +397,7 @@ public final class Attendance {
     }
 
     private void answered(PresenceAnswer answer) {
-        failures = 0;
+        backoff.reset();
         Question question = unanswered.remove(answer.getRequestId());
         if (question == null) {
             return;
@@ -505,8 +507,7 @@ public final class Attendance {
                     place.watching.clear();
                 });
             }
-            long ceiling = Math.min(PAUSE_MAX.toNanos(), PAUSE.toNanos() << Math.min(failures++, 10));
-            timers.in(Duration.ofNanos(ceiling / 2 + random.nextLong(ceiling / 2)), Attendance.this::open);
+            timers.in(backoff.next(), Attendance.this::open);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.skein.client.internal.core;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -60,7 +61,7 @@ final class PublishLane {
     PublishLane(ByteString producer, Supplier<ByteString> newProducer, RandomGenerator random) {
         this.producer = producer;
         this.newProducer = newProducer;
-        this.backoff = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(1), random);
+        this.backoff = Backoff.withFullJitter(Duration.ofMillis(20), Duration.ofSeconds(1), random);
     }
 
     ByteString producer() {

@@ -2,6 +2,7 @@ package dev.skein.client.internal.core;
 
 import dev.skein.client.Position;
 import dev.skein.client.SkeinException;
+import dev.skein.core.Backoff;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.Demand;
 import dev.skein.proto.client.v1.ServerFrame;
@@ -46,7 +47,7 @@ final class SubscriptionTable {
     }
 
     void add(SubscriptionState state) {
-        Entry entry = new Entry(state, new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2), random));
+        Entry entry = new Entry(state, Backoff.withFullJitter(Duration.ofMillis(50), Duration.ofSeconds(2), random));
         entries.put(state, entry);
         counters.subscriptions.incrementAndGet();
         start(entry);

@@ -5,6 +5,7 @@ import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
 import dev.skein.client.internal.core.Failures;
 import dev.skein.client.internal.core.Timers;
+import dev.skein.core.Backoff;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -41,7 +42,7 @@ public final class Requests {
     private final Timers timers;
     private final Loop loop;
     private final Executor callbacks;
-    private final RandomGenerator random;
+    private final Backoff backoff;
     private final Transport transport;
     private final Supplier<Optional<Channel>> attached;
     private final Supplier<List<String>> candidates;
@@ -60,7 +61,7 @@ public final class Requests {
         this.timers = timers;
         this.loop = loop;
         this.callbacks = callbacks;
-        this.random = random;
+        this.backoff = Backoff.withEqualJitter(PAUSE, PAUSE_MAX, random);
         this.transport = transport;
         this.attached = attached;
         this.candidates = candidates;
@@ -234,7 +235,7 @@ public final class Requests {
             if (unreachable) {
                 keptAt.ifPresent(transport::drop);
             }
-            Duration pause = pause();
+            Duration pause = backoff.delay(attempts);
             boolean outcomeOpen = unreachable || cause.outcomeUnknown();
             boolean again = cause.advice() != RetryAdvice.NEVER && (!outcomeOpen || harmlessToRepeat);
             if (again && elapsed().plus(pause).compareTo(timeout) < 0) {
@@ -252,11 +253,6 @@ public final class Requests {
             if (open.remove(this)) {
                 completer.execute(() -> result.completeExceptionally(cause));
             }
-        }
-
-        private Duration pause() {
-            long ceiling = Math.min(PAUSE_MAX.toNanos(), PAUSE.toNanos() << Math.min(attempts, 10));
-            return Duration.ofNanos(ceiling / 2 + random.nextLong(ceiling / 2));
         }
 
         private Duration elapsed() {

@@ -1,8 +1,8 @@
 package dev.skein.client.internal.grpc;
 
-import dev.skein.client.internal.core.Backoff;
 import dev.skein.client.internal.core.RouteBook;
 import dev.skein.client.internal.core.Timers;
+import dev.skein.core.Backoff;
 import dev.skein.proto.client.v1.ProbeRequest;
 import dev.skein.proto.client.v1.ProbeResponse;
 import dev.skein.proto.client.v1.RegionRtt;
@@ -79,7 +79,7 @@ public final class RouteFinder {
         this.whoAsks = whoAsks;
         this.changed = changed;
         this.ownRegion = ownRegion;
-        this.watchAgain = new Backoff(WATCH_AGAIN_AFTER, WATCH_AGAIN_AFTER_MAX, random);
+        this.watchAgain = Backoff.withFullJitter(WATCH_AGAIN_AFTER, WATCH_AGAIN_AFTER_MAX, random);
     }
 
     /** Asks some nodes, measures if it should, and runs {@code then} once: when it knows, or when it has waited long enough. */
