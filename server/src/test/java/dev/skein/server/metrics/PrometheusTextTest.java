@@ -141,7 +141,7 @@ class PrometheusTextTest {
     @Test
     void everyReleasedOrDocumentedMetricHasAHelpText() throws IOException {
         String names = Files.readString(Path.of("../compatibility/baselines/metrics.txt"))
-                + Files.readString(Path.of("../docs/monitoring.md"));
+                + Files.readString(Path.of("../docs/operating.md"));
 
         assertEquals(
                 List.of(),
