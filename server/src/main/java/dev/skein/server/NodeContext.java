@@ -5,9 +5,6 @@ import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
-import dev.skein.server.runtime.Cleanup;
-import dev.skein.server.runtime.EventLoops;
-import dev.skein.server.runtime.PeerDirectory;
 import io.grpc.ManagedChannel;
 import java.util.Random;
 import java.util.function.Function;
@@ -25,7 +22,7 @@ import java.util.function.Function;
  * @param metrics where the parts register what they measure
  * @param cleanup closes what a part opens beside itself, after the part
  */
-public record NodeContext(
+record NodeContext(
         SkeinConfig config,
         String clusterId,
         Function<String, ManagedChannel> channels,
@@ -36,11 +33,11 @@ public record NodeContext(
         MetricRegistry metrics,
         Cleanup cleanup) {
 
-    public NodeId id() {
+    NodeId id() {
         return config.node().self().id();
     }
 
-    public NodeEntry self() {
+    NodeEntry self() {
         return config.node().self();
     }
 }

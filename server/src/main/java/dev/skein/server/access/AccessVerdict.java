@@ -1,7 +1,6 @@
 package dev.skein.server.access;
 
 import dev.skein.proto.error.v1.Error;
-import dev.skein.server.access.token.Grant;
 
 /** What a credential is good for. */
 public sealed interface AccessVerdict {

@@ -5,15 +5,15 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A clock that moves only when a test says so. Thread-safe. */
-public final class TestClock implements TimeSource {
+final class TestClock implements TimeSource {
 
     private final AtomicLong millis;
 
-    public TestClock(long millis) {
+    TestClock(long millis) {
         this.millis = new AtomicLong(millis);
     }
 
-    public void advance(Duration duration) {
+    void advance(Duration duration) {
         millis.addAndGet(duration.toMillis());
     }
 
