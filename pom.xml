@@ -370,6 +370,7 @@
             </includes>
             <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>
             <removeUnusedImports/>
+            <toggleOffOn/>
           </java>
         </configuration>
         <executions>
