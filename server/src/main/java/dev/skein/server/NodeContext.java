@@ -5,6 +5,9 @@ import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.runtime.Cleanup;
+import dev.skein.server.runtime.EventLoops;
+import dev.skein.server.runtime.PeerDirectory;
 import io.grpc.ManagedChannel;
 import java.util.Random;
 import java.util.function.Function;
@@ -22,7 +25,7 @@ import java.util.function.Function;
  * @param metrics where the parts register what they measure
  * @param cleanup closes what a part opens beside itself, after the part
  */
-record NodeContext(
+public record NodeContext(
         SkeinConfig config,
         String clusterId,
         Function<String, ManagedChannel> channels,
@@ -33,11 +36,11 @@ record NodeContext(
         MetricRegistry metrics,
         Cleanup cleanup) {
 
-    NodeId id() {
+    public NodeId id() {
         return config.node().self().id();
     }
 
-    NodeEntry self() {
+    public NodeEntry self() {
         return config.node().self();
     }
 }

@@ -8,14 +8,18 @@ import dev.skein.server.access.AccessControl;
 import dev.skein.server.config.Address;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.console.Console;
-import dev.skein.server.edge.EdgeParts;
-import dev.skein.server.edge.EdgePort;
-import dev.skein.server.fanout.FanoutLimits;
+import dev.skein.server.gateway.EdgePort;
+import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.grpc.NodeIdentity;
+import dev.skein.server.grpc.SessionLimits;
+import dev.skein.server.health.Readiness;
 import dev.skein.server.locate.RouterNeighbours;
 import dev.skein.server.loop.Loops;
-import dev.skein.server.session.MessagingServices;
-import dev.skein.server.session.NodeIdentity;
-import dev.skein.server.session.SessionLimits;
+import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.messaging.fanout.FanoutLimits;
+import dev.skein.server.startup.ExitCode;
+import dev.skein.server.startup.PortInUse;
+import dev.skein.server.startup.StartException;
 import dev.skein.server.tls.EdgeTls;
 import io.grpc.BindableService;
 import java.io.IOException;
@@ -26,7 +30,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /** The services for clients' messages, and what the process needs to know of them. */
-final class RunningMessaging implements AutoCloseable {
+public final class RunningMessaging implements AutoCloseable {
 
     private final NodeContext context;
     private final MessagingServices services;
@@ -109,19 +113,19 @@ final class RunningMessaging implements AutoCloseable {
     }
 
     /** Client sessions that haven't been told to go. */
-    int staying() {
+    public int staying() {
         EdgePort present = edge;
         return sessions() - services.sessions().told() - (present == null ? 0 : present.told());
     }
 
     /** The same of at least that age. */
-    int staying(Duration age) {
+    public int staying(Duration age) {
         EdgePort present = edge;
         return services.sessions().staying(age) + (present == null ? 0 : present.staying(age));
     }
 
     /** Takes no new sessions, or takes them again; the present ones stay until they are sent away. */
-    void refuse(boolean on) {
+    public void refuse(boolean on) {
         EdgePort present = edge;
         if (on) {
             services.sessions().refuse();
@@ -144,7 +148,7 @@ final class RunningMessaging implements AutoCloseable {
      * @param age of younger sessions none goes
      * @param routes for each session that goes, the client addresses to try first
      */
-    void shed(Error reason, boolean stops, Duration age, Duration spread, List<List<String>> routes) {
+    public void shed(Error reason, boolean stops, Duration age, Duration spread, List<List<String>> routes) {
         EdgePort present = edge;
         int spoken = services.sessions().staying(age);
         int ofEdge = present == null ? 0 : present.staying(age);
@@ -158,7 +162,7 @@ final class RunningMessaging implements AutoCloseable {
     }
 
     /** Client addresses that those are told who can't be taken. */
-    void elsewhere(List<String> endpoints) {
+    public void elsewhere(List<String> endpoints) {
         services.sessions().elsewhere(endpoints);
     }
 
@@ -168,7 +172,7 @@ final class RunningMessaging implements AutoCloseable {
      * @param spread how long the moving may take in all
      * @param endpoints client addresses to try first
      */
-    void sendAway(Duration spread, List<String> endpoints) {
+    public void sendAway(Duration spread, List<String> endpoints) {
         services.sessions().drain(spread, endpoints);
         EdgePort present = edge;
         if (present != null) {

@@ -1,10 +1,15 @@
 package dev.skein.server;
 
 import dev.skein.core.tls.CredentialsException;
-import dev.skein.server.access.AccessFileException;
+import dev.skein.server.access.keys.AccessFileException;
 import dev.skein.server.config.ConfigException;
 import dev.skein.server.config.ConfigPrinter;
 import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.startup.ExitCode;
+import dev.skein.server.startup.LayoutWarnings;
+import dev.skein.server.startup.NativeLibraries;
+import dev.skein.server.startup.SoftwareVersion;
+import dev.skein.server.startup.StartException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

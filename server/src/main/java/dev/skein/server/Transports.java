@@ -8,6 +8,8 @@ import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.config.TransportConfig;
+import dev.skein.server.startup.ExitCode;
+import dev.skein.server.startup.StartException;
 import dev.skein.server.tls.EdgeTls;
 import dev.skein.server.tls.NodeTransport;
 import dev.skein.server.tls.PeerMembership;

@@ -1,6 +1,7 @@
 package dev.skein.server.access;
 
 import dev.skein.proto.error.v1.Error;
+import dev.skein.server.access.token.ChannelGrant;
 
 /** What a channel's token is good for. */
 public sealed interface ChannelVerdict {

@@ -2,6 +2,10 @@ package dev.skein.server.access;
 
 import com.google.protobuf.ByteString;
 import dev.skein.proto.admin.v1.Quota;
+import dev.skein.server.access.keys.AccessFileException;
+import dev.skein.server.access.keys.SecretFiles;
+import dev.skein.server.access.token.Capabilities;
+import dev.skein.server.access.token.Grant;
 import dev.skein.server.config.ApiKeyConfig;
 import java.security.MessageDigest;
 import java.util.ArrayList;

@@ -4,6 +4,8 @@ import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.server.access.jwt.RefusalCause;
+import dev.skein.server.access.jwt.RefusedCredential;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;

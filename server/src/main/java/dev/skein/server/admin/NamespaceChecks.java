@@ -10,7 +10,7 @@ import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.replication.control.EdgeRules;
-import dev.skein.server.publish.PublishCheck;
+import dev.skein.server.messaging.publish.PublishCheck;
 import java.util.Collection;
 
 /**

@@ -8,7 +8,7 @@ import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.admin.v1.SurvivalGoal;
-import dev.skein.server.publish.PublishCheck;
+import dev.skein.server.messaging.publish.PublishCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -31,7 +31,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     /**
      * Starts every node, and returns when all serve clients. If one cannot start, none is left running.
      *
-     * @throws dev.skein.server.StartException of the first node that fails
+     * @throws dev.skein.server.startup.StartException of the first node that fails
      */
     public static EmbeddedCluster start(List<SkeinConfig> nodes) {
         EmbeddedCluster cluster = new EmbeddedCluster(nodes);

@@ -22,6 +22,7 @@ import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.server.access.token.Grant;
 import dev.skein.server.config.AccessConfig;
 import dev.skein.server.config.AccessConfig.ConnectionQuota;
 import dev.skein.wire.SectionView;

@@ -15,6 +15,7 @@ import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.server.access.keys.AccessFileException;
 import dev.skein.server.config.SkeinConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;

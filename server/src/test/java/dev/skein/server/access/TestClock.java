@@ -5,15 +5,15 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A clock that moves only when a test says so. Thread-safe. */
-final class TestClock implements TimeSource {
+public final class TestClock implements TimeSource {
 
     private final AtomicLong millis;
 
-    TestClock(long millis) {
+    public TestClock(long millis) {
         this.millis = new AtomicLong(millis);
     }
 
-    void advance(Duration duration) {
+    public void advance(Duration duration) {
         millis.addAndGet(duration.toMillis());
     }
 

@@ -74,7 +74,7 @@ public final class Tokens {
     }
 
     /** The strict rules for a JWKS file, with a lifetime of two hours. */
-    static IssuerConfig issuer(Path jwks, Optional<String> name) {
+    public static IssuerConfig issuer(Path jwks, Optional<String> name) {
         return IssuerConfig.of(
                 "tokens", new KeySource.JwksFile(jwks), ClaimRules.strict(AUDIENCE, name, Duration.ofHours(2)));
     }

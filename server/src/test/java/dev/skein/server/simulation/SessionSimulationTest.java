@@ -38,7 +38,7 @@ final class SessionSimulationTest {
     private static final Pattern BROKEN_PROMISE = Pattern.compile("schedule \\d+: java.lang.AssertionError: ");
 
     /** Tells of each stream between nodes that breaks: some here in every schedule. */
-    private static final Logger TALKATIVE = (Logger) LoggerFactory.getLogger("dev.skein.server.publish");
+    private static final Logger TALKATIVE = (Logger) LoggerFactory.getLogger("dev.skein.server.messaging.publish");
 
     @BeforeAll
     static void quieten() {

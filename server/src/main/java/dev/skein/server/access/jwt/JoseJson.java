@@ -1,0 +1,47 @@
+package dev.skein.server.access.jwt;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.nimbusds.jose.util.JSONObjectUtils;
+import java.io.IOException;
+import java.text.ParseException;
+import java.util.Map;
+
+/** Parses the JSON objects of tokens and key sets. */
+public final class JoseJson {
+
+    /** The limit of the parser in Nimbus. */
+    private static final int DEPTH_MAX = 255;
+
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private JoseJson() {}
+
+    /** Parses an object. The exception's message names the cause and quotes nothing of the text. */
+    public static Map<String, Object> object(String text) throws ParseException {
+        try {
+            Map<String, Object> object = text.stripLeading().startsWith("{") ? JSONObjectUtils.parse(text) : null;
+            if (object != null) {
+                return object;
+            }
+        } catch (ParseException malformed) {
+            if (isTooDeep(text)) {
+                throw new ParseException("JSON nested deeper than " + DEPTH_MAX + " levels", 0);
+            }
+        }
+        throw new ParseException("not a JSON object with unique names", 0);
+    }
+
+    private static boolean isTooDeep(String text) {
+        try (JsonParser parser = JSON.createParser(text)) {
+            while (parser.nextToken() != null) {
+                if (parser.getParsingContext().getNestingDepth() > DEPTH_MAX) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException malformed) {
+            return false;
+        }
+    }
+}

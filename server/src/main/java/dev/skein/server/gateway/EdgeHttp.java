@@ -1,0 +1,373 @@
+package dev.skein.server.gateway;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.edge.v1.EmulationRequest;
+import dev.skein.server.access.Usage;
+import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.feed.EventResponse;
+import dev.skein.server.gateway.feed.FeedRequests;
+import dev.skein.server.gateway.http.Answers;
+import dev.skein.server.gateway.http.EndlessResponse;
+import dev.skein.server.gateway.http.Origins;
+import dev.skein.server.gateway.http.RequestDeadline;
+import dev.skein.server.gateway.http.SameOrigin;
+import dev.skein.server.gateway.http.Targets;
+import dev.skein.server.gateway.protocol.BadFrameException;
+import dev.skein.server.gateway.protocol.Codec;
+import dev.skein.server.gateway.protocol.Farewell;
+import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.gateway.transport.EdgeUpgrade;
+import dev.skein.server.gateway.transport.Emulation;
+import dev.skein.server.gateway.transport.StreamTransport;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.ssl.SslHandler;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a connection asks for: a WebSocket, an endless response, a command of another connection's session, a channel for a client without
+ * an SDK. One for a connection; runs on its event loop.
+ */
+public final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
+
+    private static final Logger log = LoggerFactory.getLogger(EdgeHttp.class);
+
+    private static final String OCTETS = "application/octet-stream";
+    public static final String EVENTS = "text/event-stream; charset=utf-8";
+    private static final String FULL = "this node is draining, unavailable or at its session limit; try another node";
+    private static final String CONSOLE_OFF =
+            "the console is off: on a port that other machines can reach, it needs node.access";
+    private static final String CONNECT = "cf_connect";
+    private static final byte[] PLAIN_CONNECT = {'{', '}'};
+
+    private final EdgeSessions sessions;
+    private final Origins origins;
+    private final Optional<ConsolePages> console;
+    private final Supplier<String> readiness;
+    private final FeedRequests feeds;
+
+    /** Others have been asked for what the connection wants. */
+    private boolean busy;
+
+    /** What an application's server has used by this connection. */
+    private @Nullable Usage usage;
+
+    EdgeHttp(EdgeSessions sessions, Origins origins, Optional<ConsolePages> console, Supplier<String> readiness) {
+        this.readiness = readiness;
+        this.sessions = sessions;
+        this.origins = origins;
+        this.console = console;
+        this.feeds = new FeedRequests(sessions);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+        RequestDeadline.received(context);
+        if (busy || feeds.isPolling()) {
+            // Answers would overtake each other.
+            context.close();
+        } else if (!request.decoderResult().isSuccess()) {
+            Answers.send(
+                    context,
+                    request,
+                    HttpResponseStatus.BAD_REQUEST,
+                    malformed(request.decoderResult().cause()));
+        } else if (!isOwnPage(context, request)
+                && !origins.allow(request.headers().get(HttpHeaderNames.ORIGIN))) {
+            Answers.refuseOrigin(context, request);
+        } else {
+            decoded(request)
+                    .ifPresentOrElse(
+                            target -> asked(context, request, target),
+                            () -> Answers.send(
+                                    context, request, HttpResponseStatus.BAD_REQUEST, "URL: invalid percent-encoding"));
+        }
+    }
+
+    private static String malformed(Throwable cause) {
+        return cause instanceof TooLongFrameException
+                ? "request too large: " + cause.getMessage()
+                : "malformed HTTP request";
+    }
+
+    private static Optional<QueryStringDecoder> decoded(FullHttpRequest request) {
+        QueryStringDecoder target = new QueryStringDecoder(request.uri());
+        try {
+            // Both decode lazily and keep the result.
+            target.path();
+            target.parameters();
+            return Optional.of(target);
+        } catch (IllegalArgumentException invalid) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Whether the console's own pages ask. Without access control, a host name that DNS rebinding could point at this
+     * port may only load the console's static files.
+     */
+    private boolean isOwnPage(ChannelHandlerContext context, FullHttpRequest request) {
+        return console.isPresent()
+                && SameOrigin.matches(request.headers(), context.pipeline().get(SslHandler.class) != null)
+                && (sessions.parts().access().isPresent()
+                        || SameOrigin.isLoopback(request.headers())
+                        || ConsolePages.isFile(new QueryStringDecoder(request.uri()).rawPath()));
+    }
+
+    private void asked(ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target) {
+        switch (target.path()) {
+            case "/connection/websocket" -> {
+                if (admitted(context, request, HttpMethod.GET)) {
+                    EdgeUpgrade.speaking(sessions, context, request, target);
+                }
+            }
+            case "/connection/uni_websocket" -> {
+                if (admitted(context, request, HttpMethod.GET)) {
+                    EdgeUpgrade.listening(sessions, context, request, target, Targets.text(target, CONNECT));
+                }
+            }
+            case "/connection/http_stream" -> {
+                if (admitted(context, request, HttpMethod.POST)) {
+                    Codec codec = codec(request);
+                    String type = codec.isText() ? Answers.JSON : OCTETS;
+                    byte[] first = body(request);
+                    open(StreamTransport.plain(EndlessResponse.begin(context, request, type), codec), first);
+                }
+            }
+            case "/connection/sse" -> {
+                boolean posted = request.method().equals(HttpMethod.POST);
+                if (posted ? admitted(context, request, HttpMethod.POST) : admittedEventSource(context, request)) {
+                    events(context, request, posted ? Optional.of(body(request)) : Targets.bytes(target, CONNECT));
+                }
+            }
+            case "/connection/uni_http_stream" -> {
+                if (admitted(context, request, HttpMethod.POST)) {
+                    byte[] first = connectRequest(request, target);
+                    EndlessResponse response = EndlessResponse.begin(context, request, Answers.JSON);
+                    open(StreamTransport.plain(response, EdgeParts.PUSHES), first);
+                }
+            }
+            case "/connection/uni_sse" -> {
+                boolean posted = request.method().equals(HttpMethod.POST);
+                if (posted ? admitted(context, request, HttpMethod.POST) : admittedEventSource(context, request)) {
+                    byte[] first = connectRequest(request, target);
+                    EndlessResponse response = EndlessResponse.begin(context, request, EVENTS);
+                    open(StreamTransport.events(response, EdgeParts.PUSHES), first);
+                }
+            }
+            case "/emulation" -> {
+                if (allowed(context, request, HttpMethod.POST)) {
+                    emulate(context, request);
+                }
+            }
+            case "/events" -> {
+                if (admittedEventSource(context, request)) {
+                    feeds.events(context, request, target);
+                }
+            }
+            case "/poll" -> {
+                if (admitted(context, request, HttpMethod.GET)) {
+                    feeds.poll(context, request, target);
+                }
+            }
+            case "/health" -> {
+                if (hasRoom(context, request)) {
+                    Answers.send(context, request, HttpResponseStatus.OK, "{}");
+                }
+            }
+            case "/ready" -> {
+                if (readable(context, request)) {
+                    String problem = readiness.get();
+                    HttpResponseStatus status =
+                            problem.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+                    Answers.send(context, request, status, (problem.isEmpty() ? "ok" : problem) + "\n");
+                }
+            }
+            case "/connection/init" -> Answers.send(context, request, HttpResponseStatus.OK, "{}");
+            default -> {
+                if (sessions.api().serves(request.uri())) {
+                    api(context, request, target);
+                } else if (console.isPresent() && ConsolePages.has(target.path())) {
+                    if (ConsolePages.isFile(target.path())
+                            ? readable(context, request)
+                            : allowed(context, request, HttpMethod.GET)) {
+                        console.get().answer(context, request, target.path());
+                    }
+                } else if (ConsolePages.has(target.path())) {
+                    Answers.send(context, request, HttpResponseStatus.NOT_FOUND, CONSOLE_OFF);
+                } else {
+                    Answers.send(context, request, HttpResponseStatus.NOT_FOUND, "unknown path");
+                }
+            }
+        }
+    }
+
+    /** Whether it is the method; if not, it has been answered, as a browser's question whether it may ask. */
+    private static boolean allowed(ChannelHandlerContext context, FullHttpRequest request, HttpMethod method) {
+        if (request.method().equals(method)) {
+            return true;
+        }
+        if (request.method().equals(HttpMethod.OPTIONS)) {
+            Answers.sendMethods(context, request, "GET, POST, OPTIONS");
+        } else {
+            Answers.send(
+                    context,
+                    request,
+                    HttpResponseStatus.METHOD_NOT_ALLOWED,
+                    "method: " + request.method() + " (expected: " + method + ")");
+        }
+        return false;
+    }
+
+    /** Whether it is the method and there is room for a session; if not, it has been answered. */
+    private boolean admitted(ChannelHandlerContext context, FullHttpRequest request, HttpMethod method) {
+        return allowed(context, request, method) && hasRoom(context, request);
+    }
+
+    /** For GET and HEAD. The HTTP codec drops the body of a response to HEAD. */
+    private static boolean readable(ChannelHandlerContext context, FullHttpRequest request) {
+        return request.method().equals(HttpMethod.HEAD) || allowed(context, request, HttpMethod.GET);
+    }
+
+    /** A 503 would stop an EventSource for good, so a node without room asks it to retry. */
+    private boolean admittedEventSource(ChannelHandlerContext context, FullHttpRequest request) {
+        if (!allowed(context, request, HttpMethod.GET)) {
+            return false;
+        }
+        boolean full = sessions.isFull();
+        if (full) {
+            new EventResponse(context, request, sessions.parts().random()).retryLater(FULL);
+        }
+        return !full;
+    }
+
+    private boolean hasRoom(ChannelHandlerContext context, FullHttpRequest request) {
+        boolean full = sessions.isFull();
+        if (full) {
+            Answers.send(context, request, HttpResponseStatus.SERVICE_UNAVAILABLE, FULL);
+        }
+        return !full;
+    }
+
+    // ---- endless responses
+
+    private void events(ChannelHandlerContext context, FullHttpRequest request, Optional<byte[]> first) {
+        if (first.isPresent()) {
+            EndlessResponse response = EndlessResponse.begin(context, request, EVENTS);
+            open(StreamTransport.events(response, EdgeParts.JSON), first.get());
+        } else {
+            Answers.send(
+                    context,
+                    request,
+                    HttpResponseStatus.BAD_REQUEST,
+                    CONNECT + ": missing (expected: a frame of commands)");
+        }
+    }
+
+    private void open(StreamTransport transport, byte[] first) {
+        sessions.open(transport)
+                .ifPresentOrElse(
+                        session -> {
+                            transport.attach(session);
+                            session.received(first);
+                        },
+                        () -> transport.close(Farewell.SHUTDOWN));
+    }
+
+    private void emulate(ChannelHandlerContext context, FullHttpRequest request) {
+        EmulationRequest asked;
+        try {
+            asked = codec(request).isText()
+                    ? EdgeParts.JSON.emulation(body(request))
+                    : EmulationRequest.parseFrom(body(request));
+        } catch (BadFrameException | InvalidProtocolBufferException malformed) {
+            Answers.send(
+                    context,
+                    request,
+                    HttpResponseStatus.BAD_REQUEST,
+                    "malformed emulation request: "
+                            + (malformed instanceof BadFrameException ? malformed.getMessage() : "invalid Protobuf"));
+            return;
+        }
+        answerLater(context, Emulation.emulate(sessions, asked), found -> {
+            HttpResponseStatus status = found ? HttpResponseStatus.NO_CONTENT : HttpResponseStatus.NOT_FOUND;
+            Answers.send(context, request, status, found ? "" : "no such session");
+        });
+    }
+
+    /** The connection asks nothing else until then. */
+    private <T> void answerLater(ChannelHandlerContext context, CompletionStage<T> known, Consumer<T> answer) {
+        busy = true;
+        known.thenAccept(it -> onLoop(context, () -> {
+            busy = false;
+            answer.accept(it);
+        }));
+    }
+
+    private static void onLoop(ChannelHandlerContext context, Runnable task) {
+        if (context.executor().inEventLoop()) {
+            task.run();
+        } else {
+            context.executor().execute(task);
+        }
+    }
+
+    // ---- applications' servers
+
+    private void api(ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target) {
+        Optional<String> missing = sessions.api().missing(target.path());
+        if (missing.isPresent()) {
+            Answers.send(context, request, HttpResponseStatus.NOT_FOUND, missing.get());
+        } else if (allowed(context, request, HttpMethod.POST)) {
+            if (usage == null) {
+                usage = sessions.parts().access().orElseThrow().newConnection();
+            }
+            answerLater(
+                    context,
+                    sessions.api().ask(request, target, body(request), usage),
+                    answer -> Answers.send(context, request, answer.status(), answer.text()));
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        feeds.end();
+        context.fireChannelInactive();
+    }
+
+    // ---- requests and answers
+
+    /** What a client connects with that only listens. */
+    private static byte[] connectRequest(FullHttpRequest request, QueryStringDecoder target) {
+        byte[] body = body(request);
+        return body.length > 0 ? body : Targets.bytes(target, CONNECT).orElse(PLAIN_CONNECT);
+    }
+
+    private static Codec codec(FullHttpRequest request) {
+        String type = request.headers().get(HttpHeaderNames.CONTENT_TYPE, "");
+        return type.startsWith(OCTETS) ? EdgeParts.PROTOBUF : EdgeParts.JSON;
+    }
+
+    private static byte[] body(FullHttpRequest request) {
+        return ByteBufUtil.getBytes(request.content());
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        log.debug("a gateway connection failed: {}", failure.toString());
+        context.close();
+    }
+}

@@ -1,0 +1,274 @@
+package dev.skein.server.gateway.api;
+
+import com.google.protobuf.Message;
+import dev.skein.core.Checks;
+import dev.skein.proto.edge.v1.ApiBatchRequest;
+import dev.skein.proto.edge.v1.ApiBroadcastRequest;
+import dev.skein.proto.edge.v1.ApiChannelsRequest;
+import dev.skein.proto.edge.v1.ApiDisconnectRequest;
+import dev.skein.proto.edge.v1.ApiInfoRequest;
+import dev.skein.proto.edge.v1.ApiPublishRequest;
+import dev.skein.proto.edge.v1.ApiRefreshRequest;
+import dev.skein.proto.edge.v1.ApiSubscribeRequest;
+import dev.skein.proto.edge.v1.ApiUnsubscribeRequest;
+import dev.skein.proto.edge.v1.HistoryRequest;
+import dev.skein.proto.edge.v1.PresenceRequest;
+import dev.skein.proto.edge.v1.PresenceStatsRequest;
+import dev.skein.proto.edge.v1.RPCRequest;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.access.AccessVerdict;
+import dev.skein.server.access.Caller;
+import dev.skein.server.access.Usage;
+import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.protocol.BadFrameException;
+import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.loop.Loop;
+import dev.skein.server.messaging.publish.JsonText;
+import dev.skein.wire.Errors;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+
+/**
+ * What applications' servers may ask for, by HTTP: {@code POST /api/METHOD} with an API key. There only where access is controlled: without
+ * keys nobody could be told from a browser. Thread-safe; called on event loops.
+ */
+public final class EdgeApi {
+
+    static final String ROOT = "/api";
+    static final String PATH = ROOT + "/";
+
+    private static final String DISABLED = "the server API is off on this node: it needs node.access and an API key";
+    private static final int METHOD_SHOWN_MAX = 64;
+    private static final String BATCH = "batch";
+
+    private static final byte[] NOTHING = {'{', '}'};
+
+    private final EdgeParts parts;
+    private final Map<String, Method> methods = new HashMap<>();
+    private final ApiBatch batch;
+    private final AtomicInteger unanswered = new AtomicInteger();
+
+    public EdgeApi(EdgeParts parts) {
+        this.parts = parts;
+        this.batch = new ApiBatch(parts.loops(), this::call);
+        ApiMethods api = new ApiMethods(parts, EdgeParts.JSON);
+        method("publish", ApiPublishRequest.getDefaultInstance(), api::publish);
+        method("broadcast", ApiBroadcastRequest.getDefaultInstance(), api::broadcast);
+        method("history", HistoryRequest.getDefaultInstance(), api::history);
+        method("presence", PresenceRequest.getDefaultInstance(), api::presence);
+        method("presence_stats", PresenceStatsRequest.getDefaultInstance(), api::presenceStats);
+        method("subscribe", ApiSubscribeRequest.getDefaultInstance(), api::subscribe);
+        method("unsubscribe", ApiUnsubscribeRequest.getDefaultInstance(), api::unsubscribe);
+        method("disconnect", ApiDisconnectRequest.getDefaultInstance(), api::disconnect);
+        method("refresh", ApiRefreshRequest.getDefaultInstance(), api::refresh);
+        method("channels", ApiChannelsRequest.getDefaultInstance(), api::channels);
+        method("info", ApiInfoRequest.getDefaultInstance(), api::info);
+        // What is kept goes with the namespace's retention only: no message is taken out of the middle of a log.
+        refused("history_remove", HistoryRequest.getDefaultInstance(), Refusal.NOT_AVAILABLE);
+        refused("rpc", RPCRequest.getDefaultInstance(), Refusal.METHOD_NOT_FOUND);
+    }
+
+    /** What is sent back. */
+    public record Answer(HttpResponseStatus status, String text) {}
+
+    /**
+     * A method of the API, once it is known who asks.
+     *
+     * @param request an empty one
+     */
+    private record Method(Message request, BiFunction<Caller, Message, CompletableFuture<ApiAnswer>> call) {}
+
+    /** Whether a request target, with or without its query, belongs to the API. */
+    public boolean serves(String uri) {
+        String path = new QueryStringDecoder(uri).rawPath();
+        return path.equals(ROOT) || path.startsWith(PATH);
+    }
+
+    /** Why a path that {@link #serves} accepts does not exist; empty if it does. */
+    public Optional<String> missing(String path) {
+        if (parts.access().isEmpty()) {
+            return Optional.of(DISABLED);
+        }
+        String method = method(path);
+        return path.equals(ROOT) || method.equals(BATCH) || methods.containsKey(method)
+                ? Optional.empty()
+                : Optional.of(unknown(method));
+    }
+
+    private static String method(String path) {
+        return path.substring(Math.min(path.length(), PATH.length()));
+    }
+
+    private String unknown(String method) {
+        String shown = method.length() > METHOD_SHOWN_MAX ? method.substring(0, METHOD_SHOWN_MAX) + "..." : method;
+        return Checks.text("method", shown, "one of " + String.join(", ", new TreeSet<>(methods.keySet())));
+    }
+
+    /** The response to a request whose key is not accepted; empty if it is. Needs only the request's head. */
+    Optional<Answer> refusalOfKey(HttpRequest request) {
+        if (parts.access().isEmpty()) {
+            return Optional.of(new Answer(HttpResponseStatus.NOT_FOUND, DISABLED));
+        }
+        return authenticate(request, new QueryStringDecoder(request.uri())) instanceof AccessVerdict.Refused refused
+                ? Optional.of(unauthorized(refused))
+                : Optional.empty();
+    }
+
+    private AccessVerdict authenticate(HttpRequest request, QueryStringDecoder target) {
+        return parts.access().orElseThrow().authenticateApiKeys(ApiKeyHeaders.offered(request, target));
+    }
+
+    private static Answer unauthorized(AccessVerdict.Refused refused) {
+        Reason reason = refused.error().getReason();
+        return new Answer(
+                reason == Reason.REASON_STARTING
+                        ? HttpResponseStatus.SERVICE_UNAVAILABLE
+                        : HttpResponseStatus.UNAUTHORIZED,
+                Errors.shortName(reason) + ": " + refused.error().getText());
+    }
+
+    /**
+     * Answers a request for a path that is not {@link #missing}.
+     *
+     * @param usage what the connection has used of its quota
+     */
+    public CompletableFuture<Answer> ask(HttpRequest request, QueryStringDecoder target, byte[] body, Usage usage) {
+        AccessVerdict verdict = authenticate(request, target);
+        if (verdict instanceof AccessVerdict.Refused refused) {
+            return CompletableFuture.completedFuture(unauthorized(refused));
+        }
+        if (unanswered.incrementAndGet() > EdgeLimits.API_CALLS_MAX) {
+            unanswered.decrementAndGet();
+            return plain(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    "this node has " + EdgeLimits.API_CALLS_MAX
+                            + " API requests in flight; retry, or try another node");
+        }
+        Caller caller = parts.access().orElseThrow().caller(((AccessVerdict.Granted) verdict).grant(), usage);
+        boolean byStatus = "transport".equalsIgnoreCase(request.headers().get("X-Centrifugo-Error-Mode"));
+        // Some editors save a request file with a byte order mark.
+        byte[] text = JsonText.hasByteOrderMark(body) ? Arrays.copyOfRange(body, 3, body.length) : body;
+        try {
+            return dispatch(target.path(), caller, text, byStatus)
+                    .whenComplete((answer, none) -> unanswered.decrementAndGet());
+        } catch (BadFrameException malformed) {
+            unanswered.decrementAndGet();
+            return plain(HttpResponseStatus.BAD_REQUEST, "malformed: " + malformed.getMessage());
+        }
+    }
+
+    private CompletableFuture<Answer> dispatch(String path, Caller caller, byte[] body, boolean byStatus)
+            throws BadFrameException {
+        if (path.equals(ROOT)) {
+            return commands(caller, ApiCommands.parse(body));
+        }
+        String method = method(path);
+        byte[] text = body.length == 0 ? NOTHING : body;
+        return method.equals(BATCH)
+                ? batch.ask(caller, (ApiBatchRequest) read(text, ApiBatchRequest.getDefaultInstance()))
+                : call(method, caller, read(text, methodOf(method).request()))
+                        .thenApply(answer -> answered(answer, byStatus));
+    }
+
+    /** Runs the commands one after the other. The response has one line for each. */
+    private CompletableFuture<Answer> commands(Caller caller, List<ApiCommands.Command> commands) {
+        Loop loop = parts.loops().here(0);
+        StringJoiner lines = new StringJoiner("\n");
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (ApiCommands.Command command : commands) {
+            String id = command.id() == 0 ? "" : "\"id\":" + command.id() + ",";
+            done = done.thenComposeAsync(previous -> call(caller, command), loop::execute)
+                    .thenAccept(answer -> lines.add("{" + id + field(answer) + "}"));
+        }
+        return done.thenApply(all -> new Answer(HttpResponseStatus.OK, lines.toString()));
+    }
+
+    private CompletableFuture<ApiAnswer> call(Caller caller, ApiCommands.Command command) {
+        Method method = methods.get(command.method());
+        if (method == null) {
+            return ApiAnswer.refused(Refusal.METHOD_NOT_FOUND.error(unknown(command.method())));
+        }
+        try {
+            return call(command.method(), caller, read(command.params().toByteArray(), method.request()));
+        } catch (BadFrameException malformed) {
+            return ApiAnswer.badRequest("params: " + malformed.getMessage());
+        }
+    }
+
+    private static CompletableFuture<Answer> plain(HttpResponseStatus status, String text) {
+        return CompletableFuture.completedFuture(new Answer(status, text));
+    }
+
+    private static Answer answered(ApiAnswer answer, boolean byStatus) {
+        return byStatus && answer instanceof ApiAnswer.Refused refused
+                ? new Answer(status(refused.error().getCode()), text(ApiMethods.written(refused.error())))
+                : new Answer(HttpResponseStatus.OK, "{" + field(answer) + "}");
+    }
+
+    private static String field(ApiAnswer answer) {
+        return answer instanceof ApiAnswer.Result done
+                ? "\"result\":" + text(done.result())
+                : "\"error\":" + text(ApiMethods.written(((ApiAnswer.Refused) answer).error()));
+    }
+
+    static String text(Message message) {
+        return new String(EdgeParts.JSON.write(message), StandardCharsets.UTF_8);
+    }
+
+    private static HttpResponseStatus status(int code) {
+        return switch (code) {
+            case 102, 104 -> HttpResponseStatus.NOT_FOUND;
+            case 101, 103 -> HttpResponseStatus.FORBIDDEN;
+            case 106, 107, 108 -> HttpResponseStatus.BAD_REQUEST;
+            case 111 -> HttpResponseStatus.TOO_MANY_REQUESTS;
+            case 112 -> HttpResponseStatus.REQUESTED_RANGE_NOT_SATISFIABLE;
+            default -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
+        };
+    }
+
+    // ---- methods
+
+    private static Message read(byte[] text, Message empty) throws BadFrameException {
+        Message.Builder request = empty.newBuilderForType();
+        EdgeParts.JSON.read(text, request);
+        return request.build();
+    }
+
+    private Method methodOf(String name) {
+        return Objects.requireNonNull(methods.get(name));
+    }
+
+    /** Never fails. */
+    private CompletableFuture<ApiAnswer> call(String name, Caller caller, Message request) {
+        return methodOf(name)
+                .call()
+                .apply(caller, request)
+                .exceptionally(failure -> new ApiAnswer.Refused(Refusal.INTERNAL.error(failure.toString())));
+    }
+
+    private <Q extends Message> void method(
+            String name, Q empty, BiFunction<Caller, Q, CompletableFuture<ApiAnswer>> call) {
+        @SuppressWarnings("unchecked") // what is read for a method is of its request's type
+        BiFunction<Caller, Message, CompletableFuture<ApiAnswer>> untyped =
+                (caller, request) -> call.apply(caller, (Q) request);
+        methods.put(name, new Method(empty, untyped));
+    }
+
+    private void refused(String name, Message empty, Refusal refusal) {
+        method(name, empty, (caller, request) -> ApiAnswer.refused(refusal.error()));
+    }
+}

@@ -1,0 +1,165 @@
+package dev.skein.server.gateway.session;
+
+import dev.skein.core.Checks;
+import dev.skein.proto.edge.v1.HistoryRequest;
+import dev.skein.proto.edge.v1.HistoryResult;
+import dev.skein.proto.edge.v1.Publication;
+import dev.skein.proto.edge.v1.PublishRequest;
+import dev.skein.proto.edge.v1.Reply;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.server.access.Caller;
+import dev.skein.server.gateway.channel.ChannelRules;
+import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.channel.Histories;
+import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.gateway.protocol.Farewell;
+import dev.skein.server.gateway.protocol.Publications;
+import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.loop.Loop;
+import dev.skein.server.messaging.publish.Publisher;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/** A session's commands that others answer: publishes and reads. Owned by the session's loop. */
+final class Asking {
+
+    private final EdgeParts parts;
+    private final Loop loop;
+    private final EdgeSession session;
+    private final Publisher publisher;
+    private final Histories histories;
+
+    /** By channel, as long as something waits. */
+    private final Map<String, PublishLine> lines = new HashMap<>();
+
+    private long publishBytes;
+    private int inFlight;
+
+    /** Those of them that read. */
+    private int reading;
+
+    private boolean closed;
+
+    Asking(EdgeParts parts, Loop loop, EdgeSession session) {
+        this.parts = parts;
+        this.loop = loop;
+        this.session = session;
+        this.publisher = new Publisher(parts.publishing(), loop);
+        this.histories = new Histories(parts);
+    }
+
+    void publish(int commandId, PublishRequest request) {
+        if (request.getType() != 0) {
+            session.refuse(commandId, Refusal.NOT_AVAILABLE.error());
+        } else if (request.getData().isEmpty()) {
+            session.refuse(commandId, Refusal.BAD_REQUEST.error("data: empty (expected: a payload)"));
+        } else if (inFlight > 0 && publishBytes + request.getData().size() > EdgeLimits.WAITING_BYTES_MAX) {
+            long bytes = publishBytes + request.getData().size();
+            String text =
+                    Checks.text("bytes of unanswered publishes", bytes, "at most " + EdgeLimits.WAITING_BYTES_MAX);
+            session.refuse(commandId, Refusal.TOO_MANY_REQUESTS.error(text));
+        } else if (begin(commandId)) {
+            publishBytes += request.getData().size();
+            lines.computeIfAbsent(request.getChannel(), this::line).add(commandId, request);
+        }
+    }
+
+    private PublishLine line(String channel) {
+        return new PublishLine(parts, session, publisher, channel, this::published);
+    }
+
+    private void published(PublishRequest request, Reply reply) {
+        inFlight--;
+        publishBytes -= request.getData().size();
+        session.reply(reply);
+        lines.computeIfPresent(request.getChannel(), (channel, line) -> line.isIdle() ? null : line);
+    }
+
+    void history(int commandId, HistoryRequest request) {
+        String channel = request.getChannel();
+        dev.skein.proto.edge.v1.Error unruly =
+                rules(channel).history(session.credential().user(), follows(channel));
+        Caller caller = session.credential().caller();
+        Error denied = unruly != null || caller == null ? null : caller.mayRead(channel);
+        if (unruly != null) {
+            session.refuse(commandId, unruly);
+        } else if (denied != null) {
+            session.refuse(commandId, Refusal.of(denied));
+        } else if (reading >= EdgeLimits.READS_IN_FLIGHT_MAX) {
+            tooMany(commandId, "unanswered reads", reading, EdgeLimits.READS_IN_FLIGHT_MAX);
+        } else if (begin(commandId)) {
+            reading++;
+            histories.read(request).thenAccept(answer -> loop.execute(() -> wasRead(commandId, answer)));
+        }
+    }
+
+    private void wasRead(int commandId, Histories.Answer answer) {
+        inFlight--;
+        reading--;
+        if (closed) {
+            return;
+        }
+        if (answer instanceof Histories.Answer.Refused refused) {
+            session.refuse(commandId, refused.error());
+        } else if (answer instanceof Histories.Answer.Page page) {
+            if (!isCarried(page)) {
+                session.close(Farewell.INAPPROPRIATE_PROTOCOL);
+                return;
+            }
+            session.reply(Reply.newBuilder()
+                    .setId(commandId)
+                    .setHistory(HistoryResult.newBuilder()
+                            .addAllPublications(carried(page))
+                            .setEpoch(Publications.epoch(page.extent().epoch()))
+                            .setOffset(page.extent().lastSerial()))
+                    .build());
+        }
+    }
+
+    private boolean isCarried(Histories.Answer.Page page) {
+        return page.publications().stream()
+                .allMatch(each -> session.codec().carries(each.getData().toByteArray()));
+    }
+
+    private List<Publication> carried(Histories.Answer.Page page) {
+        return page.publications().stream()
+                .map(publication -> Publications.carried(publication, session.codec()))
+                .toList();
+    }
+
+    private ChannelRules rules(String channel) {
+        return ChannelRules.of(parts.shards(), channel);
+    }
+
+    private BooleanSupplier follows(String channel) {
+        return () -> session.channels().follows(channel);
+    }
+
+    private boolean begin(int commandId) {
+        if (inFlight >= EdgeLimits.COMMANDS_IN_FLIGHT_MAX) {
+            tooMany(commandId, "unanswered commands", inFlight, EdgeLimits.COMMANDS_IN_FLIGHT_MAX);
+            return false;
+        }
+        inFlight++;
+        return true;
+    }
+
+    private void tooMany(int commandId, String what, int present, int most) {
+        session.refuse(commandId, Refusal.TOO_MANY_REQUESTS.error(Checks.text(what, present + 1, "at most " + most)));
+    }
+
+    /** Whether everything is answered. */
+    boolean isIdle() {
+        return inFlight == 0;
+    }
+
+    /** Forgets everything unanswered. */
+    void close() {
+        closed = true;
+        lines.values().forEach(PublishLine::close);
+        lines.clear();
+        publisher.close();
+    }
+}

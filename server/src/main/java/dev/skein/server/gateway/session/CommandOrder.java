@@ -1,0 +1,101 @@
+package dev.skein.server.gateway.session;
+
+import dev.skein.proto.edge.v1.Command;
+import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.loop.Loop;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * Runs a session's commands for one channel in the order in which they were sent. SDKs do not wait for the response to
+ * a subscribe, so later commands for that channel are held until it is answered. Other channels are not delayed. Owned
+ * by the session's loop.
+ */
+final class CommandOrder {
+    private final Loop loop;
+    private final SessionChannels channels;
+    private final Consumer<Command> run;
+    private final Map<String, Queue<Command>> held = new HashMap<>();
+    private int count;
+    private int bytes;
+
+    CommandOrder(Loop loop, SessionChannels channels, Consumer<Command> run) {
+        this.loop = loop;
+        this.channels = channels;
+        this.run = run;
+    }
+
+    /** Runs the command now or holds it. Returns false if the session already has too much on hold. */
+    boolean submit(Command command) {
+        String channel = channelOf(command);
+        if (!held.containsKey(channel) && !isStarting(channel)) {
+            run.accept(command);
+            return true;
+        }
+        count++;
+        bytes += command.getSerializedSize();
+        held.computeIfAbsent(channel, unused -> new ArrayDeque<>()).add(command);
+        return count <= EdgeLimits.COMMANDS_IN_FLIGHT_MAX && bytes <= EdgeLimits.WAITING_BYTES_MAX;
+    }
+
+    /** The channel's subscribe was answered. The held commands run in a task of their own, not inside that call. */
+    void answered(String channel) {
+        if (held.containsKey(channel)) {
+            loop.execute(() -> resume(channel));
+        }
+    }
+
+    /** Fails a slow subscribe with a temporary error, before the SDK times out the commands behind it. */
+    void tick(long nowNanos) {
+        for (String channel : held.keySet().toArray(String[]::new)) {
+            EdgeSubscription subscription = channels.get(channel);
+            if (subscription != null) {
+                subscription.failIfSlow(nowNanos);
+            }
+        }
+    }
+
+    void close() {
+        held.clear();
+    }
+
+    private void resume(String channel) {
+        // A command may end the session, which clears the map.
+        while (held.containsKey(channel) && !isStarting(channel)) {
+            Queue<Command> queue = held.get(channel);
+            Command next = queue.remove();
+            count--;
+            bytes -= next.getSerializedSize();
+            if (queue.isEmpty()) {
+                held.remove(channel);
+            }
+            run.accept(next);
+        }
+    }
+
+    private boolean isStarting(String channel) {
+        EdgeSubscription subscription = channels.get(channel);
+        return subscription != null && subscription.isStarting();
+    }
+
+    /** Empty for a command that concerns the whole connection. */
+    private static String channelOf(Command command) {
+        if (command.hasSubscribe()) {
+            return command.getSubscribe().getChannel();
+        } else if (command.hasUnsubscribe()) {
+            return command.getUnsubscribe().getChannel();
+        } else if (command.hasPublish()) {
+            return command.getPublish().getChannel();
+        } else if (command.hasHistory()) {
+            return command.getHistory().getChannel();
+        } else if (command.hasPresence()) {
+            return command.getPresence().getChannel();
+        } else if (command.hasPresenceStats()) {
+            return command.getPresenceStats().getChannel();
+        }
+        return command.getSubRefresh().getChannel();
+    }
+}

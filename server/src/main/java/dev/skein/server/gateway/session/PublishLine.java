@@ -1,0 +1,191 @@
+package dev.skein.server.gateway.session;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.client.v1.ChannelMessages;
+import dev.skein.proto.client.v1.Section;
+import dev.skein.proto.edge.v1.PublishRequest;
+import dev.skein.proto.edge.v1.PublishResult;
+import dev.skein.proto.edge.v1.Reply;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.error.v1.RetryClass;
+import dev.skein.replication.PublishOutcome;
+import dev.skein.server.access.Caller;
+import dev.skein.server.access.token.PrivateChannels;
+import dev.skein.server.gateway.channel.ChannelRules;
+import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.gateway.protocol.Publications;
+import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.wire.Errors;
+import dev.skein.wire.SectionView;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session's publishes to one channel, in order. One section at a time is under way; what comes meanwhile goes together in the next. Each message has an id of its own:
+ * what is sent again while a leader changes neither doubles nor overtakes. Owned by the session's loop.
+ */
+final class PublishLine {
+
+    /** For what has waited long behind others: else it would be given up while it is being committed. */
+    private static final int ATTEMPT_MILLIS_MIN = 1_000;
+
+    private final EdgeParts parts;
+    private final EdgeSession session;
+    private final Publisher publisher;
+    private final String channel;
+    private final Answered answered;
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private boolean turning;
+    private boolean closed;
+
+    /** Of those that wait: the first so many are under way. */
+    private int underWay;
+
+    /** One of the first so many is at fault; which one, shows when each goes by itself. */
+    private int oneByOne;
+
+    private record Waiting(int commandId, PublishRequest request, String messageId, long sinceNanos) {}
+
+    /** Hears of each publish's end, in order. */
+    interface Answered {
+        void answered(PublishRequest request, Reply reply);
+    }
+
+    PublishLine(EdgeParts parts, EdgeSession session, Publisher publisher, String channel, Answered answered) {
+        this.parts = parts;
+        this.session = session;
+        this.publisher = publisher;
+        this.channel = channel;
+        this.answered = answered;
+    }
+
+    void add(int commandId, PublishRequest request) {
+        waiting.add(new Waiting(
+                commandId, request, UUID.randomUUID().toString(), parts.time().nanoTime()));
+        next();
+    }
+
+    /** Forgets everything unanswered. */
+    void close() {
+        closed = true;
+        waiting.clear();
+    }
+
+    boolean isIdle() {
+        return waiting.isEmpty();
+    }
+
+    /** An answer may come before the question has returned: then the loop that asked goes on, and nothing piles up on the stack. */
+    private void next() {
+        if (turning) {
+            return;
+        }
+        turning = true;
+        try {
+            while (!closed && underWay == 0 && !waiting.isEmpty()) {
+                if (leftMillis(waiting.element()) <= 0) {
+                    // The client has been told by its SDK that it failed, and may have sent it again.
+                    refuse(
+                            1,
+                            Errors.of(
+                                    Reason.REASON_DEADLINE,
+                                    "publish: timed out behind earlier publishes to this channel; retry"));
+                } else {
+                    submit(oneByOne > 0 ? 1 : waiting.size());
+                }
+            }
+        } finally {
+            turning = false;
+        }
+    }
+
+    private int leftMillis(Waiting one) {
+        long waitedNanos = parts.time().nanoTime() - one.sinceNanos;
+        return EdgeLimits.PUBLISH_TIMEOUT_MILLIS - (int) TimeUnit.NANOSECONDS.toMillis(waitedNanos);
+    }
+
+    private void submit(int count) {
+        List<Waiting> together = List.copyOf(waiting).subList(0, count);
+        dev.skein.proto.edge.v1.Error unruly = unruly(together);
+        if (unruly != null) {
+            refuse(count, unruly, true);
+            return;
+        }
+        SectionView section = section(together);
+        Caller caller = session.credential().caller();
+        Error denied = caller == null ? null : caller.mayPublish(section);
+        if (denied != null) {
+            parts.publishing().metrics().rejected(denied.getReason());
+            refuse(count, denied);
+            return;
+        }
+        underWay = count;
+        publisher.publish(section, Math.max(ATTEMPT_MILLIS_MIN, leftMillis(together.get(0))), outcome -> {
+            underWay = 0;
+            published(count, outcome);
+            next();
+        });
+    }
+
+    private dev.skein.proto.edge.v1.@Nullable Error unruly(List<Waiting> together) {
+        ChannelRules rules = ChannelRules.of(parts.shards(), channel);
+        for (Waiting each : together) {
+            dev.skein.proto.edge.v1.Error unruly = rules.publish(
+                    session.credential().user(), () -> session.channels().follows(channel), each.request.getData());
+            if (unruly != null) {
+                return unruly;
+            }
+        }
+        return null;
+    }
+
+    private SectionView section(List<Waiting> together) {
+        ChannelMessages.Builder messages = ChannelMessages.newBuilder().setChannel(PrivateChannels.normalize(channel));
+        for (Waiting each : together) {
+            messages.addMessages(Publications.body(each.request.getData(), session.info(channel), each.messageId));
+        }
+        Section section = Section.newBuilder().addChannels(messages).build();
+        try {
+            return SectionView.of(section.toByteString());
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private void published(int count, PublishOutcome outcome) {
+        if (outcome instanceof PublishOutcome.Refused refused) {
+            refuse(count, refused.error());
+        } else {
+            answer(count, Reply.newBuilder().setPublish(PublishResult.getDefaultInstance()));
+        }
+    }
+
+    private void refuse(int count, Error error) {
+        boolean definite = Errors.retryClass(error.getReason()) != RetryClass.RETRY_CLASS_UNKNOWN_OUTCOME;
+        refuse(count, Refusal.of(error), definite);
+    }
+
+    /** @param definite none of them has taken effect: if they are several, one may be at fault, and they go again, each by itself */
+    private void refuse(int count, dev.skein.proto.edge.v1.Error error, boolean definite) {
+        if (definite && count > 1) {
+            oneByOne = count;
+        } else {
+            answer(count, Reply.newBuilder().setError(error));
+        }
+    }
+
+    private void answer(int count, Reply.Builder reply) {
+        for (int i = 0; i < count && !closed; i++) {
+            oneByOne = Math.max(0, oneByOne - 1);
+            Waiting one = waiting.remove();
+            answered.answered(one.request, reply.setId(one.commandId).build());
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package dev.skein.server.gateway.transport;
+
+import dev.skein.server.gateway.protocol.Codec;
+import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.gateway.protocol.Farewell;
+import dev.skein.server.gateway.session.EdgeSession;
+import dev.skein.server.gateway.session.Transport;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A WebSocket under a session. Runs on the connection's event loop, which is the session's. */
+final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFrame> implements Transport {
+
+    private static final Logger log = LoggerFactory.getLogger(WebSocketTransport.class);
+
+    /** A larger frame isn't worth waiting for others. */
+    private static final int FLUSHED_BYTES = 4 << 10;
+
+    private final Channel connection;
+    private final Codec codec;
+    private @Nullable EdgeSession session;
+    private boolean closing;
+    private boolean spoken;
+
+    /** What the client has pinged since it was pinged itself. */
+    private int pings;
+
+    WebSocketTransport(Channel connection, Codec codec) {
+        this.connection = connection;
+        this.codec = codec;
+    }
+
+    void attach(EdgeSession opened) {
+        session = opened;
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
+        if (frame instanceof TextWebSocketFrame && !ByteBufUtil.isText(frame.content(), StandardCharsets.UTF_8)) {
+            close(WebSocketCloseStatus.INVALID_PAYLOAD_DATA.code(), "text frame is not UTF-8");
+        } else if (frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame) {
+            received(ByteBufUtil.getBytes(frame.content()));
+        } else if (frame instanceof PongWebSocketFrame && codec.isOneWay() && session != null) {
+            session.ponged();
+        } else if (frame instanceof PingWebSocketFrame) {
+            pinged(context, frame);
+        } else if (frame instanceof CloseWebSocketFrame) {
+            closedByClient(context, frame);
+        }
+    }
+
+    private void pinged(ChannelHandlerContext context, WebSocketFrame ping) {
+        if (++pings > EdgeLimits.PINGS_MAX) {
+            if (session != null) {
+                session.close(Farewell.TOO_MANY_REQUESTS);
+            }
+        } else if (!closing && connection.isWritable()) {
+            // Who takes no answers isn't owed more of them.
+            context.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));
+        }
+    }
+
+    /** A frame of commands; of a client that only listens, the first and only one. */
+    void received(byte[] frame) {
+        EdgeSession present = session;
+        if (present != null && !closing && !(codec.isOneWay() && spoken)) {
+            spoken = true;
+            present.received(frame);
+        }
+    }
+
+    private void closedByClient(ChannelHandlerContext context, WebSocketFrame frame) {
+        if (closing) {
+            context.close();
+        } else {
+            closing = true;
+            context.writeAndFlush(frame.retain()).addListener(ChannelFutureListener.CLOSE);
+            closeLater();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        EdgeSession present = session;
+        if (present != null && connection.isWritable()) {
+            present.ready();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        EdgeSession present = session;
+        if (present != null) {
+            present.gone();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        if (failure instanceof TooLongFrameException) {
+            close(
+                    WebSocketCloseStatus.MESSAGE_TOO_BIG.code(),
+                    "message size limit: " + EdgeLimits.FRAME_BYTES_MAX + " bytes");
+        } else if (!(failure instanceof CorruptedWebSocketFrameException)) {
+            // Of a corrupt frame the decoder has told the client itself.
+            log.debug("a WebSocket failed: {}", failure.toString());
+            context.close();
+        }
+    }
+
+    @Override
+    public Codec codec() {
+        return codec;
+    }
+
+    @Override
+    public boolean isReady() {
+        return connection.isWritable();
+    }
+
+    @Override
+    public long queuedBytes() {
+        ChannelOutboundBuffer queue = connection.unsafe().outboundBuffer();
+        return queue == null ? 0 : queue.totalPendingWriteBytes();
+    }
+
+    @Override
+    public boolean isEmulated() {
+        return false;
+    }
+
+    @Override
+    public void pinged() {
+        pings = 0;
+        if (codec.isOneWay() && !closing) {
+            connection.writeAndFlush(new PingWebSocketFrame());
+        }
+    }
+
+    @Override
+    public void send(List<byte[]> replies) {
+        if (closing) {
+            return;
+        }
+        if (codec.isOneWay()) {
+            // Each by itself: who listens with a plain WebSocket needn't split them.
+            replies.forEach(each -> connection.write(new TextWebSocketFrame(Unpooled.wrappedBuffer(each))));
+            connection.flush();
+        } else {
+            ByteBuf bytes = Unpooled.wrappedBuffer(codec.frame(replies));
+            int size = bytes.readableBytes();
+            // A frame that fails half written must be the last.
+            connection
+                    .writeAndFlush(codec.isText() ? new TextWebSocketFrame(bytes) : new BinaryWebSocketFrame(bytes))
+                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+            if (size > FLUSHED_BYTES) {
+                flush();
+            }
+        }
+    }
+
+    /** Past what gathers small frames of many connections: each has a copy of its own until it is written. */
+    private void flush() {
+        ChannelHandlerContext gathering = connection.pipeline().context(FlushConsolidationHandler.class);
+        if (gathering != null) {
+            gathering.flush();
+        }
+    }
+
+    @Override
+    public void close(Farewell farewell) {
+        if (codec.isOneWay()) {
+            send(List.of(codec.encode(farewell.push())));
+        }
+        close(farewell.code(), farewell.reason());
+    }
+
+    private void close(int code, String reason) {
+        if (!closing) {
+            closing = true;
+            connection.writeAndFlush(new CloseWebSocketFrame(code, reason));
+            closeLater();
+        }
+    }
+
+    /** Whether or not the client takes the last word. */
+    private void closeLater() {
+        connection.eventLoop().schedule(() -> connection.close(), EdgeLimits.CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,194 @@
+package dev.skein.server.grpc;
+
+import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.client.v1.CaughtUp;
+import dev.skein.proto.client.v1.Demand;
+import dev.skein.proto.client.v1.Gap;
+import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.Position;
+import dev.skein.proto.client.v1.ServerFrame;
+import dev.skein.proto.client.v1.Subscribe;
+import dev.skein.proto.client.v1.Subscribed;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.TailMessage;
+import dev.skein.server.access.Caller;
+import dev.skein.server.grpc.wire.FrameBytes;
+import dev.skein.server.messaging.fanout.Fanout;
+import dev.skein.server.messaging.fanout.Outlet;
+import dev.skein.server.messaging.fanout.Pump;
+import dev.skein.server.messaging.fanout.StartPace;
+import dev.skein.server.messaging.fanout.Subscription;
+import dev.skein.wire.Errors;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What a session's client follows. Owned by the session's loop. */
+final class SessionSubscriptions implements Outlet {
+
+    private final Sessions.Parts parts;
+    private final ClientStream session;
+
+    /** Null: access isn't controlled. */
+    private final @Nullable Caller caller;
+
+    private final Pump pump;
+    private final StartPace starts;
+    private final Map<Integer, Subscription> open = new HashMap<>();
+
+    SessionSubscriptions(Sessions.Parts parts, ClientStream session, @Nullable Caller caller, Pump pump) {
+        this.parts = parts;
+        this.session = session;
+        this.caller = caller;
+        this.pump = pump;
+        this.starts =
+                new StartPace(parts.limits().subscriptionsMax(), parts.time().nanoTime());
+    }
+
+    int count() {
+        return open.size();
+    }
+
+    /** The transport takes more. */
+    void go() {
+        pump.go();
+    }
+
+    /** Whether only the transport keeps somebody from sending. */
+    boolean areHeldUp() {
+        return pump.isHeldUp();
+    }
+
+    void subscribe(Subscribe subscribe) {
+        int id = subscribe.getSubscriptionId();
+        if (open.containsKey(id)) {
+            session.fail(Errors.of(
+                    Reason.REASON_PROTOCOL_VIOLATION,
+                    Checks.text("subscribe.subscription_id", Integer.toUnsignedString(id), "one that isn't open")));
+            return;
+        }
+        Error refused = refusal(subscribe.getChannel());
+        if (refused != null) {
+            refuse(id, refused);
+            return;
+        }
+        Fanout.Opening opening = parts.fanout().open(subscribe, session.loop(), this);
+        if (opening instanceof Fanout.Opened opened) {
+            open.put(id, opened.subscription());
+        } else if (opening instanceof Fanout.Refused no) {
+            refuse(id, no.error());
+        }
+    }
+
+    private @Nullable Error refusal(String channel) {
+        int max = parts.limits().subscriptionsMax();
+        if (open.size() >= max) {
+            String expected = "at most " + max + " in a session";
+            return Errors.of(
+                    Reason.REASON_TOO_MANY_SUBSCRIPTIONS, Checks.text("subscriptions", open.size() + 1, expected));
+        }
+        if (!starts.take(parts.time().nanoTime())) {
+            return Errors.of(
+                    Reason.REASON_OVERLOADED, "the session starts subscriptions too quickly; retry after a pause");
+        }
+        return denial(channel);
+    }
+
+    private @Nullable Error denial(String channel) {
+        return caller == null ? null : caller.may(Permission.PERMISSION_SUBSCRIBE, channel);
+    }
+
+    void demand(Demand demand) {
+        // Unknown ids are no violation: the server may just have closed the subscription.
+        Subscription subscription = open.get(demand.getSubscriptionId());
+        if (subscription != null) {
+            subscription.demand(demand.getMessages());
+        }
+    }
+
+    void unsubscribe(int id) {
+        Subscription subscription = open.remove(id);
+        if (subscription != null) {
+            pump.forget(subscription);
+            subscription.close();
+            session.subscriptionClosed(id, null);
+        }
+    }
+
+    /** Ends those that a new credential doesn't allow. */
+    void closeDenied() {
+        for (Subscription subscription : List.copyOf(open.values())) {
+            Error denied = denial(subscription.channel());
+            if (denied != null) {
+                subscription.close();
+                ended(subscription, denied);
+            }
+        }
+    }
+
+    /** Ends all without a word. */
+    void close() {
+        List.copyOf(open.values()).forEach(Subscription::close);
+        open.clear();
+        pump.close();
+    }
+
+    private void refuse(int id, Error error) {
+        parts.publishing().metrics().rejected(error.getReason());
+        session.subscriptionClosed(id, error);
+    }
+
+    // ---- what the service says
+
+    @Override
+    public void started(Subscription subscription, long epoch, long serial, long lastSerial) {
+        session.send(ServerFrame.newBuilder()
+                .setSubscribed(Subscribed.newBuilder()
+                        .setSubscriptionId(subscription.id())
+                        .setPosition(position(epoch, serial))
+                        .setLastSerial(lastSerial)));
+    }
+
+    @Override
+    public void messages(Subscription subscription, long epoch, List<TailMessage> messages) {
+        session.send(FrameBytes.ofMessages(subscription.id(), epoch, messages));
+    }
+
+    @Override
+    public void caughtUp(Subscription subscription, long epoch, long serial) {
+        session.send(ServerFrame.newBuilder()
+                .setCaughtUp(CaughtUp.newBuilder()
+                        .setSubscriptionId(subscription.id())
+                        .setPosition(position(epoch, serial))));
+    }
+
+    @Override
+    public void gap(Subscription subscription, long epoch, long first, long last, GapCause cause) {
+        session.send(ServerFrame.newBuilder()
+                .setGap(Gap.newBuilder()
+                        .setSubscriptionId(subscription.id())
+                        .setEpoch(epoch)
+                        .setFirstSerial(first)
+                        .setLastSerial(last)
+                        .setCause(cause)));
+    }
+
+    private static Position.Builder position(long epoch, long serial) {
+        return Position.newBuilder().setEpoch(epoch).setSerial(serial);
+    }
+
+    @Override
+    public void wantsToSend(Subscription subscription) {
+        pump.add(subscription);
+    }
+
+    @Override
+    public void ended(Subscription subscription, @Nullable Error error) {
+        open.remove(subscription.id());
+        pump.forget(subscription);
+        session.subscriptionClosed(subscription.id(), error);
+    }
+}

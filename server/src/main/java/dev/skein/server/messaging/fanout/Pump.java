@@ -1,0 +1,125 @@
+package dev.skein.server.messaging.fanout;
+
+import dev.skein.server.loop.Loop;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/** Lets the subscriptions of one session send in turn, while the transport takes it. Owned by the session's loop. */
+public final class Pump {
+
+    /** Frames of messages sent in one turn of the loop, so that sessions share it. */
+    private static final int FRAMES_PER_TURN = 16;
+
+    private final Loop loop;
+    private final BooleanSupplier transportReady;
+    private final int readsMax;
+
+    /** Subscriptions that may be able to send. */
+    private final Set<Subscription> runnable = new LinkedHashSet<>();
+
+    /** Subscriptions that have to read first, and wait for others to have read. */
+    private final Set<Subscription> toRead = new LinkedHashSet<>();
+
+    /** Those whose turn to read has come; each is runnable, and a read is kept for it. */
+    private final Set<Subscription> called = new HashSet<>();
+
+    private int reads;
+    private boolean scheduled;
+    private boolean closed;
+
+    Pump(Loop loop, BooleanSupplier transportReady, int readsMax) {
+        this.loop = loop;
+        this.transportReady = transportReady;
+        this.readsMax = readsMax;
+    }
+
+    /** A subscription may be able to send. */
+    public void add(Subscription subscription) {
+        if (!closed && runnable.add(subscription)) {
+            go();
+        }
+    }
+
+    /** The subscription has ended. */
+    public void forget(Subscription subscription) {
+        runnable.remove(subscription);
+        toRead.remove(subscription);
+        if (called.remove(subscription)) {
+            go();
+        }
+    }
+
+    /** Whether a subscription may read now; {@link #hasRead} must follow. Otherwise it has its turn later: nobody passes those who wait. */
+    boolean mayRead(Subscription subscription) {
+        if (called.remove(subscription) || (toRead.isEmpty() && hasFreeRead())) {
+            reads++;
+            return true;
+        }
+        toRead.add(subscription);
+        return false;
+    }
+
+    /** A subscription has read. */
+    void hasRead() {
+        reads--;
+        go();
+    }
+
+    /** The transport takes more, or something new can be sent. */
+    public void go() {
+        if (scheduled) {
+            return;
+        }
+        callReaders();
+        if (!runnable.isEmpty()) {
+            scheduled = true;
+            loop.execute(this::turn);
+        }
+    }
+
+    /** As many of those who wait for a read as may read now. Of some the ring has what they want by then, so others are called after each turn. */
+    private void callReaders() {
+        Iterator<Subscription> waiting = toRead.iterator();
+        while (hasFreeRead() && waiting.hasNext()) {
+            Subscription next = waiting.next();
+            waiting.remove();
+            called.add(next);
+            runnable.add(next);
+        }
+    }
+
+    private boolean hasFreeRead() {
+        return reads + called.size() < readsMax;
+    }
+
+    /** Whether only the transport keeps somebody from sending. */
+    public boolean isHeldUp() {
+        return runnable.stream().anyMatch(Subscription::hasDemand);
+    }
+
+    /** Sends no more. */
+    public void close() {
+        closed = true;
+        runnable.clear();
+        toRead.clear();
+        called.clear();
+    }
+
+    private void turn() {
+        scheduled = false;
+        for (int i = 0; i < FRAMES_PER_TURN && !runnable.isEmpty() && transportReady.getAsBoolean(); i++) {
+            Subscription next = runnable.iterator().next();
+            runnable.remove(next);
+            if (next.pump(this) && !closed) {
+                runnable.add(next);
+            }
+            called.remove(next);
+        }
+        if (transportReady.getAsBoolean()) {
+            go();
+        }
+    }
+}

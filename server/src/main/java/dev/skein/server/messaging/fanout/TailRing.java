@@ -1,0 +1,313 @@
+package dev.skein.server.messaging.fanout;
+
+import dev.skein.core.TimeSource;
+import dev.skein.proto.client.v1.Position;
+import dev.skein.replication.ChannelExtent;
+import dev.skein.replication.TailBatch;
+import dev.skein.replication.TailMessage;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The newest messages of a channel, ephemeral ones in place. Thread-safe: a short lock, never held across a call elsewhere.
+ *
+ * <p>Every entry has a slot number that grows by one. A reader keeps the slot it wants next; when that has left the ring the
+ * reader must go to the store and may {@link #join} again later.
+ *
+ * <p>Invariant: the ring holds every stored message with a serial from {@code coveredFrom} to {@code lastSerial}. Ephemeral
+ * messages share a serial with the stored message they came after; the log time tells which of them a source that is behind the
+ * one before it repeats.
+ *
+ * <p>Nothing is handed out once it has expired: it leaves the ring with everything before it, and the store tells the gap.
+ */
+final class TailRing {
+
+    /** Returned by {@link #join} when the wanted serial isn't covered. */
+    static final long NOT_COVERED = -1;
+
+    private final int messagesMax;
+    private final long bytesMax;
+    private final RingBudget budget;
+    private final TimeSource time;
+
+    private final MessageQueue entries = new MessageQueue();
+    private long firstSlot;
+    private long bytes;
+    private boolean started;
+    private boolean closed;
+    private long epoch;
+    private long lastSerial;
+    private long coveredFrom;
+
+    /** Log time of the newest entry. */
+    private long newestMillis;
+
+    /** A source has come after another and has shown nothing new yet. */
+    private boolean repeating;
+
+    /** The source has started and misses nothing, so a hole means that the channel's serials jumped. */
+    private boolean exact;
+
+    // The last such jump: no message ever had a serial in this range.
+    private long unusedFrom;
+    private long unusedTo = -1;
+
+    /** Nothing in the ring expires before this. */
+    private long soonestExpiry = Long.MAX_VALUE;
+
+    TailRing(int messagesMax, long bytesMax, RingBudget budget, TimeSource time) {
+        this.messagesMax = messagesMax;
+        this.bytesMax = bytesMax;
+        this.budget = budget;
+        this.time = time;
+    }
+
+    /** A source follows from this extent on. */
+    synchronized void started(ChannelExtent extent) {
+        if (closed) {
+            return;
+        }
+        if (!started || differs(extent.epoch()) || extent.lastSerial() > lastSerial) {
+            restart(extent.epoch(), extent.lastSerial());
+        }
+        epoch = extent.epoch() == 0 ? epoch : extent.epoch();
+        repeating = true;
+        exact = true;
+    }
+
+    /** The source is gone; messages may be missed until the next one has started. */
+    synchronized void interrupted() {
+        exact = false;
+    }
+
+    /** Whether the channel was seen to jump over these serials, as it does after its shard has forgotten channels. */
+    synchronized boolean wereUnused(long first, long last) {
+        return unusedFrom <= first && last <= unusedTo;
+    }
+
+    /** New messages. What the ring has already is dropped; what leaves a hole empties it first. */
+    synchronized void append(TailBatch batch) {
+        if (closed) {
+            return;
+        }
+        if (differs(batch.epoch())) {
+            started = false;
+        }
+        for (TailMessage each : batch.messages()) {
+            append(batch.epoch(), each);
+        }
+        epoch = batch.epoch();
+        evict();
+    }
+
+    /**
+     * Where a reader that wants {@code nextSerial} enters the ring.
+     *
+     * @param attachSlot ephemeral messages before this slot aren't for the reader
+     * @return a slot, or {@link #NOT_COVERED}
+     */
+    synchronized long join(long nextSerial, long attachSlot) {
+        dropExpired();
+        if (!started || nextSerial < coveredFrom) {
+            return NOT_COVERED;
+        }
+        int number = firstFrom(nextSerial - 1);
+        while (number < entries.size() && !isWanted(number, nextSerial, attachSlot)) {
+            number++;
+        }
+        return firstSlot + number;
+    }
+
+    /** Where somebody goes on who has seen everything up to a position; null when the ring can't tell. */
+    synchronized @Nullable StartPoint after(Position seen) {
+        dropExpired();
+        long next = StartResolver.nextAfter(seen.getSerial());
+        boolean known =
+                started && epoch != 0 && epoch == seen.getEpoch() && next >= coveredFrom && next <= lastSerial + 1;
+        return known ? new StartPoint(epoch, next, lastSerial) : null;
+    }
+
+    private boolean isWanted(int number, long nextSerial, long attachSlot) {
+        TailMessage each = entries.get(number);
+        return each.ephemeral()
+                ? firstSlot + number >= attachSlot && each.serial() >= nextSerial - 1
+                : each.serial() >= nextSerial;
+    }
+
+    /** The first entry with at least that serial; serials never fall. */
+    private int firstFrom(long serial) {
+        int low = 0;
+        int high = entries.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (entries.get(middle).serial() < serial) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** Entries from a slot on; {@code lost} when the slot has left the ring. */
+    synchronized Slice take(long slot, int countMax, long sliceBytesMax) {
+        dropExpired();
+        if (slot < firstSlot) {
+            return Slice.LOST;
+        }
+        int from = (int) Math.min(slot - firstSlot, entries.size());
+        int until = Math.min(entries.size(), from + Math.min(countMax, entries.size()));
+        List<TailMessage> taken = new ArrayList<>(until - from);
+        long size = 0;
+        for (int number = from; number < until; number++) {
+            TailMessage each = entries.get(number);
+            size += each.encoded().size();
+            if (!taken.isEmpty() && size > sliceBytesMax) {
+                break;
+            }
+            taken.add(each);
+        }
+        return new Slice(false, epoch, taken);
+    }
+
+    /** The slot after the newest entry. */
+    synchronized long endSlot() {
+        return firstSlot + entries.size();
+    }
+
+    synchronized long epoch() {
+        return epoch;
+    }
+
+    synchronized boolean isStarted() {
+        return started;
+    }
+
+    /** Gives all memory back, for good. */
+    synchronized void close() {
+        closed = true;
+        started = false;
+        drop(entries.size());
+    }
+
+    /** Gives back what is more than its share, so that rings which come later have room, too. */
+    synchronized void shrink(long share) {
+        while (bytes > share) {
+            drop(1);
+        }
+    }
+
+    private void append(long batchEpoch, TailMessage each) {
+        if (!started) {
+            restart(batchEpoch, each.ephemeral() ? each.serial() : each.serial() - 1);
+        }
+        if (each.ephemeral() ? each.serial() < lastSerial || isRepeated(each) : each.serial() <= lastSerial) {
+            return;
+        }
+        repeating = false;
+        long before = each.ephemeral() ? each.serial() : each.serial() - 1;
+        if (before > lastSerial) {
+            if (exact) {
+                unusedFrom = lastSerial == unusedTo ? unusedFrom : lastSerial + 1;
+                unusedTo = before;
+            }
+            restart(batchEpoch, before);
+        }
+        entries.add(each);
+        soonestExpiry = Math.min(soonestExpiry, each.expiresMillis());
+        add(each.encoded().size());
+        lastSerial = each.serial();
+        newestMillis = each.timeMillis();
+    }
+
+    /** Log time never goes back, so what is older was here before. Within a millisecond the bytes tell, and only after a change of source. */
+    private boolean isRepeated(TailMessage ephemeral) {
+        if (ephemeral.serial() > lastSerial || ephemeral.timeMillis() > newestMillis) {
+            return false;
+        }
+        return ephemeral.timeMillis() < newestMillis || repeating && isAmongTheNewest(ephemeral);
+    }
+
+    private boolean isAmongTheNewest(TailMessage ephemeral) {
+        for (int number = entries.size() - 1; number >= 0; number--) {
+            TailMessage each = entries.get(number);
+            if (each.timeMillis() < newestMillis) {
+                return false;
+            }
+            if (each.encoded().equals(ephemeral.encoded())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Empties the ring. The slot numbers skip one, so that a reader at the end notices. */
+    private void restart(long newEpoch, long serial) {
+        drop(entries.size());
+        firstSlot++;
+        started = true;
+        epoch = newEpoch;
+        lastSerial = serial;
+        coveredFrom = serial + 1;
+        newestMillis = 0;
+    }
+
+    private void evict() {
+        while (entries.size() > 0
+                && (entries.size() > messagesMax || bytes > bytesMax || budget.exceeded(entries.size() == 1))) {
+            drop(1);
+        }
+    }
+
+    private void dropExpired() {
+        if (soonestExpiry == Long.MAX_VALUE || time.wallMillis() < soonestExpiry) {
+            return;
+        }
+        long now = time.wallMillis();
+        int gone = 0;
+        soonestExpiry = Long.MAX_VALUE;
+        for (int number = 0; number < entries.size(); number++) {
+            TailMessage each = entries.get(number);
+            if (each.expiresMillis() <= now) {
+                gone = number + 1;
+                soonestExpiry = Long.MAX_VALUE;
+            } else {
+                soonestExpiry = Math.min(soonestExpiry, each.expiresMillis());
+            }
+        }
+        drop(gone);
+    }
+
+    private void drop(int count) {
+        for (int i = 0; i < count; i++) {
+            TailMessage gone = entries.remove();
+            firstSlot++;
+            add(-gone.encoded().size());
+            if (!gone.ephemeral()) {
+                coveredFrom = gone.serial() + 1;
+            }
+        }
+    }
+
+    private void add(long size) {
+        bytes += size;
+        budget.add(size);
+    }
+
+    private boolean differs(long otherEpoch) {
+        return started && epoch != 0 && otherEpoch != 0 && epoch != otherEpoch;
+    }
+
+    /**
+     * Part of the ring.
+     *
+     * @param lost the wanted slot has left the ring
+     * @param epoch of the messages
+     * @param messages in order; empty at the end of the ring
+     */
+    record Slice(boolean lost, long epoch, List<TailMessage> messages) {
+
+        static final Slice LOST = new Slice(true, 0, List.of());
+    }
+}

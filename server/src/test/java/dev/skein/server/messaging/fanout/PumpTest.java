@@ -1,0 +1,136 @@
+package dev.skein.server.messaging.fanout;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.Start;
+import dev.skein.proto.client.v1.Subscribe;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.replication.TailMessage;
+import dev.skein.server.loopback.LoopbackCluster;
+import dev.skein.server.loopback.ManualLoop;
+import dev.skein.server.messaging.MessagingServices;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** More subscriptions catch up than may read at a time, on a loop that the test turns. */
+class PumpTest {
+
+    private static final int MESSAGES = 6;
+    private static final int SUBSCRIPTIONS = 10;
+    private static final int READS = 3;
+
+    /** A page is one message. */
+    private static final FanoutLimits LIMITS = new FanoutLimits(8, 100_000, 1 << 20, 10, 1, 100_000, READS);
+
+    private final LoopbackCluster cluster = LoopbackCluster.start(1, 1);
+    private final ManualLoop loop = new ManualLoop();
+    private final MessagingServices messaging =
+            loop.messaging(cluster.node(0).id(), cluster.node(0).replication(), LIMITS);
+    private final Fanout fanout = messaging.edge(Optional.empty(), 1).fanout();
+    private final List<Subscription> subscriptions = new ArrayList<>();
+
+    /** Serials, of all subscriptions. */
+    private final List<Long> sent = new ArrayList<>();
+
+    /** Messages that the transport takes in all. */
+    private int room;
+
+    private final Pump pump = fanout.pump(loop, () -> sent.size() < room);
+
+    @BeforeEach
+    void subscribe() {
+        cluster.connect(0).publishAll(1, MESSAGES);
+        for (int id = 0; id < SUBSCRIPTIONS; id++) {
+            Subscribe request = Subscribe.newBuilder()
+                    .setSubscriptionId(id)
+                    .setChannel("room")
+                    .setStart(Start.newBuilder().setSerial(1))
+                    .setDemand(MESSAGES)
+                    .build();
+            subscriptions.add(assertInstanceOf(Fanout.Opened.class, fanout.open(request, loop, new Sending()))
+                    .subscription());
+        }
+        loop.run();
+    }
+
+    @AfterEach
+    void stop() {
+        messaging.close();
+        cluster.close();
+    }
+
+    @Test
+    void nobodyReadsAgainWhileOthersWait() {
+        sendUpTo(Integer.MAX_VALUE);
+
+        assertEquals(SUBSCRIPTIONS * MESSAGES, sent.size());
+        assertEquals(sent.stream().sorted().toList(), sent);
+    }
+
+    @Test
+    void aFullTransportGetsNoMoreThanTheReadsUnderWay() {
+        sendUpTo(1);
+
+        assertEquals(READS, sent.size());
+    }
+
+    @Test
+    void thoseWhoEndLeaveTheirTurnToOthers() {
+        sendUpTo(1);
+        for (Subscription ended : subscriptions.subList(0, SUBSCRIPTIONS - 1)) {
+            ended.close();
+            pump.forget(ended);
+        }
+
+        sendUpTo(Integer.MAX_VALUE);
+
+        assertEquals(READS + MESSAGES, sent.size());
+    }
+
+    @Test
+    void thoseWhoNeedNoReadAnyMoreLeaveTheirTurnToOthers() {
+        sendUpTo(1);
+        subscriptions.subList(0, SUBSCRIPTIONS - 1).forEach(Subscription::close);
+
+        sendUpTo(Integer.MAX_VALUE);
+
+        assertEquals(READS + MESSAGES, sent.size());
+    }
+
+    private void sendUpTo(int messages) {
+        room = messages;
+        pump.go();
+        loop.run();
+    }
+
+    private final class Sending implements Outlet {
+        @Override
+        public void messages(Subscription subscription, long epoch, List<TailMessage> messages) {
+            messages.forEach(message -> sent.add(message.serial()));
+        }
+
+        @Override
+        public void wantsToSend(Subscription subscription) {
+            pump.add(subscription);
+        }
+
+        @Override
+        public void started(Subscription subscription, long epoch, long serial, long lastSerial) {}
+
+        @Override
+        public void caughtUp(Subscription subscription, long epoch, long serial) {}
+
+        @Override
+        public void gap(Subscription subscription, long epoch, long first, long last, GapCause cause) {}
+
+        @Override
+        public void ended(Subscription subscription, @Nullable Error error) {}
+    }
+}
