@@ -26,6 +26,7 @@
     <module>server</module>
     <module>client-java</module>
     <module>cli</module>
+    <module>local-cluster</module>
     <module>system-tests</module>
     <module>benchmarks</module>
     <module>compatibility</module>
@@ -91,6 +92,11 @@
       <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency>
+        <groupId>dev.skein</groupId>
+        <artifactId>skein-local-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-system-tests</artifactId><version>${project.version}</version></dependency>
 
       <dependency>

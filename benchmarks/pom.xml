@@ -16,7 +16,7 @@
     <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-proto</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
-    <dependency><groupId>dev.skein</groupId><artifactId>skein-system-tests</artifactId></dependency>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-local-cluster</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

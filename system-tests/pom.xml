@@ -17,6 +17,7 @@
     <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-cli</artifactId></dependency>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-local-cluster</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>

@@ -60,7 +60,7 @@ skein_build() {
 skein_archive_classes() {
   rm -f "$skein_classes"
   _JAVA_SR_SIGNUM=40 "$(skein_java)" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$skein_classes" \
-    -cp "$skein_jar:$skein_modules/lib/*" dev.skein.systemtests.launch.Rehearsal < /dev/null > "$skein_root/.skein/rehearsal.log" 2>&1 ||
+    -cp "$skein_jar:$skein_modules/lib/*" dev.skein.local.launch.Rehearsal < /dev/null > "$skein_root/.skein/rehearsal.log" 2>&1 ||
     rm -f "$skein_classes"
 }
 

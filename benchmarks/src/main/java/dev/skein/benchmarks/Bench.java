@@ -1,16 +1,16 @@
 package dev.skein.benchmarks;
 
+import dev.skein.benchmarks.harness.Durability;
+import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.harness.Target;
+import dev.skein.benchmarks.harness.TargetPlan;
 import dev.skein.benchmarks.report.Figure;
 import dev.skein.benchmarks.report.Figures;
 import dev.skein.benchmarks.report.Row;
 import dev.skein.benchmarks.report.Shape;
-import dev.skein.benchmarks.system.Durability;
-import dev.skein.benchmarks.system.RunningTarget;
-import dev.skein.benchmarks.system.Target;
-import dev.skein.benchmarks.system.TargetPlan;
 import dev.skein.benchmarks.workload.Workload;
 import dev.skein.core.FileTree;
-import dev.skein.systemtests.launch.Progress;
+import dev.skein.local.process.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.skein.benchmarks;
 
+import dev.skein.benchmarks.harness.Durability;
+import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.report.Shape;
-import dev.skein.benchmarks.system.Durability;
-import dev.skein.benchmarks.system.Target;
 import dev.skein.benchmarks.workload.Settings;
 import dev.skein.benchmarks.workload.Workload;
 import java.nio.file.Path;

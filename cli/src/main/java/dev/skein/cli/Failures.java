@@ -1,5 +1,6 @@
 package dev.skein.cli;
 
+import dev.skein.cli.output.OutputException;
 import dev.skein.client.SkeinException;
 import dev.skein.core.text.Printable;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.skein.cli;
 
+import dev.skein.cli.options.ClusterOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

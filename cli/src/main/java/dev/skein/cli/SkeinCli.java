@@ -1,5 +1,21 @@
 package dev.skein.cli;
 
+import dev.skein.cli.messages.ChannelsCommand;
+import dev.skein.cli.messages.HistoryCommand;
+import dev.skein.cli.messages.PublishCommand;
+import dev.skein.cli.messages.SubscribeCommand;
+import dev.skein.cli.operate.DrainCommand;
+import dev.skein.cli.operate.DumpCommand;
+import dev.skein.cli.operate.KeysCommand;
+import dev.skein.cli.operate.NamespacesCommand;
+import dev.skein.cli.operate.RemoveCommand;
+import dev.skein.cli.operate.RoutesCommand;
+import dev.skein.cli.operate.StatusCommand;
+import dev.skein.cli.operate.TransferCommand;
+import dev.skein.cli.options.Arguments;
+import dev.skein.cli.output.OutputException;
+import dev.skein.cli.output.StandardOutput;
+import dev.skein.cli.replay.ReplayCommand;
 import dev.skein.cli.token.TokenCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

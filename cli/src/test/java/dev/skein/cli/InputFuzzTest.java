@@ -3,6 +3,8 @@ package dev.skein.cli;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import dev.skein.cli.messages.LineReader;
+import dev.skein.cli.messages.Times;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -51,7 +51,7 @@ class ArchitectureTest {
                 .that()
                 .implement(Mutation.Switch.class)
                 .should()
-                .resideInAPackage("dev.skein.systemtests..")
+                .resideInAPackage("dev.skein.local..")
                 .check(skein);
         assertTrue(ServiceLoader.load(Mutation.Switch.class).findFirst().isEmpty());
     }

@@ -1,7 +1,7 @@
 package dev.skein.benchmarks.age;
 
 import dev.skein.core.FileTree;
-import dev.skein.systemtests.launch.Progress;
+import dev.skein.local.process.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.skein.benchmarks.age;
 
 import dev.skein.benchmarks.system.RestartableSkein;
-import dev.skein.systemtests.launch.ClusterPlan;
-import dev.skein.systemtests.launch.NamespacePlan;
-import dev.skein.systemtests.launch.NodeLaunch;
+import dev.skein.local.launch.ClusterPlan;
+import dev.skein.local.launch.NamespacePlan;
+import dev.skein.local.launch.NodeLaunch;
 import dev.skein.wire.ChannelHash;
 import java.io.IOException;
 import java.util.HashMap;

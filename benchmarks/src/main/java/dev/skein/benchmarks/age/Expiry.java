@@ -5,10 +5,10 @@ import static dev.skein.benchmarks.age.Finding.secondsSince;
 import static dev.skein.benchmarks.age.Finding.text;
 
 import dev.skein.benchmarks.age.Finding.Verdict;
+import dev.skein.benchmarks.harness.Waiting;
 import dev.skein.benchmarks.system.RestartableSkein;
-import dev.skein.benchmarks.system.Waiting;
 import dev.skein.benchmarks.workload.Publisher;
-import dev.skein.systemtests.launch.NodeRecord;
+import dev.skein.local.launch.NodeRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -5,8 +5,8 @@ import static dev.skein.benchmarks.age.Finding.secondsSince;
 import static dev.skein.benchmarks.age.Finding.text;
 
 import dev.skein.benchmarks.age.Finding.Verdict;
+import dev.skein.benchmarks.harness.Waiting;
 import dev.skein.benchmarks.system.RestartableSkein;
-import dev.skein.benchmarks.system.Waiting;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.Retention;

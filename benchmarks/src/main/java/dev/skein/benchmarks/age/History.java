@@ -5,15 +5,15 @@ import static dev.skein.benchmarks.age.Finding.secondsSince;
 import static dev.skein.benchmarks.age.Finding.text;
 
 import dev.skein.benchmarks.age.Finding.Growth;
+import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.harness.Waiting;
 import dev.skein.benchmarks.system.RestartableSkein;
-import dev.skein.benchmarks.system.ServerProcess;
-import dev.skein.benchmarks.system.Waiting;
 import dev.skein.benchmarks.workload.Publisher;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.ClusterStatus;
-import dev.skein.systemtests.launch.NodeRecord;
+import dev.skein.local.launch.NodeRecord;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,6 +1,6 @@
 package dev.skein.benchmarks.age;
 
-import dev.skein.systemtests.launch.Progress;
+import dev.skein.local.process.Progress;
 import java.nio.file.Path;
 
 /**

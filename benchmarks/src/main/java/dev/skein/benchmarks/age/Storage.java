@@ -5,8 +5,8 @@ import static dev.skein.benchmarks.age.Finding.secondsSince;
 import static dev.skein.benchmarks.age.Finding.text;
 
 import dev.skein.benchmarks.age.Finding.Verdict;
-import dev.skein.benchmarks.system.ServerProcess;
-import dev.skein.benchmarks.system.Waiting;
+import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.harness.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

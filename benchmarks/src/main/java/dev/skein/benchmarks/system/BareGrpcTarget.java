@@ -1,6 +1,13 @@
 package dev.skein.benchmarks.system;
 
-import dev.skein.systemtests.launch.Progress;
+import dev.skein.benchmarks.harness.Durability;
+import dev.skein.benchmarks.harness.FreePorts;
+import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.harness.Target;
+import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.TargetPlan;
+import dev.skein.local.process.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.skein.benchmarks.system;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.core.TimeSource;
-import dev.skein.systemtests.wan.Cut;
-import dev.skein.systemtests.wan.PathSettings;
-import dev.skein.systemtests.wan.WanEmulator;
-import dev.skein.systemtests.wan.WanPlan;
+import dev.skein.local.wan.Cut;
+import dev.skein.local.wan.PathSettings;
+import dev.skein.local.wan.WanEmulator;
+import dev.skein.local.wan.WanPlan;
 import java.io.File;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;

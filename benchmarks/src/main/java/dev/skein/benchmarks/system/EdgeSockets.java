@@ -1,5 +1,8 @@
 package dev.skein.benchmarks.system;
 
+import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.sockets.EdgeDialer;
+import dev.skein.benchmarks.sockets.EdgeSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

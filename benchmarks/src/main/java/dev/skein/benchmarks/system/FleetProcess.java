@@ -1,6 +1,9 @@
 package dev.skein.benchmarks.system;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.sockets.FleetMain;
+import dev.skein.benchmarks.sockets.FleetReport;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -11,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@link EdgeFleet} in a process of its own, so that neither its collector nor its turn on a core delays what is measured beside it. It gives way to
+ * {@link dev.skein.benchmarks.sockets.EdgeFleet} in a process of its own, so that neither its collector nor its turn on a core delays what is measured beside it. It gives way to
  * other processes: thousands of real clients would bring their own processors. Ends with this process. Used by one thread.
  */
 public final class FleetProcess implements AutoCloseable {

@@ -1,13 +1,15 @@
 package dev.skein.benchmarks.system;
 
+import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.harness.TargetClient;
 import dev.skein.client.SkeinClient;
-import dev.skein.systemtests.launch.ClusterDirectory;
-import dev.skein.systemtests.launch.ClusterPlan;
-import dev.skein.systemtests.launch.ClusterState;
-import dev.skein.systemtests.launch.Layout;
-import dev.skein.systemtests.launch.NodeRecord;
-import dev.skein.systemtests.wan.WanEmulatorMain;
-import dev.skein.systemtests.wan.WanRemote;
+import dev.skein.local.launch.ClusterDirectory;
+import dev.skein.local.launch.ClusterPlan;
+import dev.skein.local.launch.ClusterState;
+import dev.skein.local.launch.Layout;
+import dev.skein.local.launch.NodeRecord;
+import dev.skein.local.wan.WanEmulatorMain;
+import dev.skein.local.wan.WanRemote;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

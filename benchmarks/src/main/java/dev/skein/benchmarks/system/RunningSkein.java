@@ -1,12 +1,17 @@
 package dev.skein.benchmarks.system;
 
+import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.harness.SectionClient;
+import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.Waiting;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinClientBuilder;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.ClusterStatus;
-import dev.skein.systemtests.launch.ClusterException;
-import dev.skein.systemtests.launch.NodeRecord;
+import dev.skein.local.launch.NodeRecord;
+import dev.skein.local.process.ClusterException;
 import dev.skein.wire.ChannelHash;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,8 @@
 package dev.skein.benchmarks.system;
 
-import dev.skein.systemtests.launch.NodeRecord;
+import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.local.launch.NodeRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.skein.benchmarks.system;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.skein.benchmarks.harness.SectionClient;
 import dev.skein.benchmarks.system.PublishFrames.Answer;
 import dev.skein.proto.client.v1.ServerFrame;
 import java.util.ArrayList;

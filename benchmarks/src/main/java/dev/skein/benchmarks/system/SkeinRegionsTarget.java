@@ -1,12 +1,17 @@
 package dev.skein.benchmarks.system;
 
-import dev.skein.systemtests.launch.ClusterDirectory;
-import dev.skein.systemtests.launch.ClusterPlan;
-import dev.skein.systemtests.launch.ClusterState;
-import dev.skein.systemtests.launch.Layout;
-import dev.skein.systemtests.launch.NamespacePlan;
-import dev.skein.systemtests.launch.NodeRecord;
-import dev.skein.systemtests.launch.Progress;
+import dev.skein.benchmarks.harness.Durability;
+import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.harness.Target;
+import dev.skein.benchmarks.harness.TargetPlan;
+import dev.skein.local.launch.ClusterDirectory;
+import dev.skein.local.launch.ClusterPlan;
+import dev.skein.local.launch.ClusterState;
+import dev.skein.local.launch.Layout;
+import dev.skein.local.launch.NamespacePlan;
+import dev.skein.local.launch.NodeRecord;
+import dev.skein.local.process.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

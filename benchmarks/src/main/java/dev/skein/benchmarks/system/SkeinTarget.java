@@ -1,13 +1,18 @@
 package dev.skein.benchmarks.system;
 
-import dev.skein.systemtests.launch.ClusterDirectory;
-import dev.skein.systemtests.launch.ClusterPlan;
-import dev.skein.systemtests.launch.ClusterState;
-import dev.skein.systemtests.launch.Layout;
-import dev.skein.systemtests.launch.NamespacePlan;
-import dev.skein.systemtests.launch.NodeLaunch;
-import dev.skein.systemtests.launch.NodeRecord;
-import dev.skein.systemtests.launch.Progress;
+import dev.skein.benchmarks.harness.Durability;
+import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.harness.Target;
+import dev.skein.benchmarks.harness.TargetPlan;
+import dev.skein.local.launch.ClusterDirectory;
+import dev.skein.local.launch.ClusterPlan;
+import dev.skein.local.launch.ClusterState;
+import dev.skein.local.launch.Layout;
+import dev.skein.local.launch.NamespacePlan;
+import dev.skein.local.launch.NodeLaunch;
+import dev.skein.local.launch.NodeRecord;
+import dev.skein.local.process.Progress;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +40,7 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
      * starts them: C2 takes a third of two cores for minutes. A young generation of 128 MiB carries a full load as well as a larger one, in less
      * memory.
      */
-    static final List<String> JVM_FLAGS = List.of(
+    public static final List<String> JVM_FLAGS = List.of(
             "-Xms256m",
             "-Xmx768m",
             "-Xmn128m",
@@ -144,7 +149,7 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
     }
 
     /** Without other systems' jars. */
-    static String classPath() {
+    public static String classPath() {
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> NOT_OURS.stream().noneMatch(entry::contains))
                 .collect(Collectors.joining(File.pathSeparator));

@@ -1,5 +1,6 @@
 package dev.skein.benchmarks.system;
 
+import dev.skein.benchmarks.harness.TargetClient;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;

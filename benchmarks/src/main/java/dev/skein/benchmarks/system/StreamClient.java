@@ -1,6 +1,7 @@
 package dev.skein.benchmarks.system;
 
 import com.google.protobuf.ByteString;
+import dev.skein.benchmarks.harness.TargetClient;
 import dev.skein.benchmarks.system.PublishFrames.Answer;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.ServerFrame;

@@ -1,5 +1,8 @@
 package dev.skein.benchmarks.system;
 
+import dev.skein.benchmarks.harness.Target;
+import dev.skein.benchmarks.peers.KafkaTarget;
+import dev.skein.benchmarks.peers.NatsTarget;
 import dev.skein.core.Checks;
 import java.nio.file.Path;
 import java.util.ArrayList;

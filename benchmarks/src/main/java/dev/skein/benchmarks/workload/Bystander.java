@@ -1,9 +1,9 @@
 package dev.skein.benchmarks.workload;
 
+import dev.skein.benchmarks.harness.TargetClient;
 import dev.skein.benchmarks.measure.Latencies;
 import dev.skein.benchmarks.report.Figure;
 import dev.skein.benchmarks.report.Figures;
-import dev.skein.benchmarks.system.TargetClient;
 import java.util.List;
 
 /** Publishes now and then to a channel that nobody listens to: shows what others' load on its node means for it. */

@@ -1,12 +1,12 @@
 package dev.skein.benchmarks.workload;
 
+import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.measure.Usage;
 import dev.skein.benchmarks.measure.UsageMeter;
 import dev.skein.benchmarks.report.Figure;
 import dev.skein.benchmarks.report.Figures;
 import dev.skein.benchmarks.report.Row;
 import dev.skein.benchmarks.report.Shape;
-import dev.skein.benchmarks.system.RunningTarget;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package dev.skein.benchmarks.workload;
 
+import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.harness.SectionClient;
 import dev.skein.benchmarks.measure.Usage;
 import dev.skein.benchmarks.measure.UsageMeter;
 import dev.skein.benchmarks.report.Figure;
 import dev.skein.benchmarks.report.Figures;
 import dev.skein.benchmarks.report.Shape;
-import dev.skein.benchmarks.system.RunningTarget;
-import dev.skein.benchmarks.system.SectionClient;
 import dev.skein.benchmarks.workload.SectionLedger.Span;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.skein.benchmarks.workload;
 
-import dev.skein.benchmarks.system.Durability;
-import dev.skein.benchmarks.system.Target;
+import dev.skein.benchmarks.harness.Durability;
+import dev.skein.benchmarks.harness.Target;
 
 /** About Skein itself: no peer does it, and only a quorum's fsync is of interest. */
 interface OwnWorkload extends Workload {

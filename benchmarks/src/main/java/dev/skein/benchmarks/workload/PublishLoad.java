@@ -1,7 +1,7 @@
 package dev.skein.benchmarks.workload;
 
-import dev.skein.benchmarks.system.TargetClient;
-import dev.skein.benchmarks.system.TargetClient.Outlet;
+import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.TargetClient.Outlet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

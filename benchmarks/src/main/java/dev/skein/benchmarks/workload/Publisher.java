@@ -1,8 +1,8 @@
 package dev.skein.benchmarks.workload;
 
+import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.Waiting;
 import dev.skein.benchmarks.measure.Latencies;
-import dev.skein.benchmarks.system.TargetClient;
-import dev.skein.benchmarks.system.Waiting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.LongConsumer;

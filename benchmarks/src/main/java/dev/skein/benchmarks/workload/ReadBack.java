@@ -1,9 +1,9 @@
 package dev.skein.benchmarks.workload;
 
-import dev.skein.benchmarks.system.RunningTarget;
-import dev.skein.benchmarks.system.RunningTarget.Aim;
-import dev.skein.benchmarks.system.TargetClient;
-import dev.skein.benchmarks.system.TargetClient.From;
+import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.harness.RunningTarget.Aim;
+import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.TargetClient.From;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

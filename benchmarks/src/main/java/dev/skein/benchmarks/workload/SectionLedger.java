@@ -1,6 +1,6 @@
 package dev.skein.benchmarks.workload;
 
-import dev.skein.benchmarks.system.SectionClient.Answers;
+import dev.skein.benchmarks.harness.SectionClient.Answers;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package dev.skein.benchmarks.workload;
 
-import dev.skein.benchmarks.system.SectionClient;
+import dev.skein.benchmarks.harness.SectionClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

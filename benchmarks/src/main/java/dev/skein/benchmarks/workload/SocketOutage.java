@@ -1,16 +1,16 @@
 package dev.skein.benchmarks.workload;
 
+import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.TargetClient.From;
 import dev.skein.benchmarks.measure.LatencyRecorder;
 import dev.skein.benchmarks.report.Figure;
 import dev.skein.benchmarks.report.Figures;
 import dev.skein.benchmarks.report.Shape;
+import dev.skein.benchmarks.sockets.FleetReport;
 import dev.skein.benchmarks.system.FleetProcess;
-import dev.skein.benchmarks.system.FleetReport;
 import dev.skein.benchmarks.system.RunningRegions;
-import dev.skein.benchmarks.system.RunningTarget;
-import dev.skein.benchmarks.system.ServerProcess;
-import dev.skein.benchmarks.system.TargetClient;
-import dev.skein.benchmarks.system.TargetClient.From;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

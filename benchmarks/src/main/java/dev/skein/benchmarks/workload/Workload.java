@@ -1,11 +1,11 @@
 package dev.skein.benchmarks.workload;
 
+import dev.skein.benchmarks.harness.Durability;
+import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.report.Figures;
 import dev.skein.benchmarks.report.Row;
 import dev.skein.benchmarks.report.Shape;
-import dev.skein.benchmarks.system.Durability;
-import dev.skein.benchmarks.system.RunningTarget;
-import dev.skein.benchmarks.system.Target;
 import java.io.IOException;
 import java.util.List;
 

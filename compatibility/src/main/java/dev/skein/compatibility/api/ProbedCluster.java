@@ -8,7 +8,6 @@ import dev.skein.client.Credential;
 import dev.skein.client.SkeinClient;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
-import dev.skein.systemtests.launch.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -57,7 +56,8 @@ final class ProbedCluster implements AutoCloseable {
     static ProbedCluster start(Path directory) throws IOException {
         Files.writeString(directory.resolve("root.key"), ROOT_KEY);
         cli("certificates --cluster=probed --node=us/a --node=us/b --node=us/c", "--directory=" + directory);
-        String template = CONFIGURATION.formatted(Ports.free(6).toArray());
+        // Fixed ports, next to the fixtures': this class also runs on earlier checkouts, whose port finder differs.
+        String template = CONFIGURATION.formatted(10881, 10882, 10883, 10884, 10885, 10886);
         List<CompletableFuture<SkeinServer>> starting = Stream.of("a", "b", "c")
                 .map(id -> (id.equals("c") ? template + EDGE_TLS : template).replace("$ID", id))
                 .map(text -> SkeinConfig.parse(text.replace("$DIR", directory.toString()), "probed.yaml"))

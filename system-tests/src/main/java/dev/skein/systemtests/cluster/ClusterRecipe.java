@@ -1,8 +1,8 @@
 package dev.skein.systemtests.cluster;
 
-import dev.skein.systemtests.launch.ClusterPlan;
-import dev.skein.systemtests.launch.NamespacePlan;
-import dev.skein.systemtests.launch.NodeLaunch;
+import dev.skein.local.launch.ClusterPlan;
+import dev.skein.local.launch.NamespacePlan;
+import dev.skein.local.launch.NodeLaunch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * What cluster a test wants: {@code aCluster().withRegions("us", "eu", "ap").withSurvivalGoal("REGION").start(directory)}. All nodes run
- * in this JVM, without a WAN between them; for processes and distances see {@link dev.skein.systemtests.launch.LocalCluster}.
+ * in this JVM, without a WAN between them; for processes and distances see {@link dev.skein.local.launch.LocalCluster}.
  */
 public final class ClusterRecipe {
 

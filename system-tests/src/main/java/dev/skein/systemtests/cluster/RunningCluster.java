@@ -1,17 +1,17 @@
 package dev.skein.systemtests.cluster;
 
 import dev.skein.core.Checks;
+import dev.skein.local.launch.ClusterDirectory;
+import dev.skein.local.launch.ClusterPlan;
+import dev.skein.local.launch.ClusterState;
+import dev.skein.local.launch.Layout;
+import dev.skein.local.launch.NodeRecord;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.NamespaceStatus;
 import dev.skein.proto.admin.v1.StatusRequest;
 import dev.skein.proto.admin.v1.StatusResponse;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
-import dev.skein.systemtests.launch.ClusterDirectory;
-import dev.skein.systemtests.launch.ClusterPlan;
-import dev.skein.systemtests.launch.ClusterState;
-import dev.skein.systemtests.launch.Layout;
-import dev.skein.systemtests.launch.NodeRecord;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;

@@ -1,9 +1,13 @@
 package dev.skein.systemtests.faults;
 
-import dev.skein.systemtests.check.Promise;
-import dev.skein.systemtests.check.Recovers;
-import dev.skein.systemtests.check.Verdict;
-import dev.skein.systemtests.launch.Progress;
+import dev.skein.local.check.Promise;
+import dev.skein.local.check.Recovers;
+import dev.skein.local.check.Verdict;
+import dev.skein.local.process.Progress;
+import dev.skein.systemtests.faults.plan.FaultPlan;
+import dev.skein.systemtests.faults.plan.Mutant;
+import dev.skein.systemtests.faults.plan.Scenario;
+import dev.skein.systemtests.faults.result.FaultReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

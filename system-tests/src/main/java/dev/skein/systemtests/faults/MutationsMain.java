@@ -2,7 +2,8 @@ package dev.skein.systemtests.faults;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.core.FileTree;
-import dev.skein.systemtests.launch.Progress;
+import dev.skein.local.process.Progress;
+import dev.skein.systemtests.faults.plan.Mutant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public final class MutationsMain implements Callable<Integer> {
         System.exit(commandLine().execute(args));
     }
 
-    static CommandLine commandLine() {
+    public static CommandLine commandLine() {
         CommandLine commandLine = new CommandLine(new MutationsMain());
         commandLine.setExecutionExceptionHandler((failure, command, result) -> {
             if (failure instanceof IOException || failure instanceof IllegalArgumentException) {

@@ -1,7 +1,14 @@
 package dev.skein.systemtests.faults;
 
-import dev.skein.systemtests.check.Trouble;
-import dev.skein.systemtests.wan.WanRemote;
+import dev.skein.local.check.Trouble;
+import dev.skein.local.wan.WanRemote;
+import dev.skein.systemtests.faults.environment.Fault;
+import dev.skein.systemtests.faults.environment.Ground;
+import dev.skein.systemtests.faults.environment.Pause;
+import dev.skein.systemtests.faults.inject.Faults;
+import dev.skein.systemtests.faults.plan.PlannedFault;
+import dev.skein.systemtests.faults.plan.PlannedRound;
+import dev.skein.systemtests.faults.result.Episode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

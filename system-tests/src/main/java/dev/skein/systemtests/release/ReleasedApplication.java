@@ -1,10 +1,10 @@
 package dev.skein.systemtests.release;
 
 import dev.skein.client.SkeinClient;
-import dev.skein.systemtests.history.Client;
-import dev.skein.systemtests.traffic.FullSubscriber;
-import dev.skein.systemtests.traffic.Homes;
-import dev.skein.systemtests.traffic.RecordingPublisher;
+import dev.skein.local.history.Client;
+import dev.skein.local.traffic.FullSubscriber;
+import dev.skein.local.traffic.Homes;
+import dev.skein.local.traffic.RecordingPublisher;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;

@@ -2,7 +2,7 @@ package dev.skein.systemtests.release;
 
 import dev.skein.core.Checks;
 import dev.skein.core.FileTree;
-import dev.skein.systemtests.launch.Progress;
+import dev.skein.local.process.Progress;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package dev.skein.systemtests.release;
 
-import dev.skein.systemtests.history.History;
-import dev.skein.systemtests.traffic.Tally;
+import dev.skein.local.history.History;
+import dev.skein.local.traffic.Tally;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URL;

@@ -1,6 +1,6 @@
 package dev.skein.systemtests.rig;
 
-import dev.skein.systemtests.launch.ClusterDirectory;
+import dev.skein.local.launch.ClusterDirectory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

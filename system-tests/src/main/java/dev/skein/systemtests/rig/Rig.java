@@ -1,7 +1,7 @@
 package dev.skein.systemtests.rig;
 
-import dev.skein.systemtests.launch.ClusterPlan;
-import dev.skein.systemtests.launch.Lodging;
+import dev.skein.local.launch.ClusterPlan;
+import dev.skein.local.process.Lodging;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.local.launch.ClusterDirectory;
+import dev.skein.local.launch.LocalCluster;
+import dev.skein.local.wan.Place;
+import dev.skein.local.wan.PlaceKind;
+import dev.skein.local.wan.WanRemote;
 import dev.skein.proto.admin.v1.NodeStatus;
-import dev.skein.systemtests.launch.ClusterDirectory;
-import dev.skein.systemtests.launch.LocalCluster;
-import dev.skein.systemtests.wan.Place;
-import dev.skein.systemtests.wan.PlaceKind;
-import dev.skein.systemtests.wan.WanRemote;
 import dev.skein.wire.ChannelHash;
 import java.io.IOException;
 import java.io.UncheckedIOException;

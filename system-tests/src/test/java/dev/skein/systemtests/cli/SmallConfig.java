@@ -1,8 +1,8 @@
 package dev.skein.systemtests.cli;
 
+import dev.skein.local.process.Ports;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
-import dev.skein.systemtests.launch.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.cli.SkeinCli;
 import dev.skein.core.TimeSource;
-import dev.skein.systemtests.wan.PathReport;
-import dev.skein.systemtests.wan.Place;
-import dev.skein.systemtests.wan.PlaceKind;
-import dev.skein.systemtests.wan.WanEmulator;
-import dev.skein.systemtests.wan.WanPlan;
+import dev.skein.local.wan.PathReport;
+import dev.skein.local.wan.Place;
+import dev.skein.local.wan.PlaceKind;
+import dev.skein.local.wan.WanEmulator;
+import dev.skein.local.wan.WanPlan;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

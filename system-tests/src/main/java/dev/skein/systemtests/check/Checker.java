@@ -1,8 +1,0 @@
-package dev.skein.systemtests.check;
-
-/** Holds a run against one promise. */
-@FunctionalInterface
-interface Checker {
-
-    Verdict check(Ledger ledger);
-}
