@@ -1,5 +1,7 @@
 package dev.skein.replication.catchup;
 
+import java.time.Duration;
+import dev.skein.core.Backoff;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import java.util.Comparator;
@@ -15,16 +17,15 @@ import java.util.function.ToLongFunction;
  */
 final class SourceOrder {
 
-    static final long BACKOFF_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
-    private static final long BACKOFF_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+    static final Backoff BACKOFF = Backoff.withoutJitter(Duration.ofSeconds(2), Duration.ofMinutes(2));
 
-    private record Backoff(long sinceNanos, long nanos) {}
+    private record Failure(long sinceNanos, int earlier) {}
 
     private record Ranked(NodeId node, boolean failed, Candidate.Distance distance, long rttNanos) {}
 
     private final TimeSource time;
     /** At most one for each node of the cluster. */
-    private final Map<NodeId, Backoff> backoffs = new HashMap<>();
+    private final Map<NodeId, Failure> failures = new HashMap<>();
 
     SourceOrder(TimeSource time) {
         this.time = time;
@@ -46,18 +47,17 @@ final class SourceOrder {
         if (isBackedOff(node)) {
             return false;
         }
-        Backoff last = backoffs.get(node);
-        long nanos = last == null ? BACKOFF_NANOS_MIN : Math.min(BACKOFF_NANOS_MAX, 2 * last.nanos());
-        backoffs.put(node, new Backoff(time.nanoTime(), nanos));
+        Failure last = failures.get(node);
+        failures.put(node, new Failure(time.nanoTime(), last == null ? 0 : last.earlier() + 1));
         return true;
     }
 
     synchronized void responded(NodeId node) {
-        backoffs.remove(node);
+        failures.remove(node);
     }
 
     private synchronized boolean isBackedOff(NodeId node) {
-        Backoff backoff = backoffs.get(node);
-        return backoff != null && time.nanoTime() - backoff.sinceNanos() < backoff.nanos();
+        Failure last = failures.get(node);
+        return last != null && time.nanoTime() - last.sinceNanos() < BACKOFF.delay(last.earlier()).toNanos();
     }
 }

@@ -1,5 +1,7 @@
 package dev.skein.replication.group;
 
+import java.time.Duration;
+import dev.skein.core.Backoff;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -18,9 +20,7 @@ final class LeaderDuties {
     private static final long POLICY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** How long a hand-over is given before the next. A target that doesn't take over is asked less and less often: each try stops publishing for a while. */
-    private static final long TRANSFER_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    private static final long TRANSFER_PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+    private final Backoff transfers = Backoff.withoutJitter(Duration.ofSeconds(2), Duration.ofSeconds(60));
 
     private final ShardId shard;
     private final ShardMachine machine;
@@ -35,7 +35,7 @@ final class LeaderDuties {
     private long cleanupTerm;
     private long lastTransferNanos;
     private long lastTransferTerm;
-    private long transferPauseNanos = TRANSFER_PAUSE_NANOS;
+    private long transferPauseNanos = transfers.next().toNanos();
 
     LeaderDuties(ShardId shard, ShardMachine machine, Proposer proposer, HostedPresence presence, TimeSource time) {
         this.shard = shard;
@@ -87,9 +87,10 @@ final class LeaderDuties {
         if (now - lastTransferNanos <= transferPauseNanos) {
             return;
         }
-        transferPauseNanos = term == lastTransferTerm
-                ? Math.min(2 * transferPauseNanos, TRANSFER_PAUSE_NANOS_MAX)
-                : TRANSFER_PAUSE_NANOS;
+        if (term != lastTransferTerm) {
+            transfers.reset();
+        }
+        transferPauseNanos = transfers.next().toNanos();
         lastTransferTerm = term;
         lastTransferNanos = now;
         log.transferLeadership(to).exceptionally(refused -> {

@@ -1,5 +1,6 @@
 package dev.skein.replication.link;
 
+import java.util.function.BiConsumer;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.google.protobuf.Message;
@@ -25,7 +26,7 @@ final class InboundLink implements StreamObserver<LinkFrames> {
 
     private final LinkSetup setup;
     private final ServerCallStreamObserver<LinkFrames> responses;
-    private final RaftRequests requests;
+    private final BiConsumer<InboundLink, LinkFrame> requests;
     private final InboundLinks links;
     private final InboundBudget budget = new InboundBudget(LinkLimits.INBOUND_BYTES_MAX);
     private volatile Executor eventLoop;
@@ -37,7 +38,7 @@ final class InboundLink implements StreamObserver<LinkFrames> {
     InboundLink(
             LinkSetup setup,
             ServerCallStreamObserver<LinkFrames> responses,
-            RaftRequests requests,
+            BiConsumer<InboundLink, LinkFrame> requests,
             InboundLinks links) {
         this.setup = setup;
         this.responses = responses;
@@ -110,7 +111,7 @@ final class InboundLink implements StreamObserver<LinkFrames> {
 
     private void handle(LinkFrame frame) {
         if (frame.getKind() == LinkFrame.Kind.PING) {
-            reply(frame, RaftRequests.error(RaftError.SUCCESS, ""));
+            reply(frame, RaftResponses.error(RaftError.SUCCESS, ""));
             return;
         }
         if (!budget.admit(frame.getBody().size())) {
@@ -118,7 +119,7 @@ final class InboundLink implements StreamObserver<LinkFrames> {
             return;
         }
         try {
-            requests.dispatch(this, frame);
+            requests.accept(this, frame);
         } catch (RejectedExecutionException e) {
             release(frame);
             busy(frame);
@@ -127,7 +128,7 @@ final class InboundLink implements StreamObserver<LinkFrames> {
 
     private void busy(LinkFrame frame) {
         refused();
-        reply(frame, RaftRequests.error(RaftError.EBUSY, "too many pending requests"));
+        reply(frame, RaftResponses.error(RaftError.EBUSY, "too many pending requests"));
     }
 
     /** Answers a request, from any thread; a push has no answer. */

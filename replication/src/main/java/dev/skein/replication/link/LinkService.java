@@ -25,7 +25,7 @@ final class LinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
     @Override
     public StreamObserver<LinkFrames> link(StreamObserver<LinkFrames> responses) {
-        return new InboundLink(setup, (ServerCallStreamObserver<LinkFrames>) responses, requests, links);
+        return new InboundLink(setup, (ServerCallStreamObserver<LinkFrames>) responses, requests::dispatch, links);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.skein.replication.link;
 
+import java.util.function.BooleanSupplier;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -23,6 +25,17 @@ public final class LinkedNodeOptions extends NodeOptions {
         this.links = links;
         setAppendEntriesExecutors(links.responseExecutors());
         setDisableCli(true);
+    }
+
+    /**
+     * Initialises a node with these options and with the election timers of {@link RaftTimers}.
+     *
+     * @param mayVote while false the node does not stand for election, because that is a vote for itself
+     * @return whether JRaft started it
+     */
+    public boolean start(NodeImpl node, ElectionTiming timing, BooleanSupplier mayVote) {
+        BooleanSupplier mayStand = () -> links.disk().mayStand() && mayVote.getAsBoolean();
+        return RaftTimers.withElections(timing, mayStand, links.answerTimes(), () -> node.init(this));
     }
 
     RaftLinks links() {

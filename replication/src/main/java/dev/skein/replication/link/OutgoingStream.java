@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutgoingStream implements ClientResponseObserver<LinkFrames, LinkFrames> {
 
+    static final int VERSION = 1;
+
     private static final InvokeCallback IGNORE = (result, failure) -> {};
 
     /** What becomes of the stream, at most once each, and what it brings; called from any thread. */
@@ -100,14 +102,14 @@ final class OutgoingStream implements ClientResponseObserver<LinkFrames, LinkFra
 
     /** Throws {@link IllegalArgumentException} unless the other end speaks a version that this one speaks. */
     static void checkVersions(LinkHello hello) {
-        ProtocolVersions ours = new ProtocolVersions(RaftLinks.VERSION, RaftLinks.VERSION);
+        ProtocolVersions ours = new ProtocolVersions(VERSION, VERSION);
         ProtocolVersions theirs = ProtocolVersions.ofHello(hello.getVersion(), hello.getVersionMax());
         Checks.check(ours.agreeWith(theirs).isPresent(), "link version", theirs, "a range that includes " + ours);
     }
 
     static LinkHello hello(LinkConfig config) {
         return LinkHello.newBuilder()
-                .setVersion(RaftLinks.VERSION)
+                .setVersion(VERSION)
                 .setClusterId(config.clusterId())
                 .setNode(config.self().value())
                 .setStorageIncarnation(config.storageIncarnation())

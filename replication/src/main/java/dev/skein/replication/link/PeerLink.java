@@ -1,5 +1,7 @@
 package dev.skein.replication.link;
 
+import java.time.Duration;
+import dev.skein.core.Backoff;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import dev.skein.core.NodeId;
@@ -52,7 +54,7 @@ final class PeerLink implements OutgoingStream.Owner {
         this.onUp = onUp;
         this.metrics = setup.metrics().peer(peer);
         this.down = new RemotingException("link to " + peer + " is down", null, false, false);
-        this.backoff = new Backoff(setup.environment().random());
+        this.backoff = Backoff.withEqualJitter(Duration.ofMillis(50), Duration.ofSeconds(1), setup.environment().random());
         this.wantedNanos = setup.time().nanoTime();
         this.hearing = new Hearing(wantedNanos);
         metrics.gauges(() -> isUp() ? 1 : 0, this::queuedBytes);
@@ -159,7 +161,7 @@ final class PeerLink implements OutgoingStream.Owner {
     private void connect() {
         long patience;
         synchronized (lock) {
-            patience = backoff.patienceMillis(setup.config().connectTimeout().toMillis());
+            patience = patienceMillis(setup.config().connectTimeout().toMillis(), backoff.failures());
         }
         OutgoingStream stream = newStream(patience);
         boolean refused;
@@ -188,7 +190,7 @@ final class PeerLink implements OutgoingStream.Owner {
             return -1;
         }
         submitted = true;
-        return backoff.nextMillis();
+        return backoff.next().toMillis();
     }
 
     private @Nullable OutgoingStream newStream(long patienceMillis) {
@@ -269,5 +271,13 @@ final class PeerLink implements OutgoingStream.Owner {
         if (stream != null) {
             stream.end(new RemotingException("the links are closed"));
         }
+    }
+
+    /**
+     * The timeout of the next attempt to connect: half as much again after each failure, at most 2.5 times the first.
+     * Connecting is slow when all nodes start at once, and giving up early only adds attempts.
+     */
+    static long patienceMillis(long first, int failures) {
+        return first + first / 2 * Math.min(failures, 3);
     }
 }

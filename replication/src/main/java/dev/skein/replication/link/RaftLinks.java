@@ -32,7 +32,7 @@ public final class RaftLinks implements AutoCloseable {
         JRaftProperties.set();
     }
 
-    static final int VERSION = 1;
+    
 
     private static final Logger log = LoggerFactory.getLogger(RaftLinks.class);
     private static final long TICK_MILLIS = 100;

@@ -79,7 +79,7 @@ final class RaftRequests {
             // down.
             link.release(frame);
             link.refused();
-            link.reply(frame, error(RaftError.EBUSY, "the disk of this node is stalled"));
+            link.reply(frame, RaftResponses.error(RaftError.EBUSY, "the disk of this node is stalled"));
             return;
         }
         int group = frame.getGroup().hashCode();
@@ -104,7 +104,7 @@ final class RaftRequests {
             case GET_FILE -> threads.disk.execute(() -> run(link, frame, d -> getFile(frame, d)));
             default -> {
                 link.release(frame);
-                link.reply(frame, error(RaftError.EINVAL, "unknown kind of request"));
+                link.reply(frame, RaftResponses.error(RaftError.EINVAL, "unknown kind of request"));
             }
         }
     }
@@ -123,12 +123,12 @@ final class RaftRequests {
             }
         } catch (Refused e) {
             link.refused();
-            link.reply(frame, error(e.error, e.getMessage()));
+            link.reply(frame, RaftResponses.error(e.error, e.getMessage()));
         } catch (IOException | RuntimeException e) {
             if (isServing(frame.getGroup())) {
                 log.error("cannot handle {} of group {} from {}", frame.getKind(), frame.getGroup(), link.peer(), e);
             }
-            link.reply(frame, error(RaftError.EINTERNAL, "cannot handle the request"));
+            link.reply(frame, RaftResponses.error(RaftError.EINTERNAL, "cannot handle the request"));
         } finally {
             link.release(frame);
         }
@@ -138,13 +138,6 @@ final class RaftRequests {
     private boolean isServing(String group) {
         Node node = NodeManager.getInstance().get(group, self);
         return group.isEmpty() || (node != null && node.getNodeState().isActive());
-    }
-
-    static ErrorResponse error(RaftError error, String text) {
-        return ErrorResponse.newBuilder()
-                .setErrorCode(error.getNumber())
-                .setErrorMsg(text)
-                .build();
     }
 
     private @Nullable Message append(InboundLink link, LinkFrame frame, RpcRequestClosure done)

@@ -1,5 +1,6 @@
 package dev.skein.replication.link;
 
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
@@ -31,6 +32,13 @@ final class RaftResponses {
             case READ_INDEX -> ReadIndexResponse.parseFrom(body);
             default -> ErrorResponse.parseFrom(body);
         };
+    }
+
+    static ErrorResponse error(RaftError error, String text) {
+        return ErrorResponse.newBuilder()
+                .setErrorCode(error.getNumber())
+                .setErrorMsg(text)
+                .build();
     }
 
     static LinkFrame frame(long callId, Message response) {

@@ -1,5 +1,6 @@
 package dev.skein.replication.link;
 
+import org.jspecify.annotations.Nullable;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.Scheduler;
 import com.alipay.sofa.jraft.util.SPI;
@@ -38,8 +39,8 @@ public final class RaftTimers implements RaftTimerFactory {
     /** As many as there are settings of timeouts in the process. */
     private static final Set<Long> HEARTBEATS_NANOS = ConcurrentHashMap.newKeySet();
 
-    /** By the node's id as text; one entry per replica that was ever started here. */
-    private static final Map<String, Elections> ELECTIONS_OF = new ConcurrentHashMap<>();
+    /** JRaft asks for a replica's timers while it is initialised, and passes only a name. */
+    private static final ThreadLocal<@Nullable Elections> STARTING = new ThreadLocal<>();
 
     /** Counted from the start of the process, so that the nodes of one machine don't all send at once. */
     private static final long STARTED_NANOS = System.nanoTime();
@@ -53,13 +54,19 @@ public final class RaftTimers implements RaftTimerFactory {
     private record Elections(ElectionTiming timing, BooleanSupplier mayStand, AnswerTimes answers) {}
 
     /**
-     * When a replica asks for votes, as far as the node's disk lets it and its peers answer; to be said before it is initialised.
+     * Initialises a replica with election timers that follow {@code timing} and its peers' response times.
      *
-     * @param mayVote false: it doesn't even stand, because that is a vote for itself
+     * @param mayStand the timers do not fire while this is false
+     * @param init calls {@link NodeImpl#init} in this thread; its result is returned
      */
-    public static void elections(NodeImpl node, ElectionTiming timing, RaftLinks links, BooleanSupplier mayVote) {
-        BooleanSupplier mayStand = () -> links.disk().mayStand() && mayVote.getAsBoolean();
-        ELECTIONS_OF.put(node.getNodeId().toString(), new Elections(timing, mayStand, links.answerTimes()));
+    public static boolean withElections(
+            ElectionTiming timing, BooleanSupplier mayStand, AnswerTimes answers, BooleanSupplier init) {
+        STARTING.set(new Elections(timing, mayStand, answers));
+        try {
+            return init.getAsBoolean();
+        } finally {
+            STARTING.remove();
+        }
     }
 
     /** How long a replica has not heard the leader that it follows. */
@@ -98,7 +105,7 @@ public final class RaftTimers implements RaftTimerFactory {
     }
 
     private static Elections elections(String node) {
-        Elections elections = ELECTIONS_OF.get(node);
+        Elections elections = STARTING.get();
         if (elections == null) {
             throw new IllegalStateException("timing of elections of " + node + " (expected: said before its start)");
         }

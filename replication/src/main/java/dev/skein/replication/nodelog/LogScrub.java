@@ -54,7 +54,7 @@ public final class LogScrub {
     void sweep() throws IOException {
         try (Stream<Path> files = Files.list(segments.directory())) {
             for (Path file : (Iterable<Path>) files::iterator) {
-                if (file.toString().endsWith(SegmentRepair.UNFINISHED)) {
+                if (file.toString().endsWith(Segment.UNFINISHED)) {
                     Files.delete(file);
                 }
             }

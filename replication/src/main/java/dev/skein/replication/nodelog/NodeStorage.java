@@ -218,7 +218,7 @@ public final class NodeStorage implements AutoCloseable {
             channel.force(true);
         }
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Segments.sync(file.toAbsolutePath().getParent());
+        Directories.sync(file.toAbsolutePath().getParent());
     }
 
     private static void closeQuietly(@Nullable FileChannel channel) {

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /** One segment file as readers see it. Thread-safe; the channel is opened by the first read. */
 final class Segment {
 
+    /** The suffix of a file that is being written to replace a segment. */
+    static final String UNFINISHED = ".repair";
+
     private final int number;
     private final Path path;
     private final DiskFault fault;

@@ -1,5 +1,6 @@
 package dev.skein.replication.nodelog;
 
+import dev.skein.core.Directories;
 import dev.skein.replication.nodelog.GroupIndex.IndexedRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,7 +27,7 @@ import java.util.TreeMap;
  */
 final class SegmentRepair {
 
-    static final String UNFINISHED = ".repair";
+    
 
     /** Each bit of a dead frame up to this size is tried; of a larger or live one those of its header. */
     private static final int SEARCHED_BYTES_MAX = 16 << 10;
@@ -51,7 +52,7 @@ final class SegmentRepair {
         this.segment = segment;
         this.next = next;
         this.copies = copies;
-        this.unfinished = segment.path().resolveSibling(segment.path().getFileName() + UNFINISHED);
+        this.unfinished = segment.path().resolveSibling(segment.path().getFileName() + Segment.UNFINISHED);
     }
 
     /** A live record of a group. */
@@ -310,7 +311,7 @@ final class SegmentRepair {
     /** Puts the copy in the segment's place, durably; readers go on in it. */
     void install() throws IOException {
         Files.move(unfinished, segment.path(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Segments.sync(segment.path().toAbsolutePath().getParent());
+        Directories.sync(segment.path().toAbsolutePath().getParent());
         segment.reopen();
     }
 

@@ -1,5 +1,6 @@
 package dev.skein.replication.nodelog;
 
+import dev.skein.core.Directories;
 import com.google.common.hash.Hashing;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,13 +53,13 @@ record SegmentStub(int last, long checkpointHash) {
         new Frame(FrameType.FREED, LogRecord.Kind.NO_OP, 0, 0, last, checkpointHash, ByteBuffer.allocate(0))
                 .encode(bytes, storage, Positions.of(segment.number(), SegmentHeader.BYTES));
         Path path = segment.path();
-        Path unfinished = path.resolveSibling(path.getFileName() + ".stub" + SegmentRepair.UNFINISHED);
+        Path unfinished = path.resolveSibling(path.getFileName() + ".stub" + Segment.UNFINISHED);
         try (AppendFile file = AppendFile.open(unfinished)) {
             file.write(bytes.flip(), 0);
             file.resize(BYTES);
         }
         Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Segments.sync(path.resolveSibling("."));
+        Directories.sync(path.resolveSibling("."));
         segment.replacedBy(this);
     }
 }

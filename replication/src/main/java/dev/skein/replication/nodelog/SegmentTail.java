@@ -1,5 +1,6 @@
 package dev.skein.replication.nodelog;
 
+import dev.skein.core.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -127,7 +128,7 @@ final class SegmentTail {
         gather(FrameType.CHECKPOINT, 0, new LogRecord(LogRecord.Kind.NO_OP, 0, 0, checkpoint), checkpointBytes);
         flush();
         force();
-        Segments.sync(segments.directory());
+        Directories.sync(segments.directory());
         index.save(number);
     }
 

@@ -1,5 +1,6 @@
 package dev.skein.replication.nodelog;
 
+import dev.skein.core.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -169,7 +170,7 @@ final class Segments {
         deleted.add(segment.number());
         segment.close();
         Files.delete(segment.path());
-        sync(directory);
+        Directories.sync(directory);
     }
 
     long bytes() {
@@ -195,14 +196,5 @@ final class Segments {
 
     void close() {
         byNumber.values().forEach(Segment::close);
-    }
-
-    /** Makes the creation and deletion of files in a directory durable. */
-    static void sync(Path directory) {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.skein.replication.nodelog;
 
+import dev.skein.core.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -52,7 +53,7 @@ public final class SlotFile implements AutoCloseable {
             new SlotFile(path, channel).write(value);
         }
         Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
-        Segments.sync(path.toAbsolutePath().getParent());
+        Directories.sync(path.toAbsolutePath().getParent());
         return open(path).orElseThrow(() -> new IOException(path + " vanished"));
     }
 

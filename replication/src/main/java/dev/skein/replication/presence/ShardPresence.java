@@ -1,7 +1,7 @@
 package dev.skein.replication.presence;
 
 import dev.skein.proto.replication.v1.PresenceChange;
-import dev.skein.replication.ReplicationException;
+
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -21,7 +21,7 @@ public interface ShardPresence {
      *
      * @param after client after which to begin; empty: with the first
      * @param max how many at most; larger ones are cut to {@link dev.skein.core.Limits#MEMBERS_PAGE_MAX}
-     * @throws ReplicationException when the replica has stopped or its state is being replaced
+     * @throws dev.skein.replication.ReplicationException when the replica has stopped or its state is being replaced
      */
     MemberPage members(String channel, String after, int max);
 

@@ -146,10 +146,10 @@ public final class JRaftShardLog implements ShardLog {
     private static boolean initialised(
             GroupNode node, JRaftRuntime runtime, GroupSetup setup, MachineAdapter adapter, BooleanSupplier mayVote) {
         try {
-            RaftTimers.elections(node, setup.timing().elections(), runtime.links(), mayVote);
+            
             LinkedNodeOptions options = runtime.nodeOptions(setup, adapter);
             options.whenSending(term -> elected(node, options, adapter, term));
-            boolean started = Disruptor.logOn(runtime.nodeLog().writer(), () -> node.init(options));
+            boolean started = Disruptor.logOn(runtime.nodeLog().writer(), () -> options.start(node, setup.timing().elections(), mayVote));
             adapter.started();
             return started;
         } catch (NodeLogDamagedException damaged) {

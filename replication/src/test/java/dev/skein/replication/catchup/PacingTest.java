@@ -60,11 +60,11 @@ class PacingTest {
         SourceOrder order = new SourceOrder(time);
         order.failed(new NodeId("zone"));
         assertEquals(List.of("region", "near", "far", "zone"), ranked(order));
-        pass(SourceOrder.BACKOFF_NANOS_MIN);
+        pass(SourceOrder.BACKOFF.delay(0).toNanos());
         assertEquals("zone", ranked(order).get(0));
 
         order.failed(new NodeId("zone"));
-        pass(SourceOrder.BACKOFF_NANOS_MIN);
+        pass(SourceOrder.BACKOFF.delay(0).toNanos());
         assertEquals("region", ranked(order).get(0));
     }
 

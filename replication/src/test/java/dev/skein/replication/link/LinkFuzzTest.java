@@ -123,12 +123,12 @@ final class LinkFuzzTest {
                 new AnswerTimes(environment.time()::nanoTime),
                 List::of);
         RaftRequests requests = new RaftRequests(setup, new SenderGate(environment.time()));
-        return new InboundLink(setup, answers, requests, new InboundLinks(node -> {}));
+        return new InboundLink(setup, answers, requests::dispatch, new InboundLinks(node -> {}));
     }
 
     private static LinkHello hello() {
         return LinkHello.newBuilder()
-                .setVersion(RaftLinks.VERSION)
+                .setVersion(OutgoingStream.VERSION)
                 .setClusterId("cluster")
                 .setNode("eu-a")
                 .setStorageIncarnation(1)

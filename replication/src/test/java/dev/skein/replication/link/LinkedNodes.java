@@ -192,14 +192,10 @@ final class LinkedNodes implements AutoCloseable {
             options.setRpcProcessorThreadPoolSize(3);
             options.setRpcDefaultTimeout(2_000);
             NodeImpl node = new NodeImpl(group, member.peer());
-            RaftTimers.elections(
-                    node,
-                    new ElectionTiming(electionTimeoutMs, 200, 0, Set.of()),
-                    member.links,
-                    () -> onlyVoter == null || onlyVoter == member);
+            ElectionTiming timing = new ElectionTiming(electionTimeoutMs, 200, 0, Set.of());
             member.replicas.put(group, node);
             member.machines.put(group, machine);
-            if (!node.init(options)) {
+            if (!options.start(node, timing, () -> onlyVoter == null || onlyVoter == member)) {
                 throw new AssertionError("replica of " + group + " on " + member.id + " did not start");
             }
         }
