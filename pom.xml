@@ -21,6 +21,7 @@
   <modules>
     <module>proto</module>
     <module>core</module>
+    <module>jraft-queues</module>
     <module>replication</module>
     <module>region-router</module>
     <module>server</module>
@@ -87,6 +88,11 @@
       <dependency><groupId>dev.skein</groupId><artifactId>skein-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency>
+        <groupId>dev.skein</groupId>
+        <artifactId>skein-jraft-queues</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-region-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId><version>${project.version}</version></dependency>
@@ -105,7 +111,7 @@
         <version>${jraft.version}</version>
         <exclusions>
           <!-- The transport and the log are ours; these jars would only bring Bolt, Hessian and a second RocksDB. -->
-          <!-- replication has types of this name, which need no thread for each queue. -->
+          <!-- jraft-queues replaces the Disruptor, which needs a thread for each queue. -->
           <exclusion><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></exclusion>
           <exclusion><groupId>com.alipay.sofa</groupId><artifactId>bolt</artifactId></exclusion>
           <exclusion><groupId>com.alipay.sofa</groupId><artifactId>hessian</artifactId></exclusion>
@@ -356,7 +362,10 @@
                     <exclude>com.alipay.sofa:hessian</exclude>
                     <exclude>io.netty:netty-all</exclude>
                     <exclude>com.google.protobuf:protobuf-java:[4,)</exclude>
-                    <exclude>com.alipay.sofa:jraft-core:(,1.4.1)</exclude>
+                    <!-- It has the same class names as jraft-queues. -->
+                    <exclude>com.lmax:disruptor</exclude>
+                    <!-- JRaft is patched from outside: read docs/jraft.md before changing this version. -->
+                    <exclude>com.alipay.sofa:jraft-core:(,1.4.1),(1.4.1,)</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-proto</artifactId></dependency>
+    <dependency><groupId>dev.skein</groupId><artifactId>skein-jraft-queues</artifactId></dependency>
     <dependency><groupId>com.alipay.sofa</groupId><artifactId>jraft-core</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>

@@ -4,7 +4,6 @@ import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.NodeRecord;
-import dev.skein.replication.raft.RaftTiming;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,7 @@
  * {@link dev.skein.replication.ShardReplica} one shard's copy here. No JRaft, RocksDB or gRPC-stub type appears in these
  * interfaces.
  *
- * <p>Inside: {@code raft} (everything that touches JRaft), {@code link} (the transport between nodes), {@code nodelog} (the
+ * <p>Inside: {@code jraft} (everything that touches JRaft, and the transport between nodes), {@code nodelog} (the
  * segmented log shared by all groups), {@code shard} (the deterministic state machine), {@code store} (RocksDB indexes and
  * state), {@code control} (the control group).
  */

@@ -35,10 +35,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void jraftStaysInItsTwoPackages() {
+    void jraftStaysInItsPackage() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("dev.skein.replication.raft..", "dev.skein.replication.link..")
+                .resideOutsideOfPackage("dev.skein.replication.jraft..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("com.alipay.sofa.jraft..")
@@ -105,7 +105,7 @@ class ArchitectureTest {
                 .resideInAPackage("dev.skein.replication.shard..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("com.alipay..", "org.rocksdb..", "io.grpc..", "dev.skein.replication.raft..")
+                .resideInAnyPackage("com.alipay..", "org.rocksdb..", "io.grpc..", "dev.skein.replication.jraft..")
                 .check(skein);
     }
 

@@ -7,8 +7,8 @@ import dev.skein.replication.nodelog.FsyncMode;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.LogRecord;
 import dev.skein.replication.nodelog.NodeLogConfig;
-import dev.skein.replication.nodelog.SegmentedNodeLog;
 import dev.skein.replication.nodelog.StorageId;
+import dev.skein.replication.nodelog.segmented.SegmentedNodeLog;
 import java.io.IOException;
 import java.util.List;
 

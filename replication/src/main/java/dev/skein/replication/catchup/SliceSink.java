@@ -1,7 +1,7 @@
 package dev.skein.replication.catchup;
 
 import dev.skein.proto.replication.v1.FetchedEntry;
-import dev.skein.replication.link.EntrySink;
+import dev.skein.replication.jraft.rpc.EntrySink;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.nodelog.LogRecord;

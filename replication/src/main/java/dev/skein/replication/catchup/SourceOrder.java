@@ -1,14 +1,13 @@
 package dev.skein.replication.catchup;
 
-import java.time.Duration;
 import dev.skein.core.Backoff;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /**
@@ -58,6 +57,8 @@ final class SourceOrder {
 
     private synchronized boolean isBackedOff(NodeId node) {
         Failure last = failures.get(node);
-        return last != null && time.nanoTime() - last.sinceNanos() < BACKOFF.delay(last.earlier()).toNanos();
+        return last != null
+                && time.nanoTime() - last.sinceNanos()
+                        < BACKOFF.delay(last.earlier()).toNanos();
     }
 }

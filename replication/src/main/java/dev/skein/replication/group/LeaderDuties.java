@@ -1,12 +1,12 @@
 package dev.skein.replication.group;
 
-import java.time.Duration;
 import dev.skein.core.Backoff;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.shard.ShardMachine;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

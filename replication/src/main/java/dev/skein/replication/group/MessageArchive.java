@@ -2,7 +2,7 @@ package dev.skein.replication.group;
 
 import dev.skein.replication.CatchUpReport;
 import dev.skein.replication.nodelog.IndexRange;
-import dev.skein.replication.shard.RetainedEntries;
+import dev.skein.replication.shard.read.RetainedEntries;
 import java.util.function.Predicate;
 
 /**

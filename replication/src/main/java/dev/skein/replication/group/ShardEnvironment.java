@@ -3,7 +3,7 @@ package dev.skein.replication.group;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
-import dev.skein.replication.catchup.CatchUpRate;
+import dev.skein.replication.CatchUpRate;
 import dev.skein.replication.disk.DiskFitness;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;

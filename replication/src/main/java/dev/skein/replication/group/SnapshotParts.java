@@ -1,7 +1,7 @@
 package dev.skein.replication.group;
 
-import dev.skein.replication.catchup.CatchUpRate;
-import dev.skein.replication.shard.IndexFiles;
+import dev.skein.replication.CatchUpRate;
+import dev.skein.replication.shard.snapshot.IndexFiles;
 
 /**
  * What a snapshot transfer needs besides the snapshot's own directory.

@@ -6,7 +6,7 @@ import dev.skein.proto.replication.v1.GetStatesRequest;
 import dev.skein.proto.replication.v1.GetStatesResponse;
 import dev.skein.proto.replication.v1.StateCheckGrpc;
 import dev.skein.replication.group.ClusterClock;
-import dev.skein.replication.link.RaftLinks;
+import dev.skein.replication.jraft.rpc.RaftLinks;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import java.util.HashMap;

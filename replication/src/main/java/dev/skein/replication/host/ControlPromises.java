@@ -1,9 +1,9 @@
 package dev.skein.replication.host;
 
+import dev.skein.replication.jraft.GroupNames;
+import dev.skein.replication.jraft.storage.SavedTerm;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.NodeLog;
-import dev.skein.replication.raft.GroupNames;
-import dev.skein.replication.raft.SavedTerm;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;

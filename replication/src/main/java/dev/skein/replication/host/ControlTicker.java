@@ -9,7 +9,7 @@ import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.group.ShardLog;
-import dev.skein.replication.link.RaftLinks;
+import dev.skein.replication.jraft.rpc.RaftLinks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

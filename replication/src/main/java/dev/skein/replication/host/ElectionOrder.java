@@ -2,7 +2,7 @@ package dev.skein.replication.host;
 
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.NodeRecord;
-import dev.skein.replication.raft.RaftTiming;
+import dev.skein.replication.RaftTiming;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -2,10 +2,10 @@ package dev.skein.replication.host;
 
 import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.JoinResponse;
+import dev.skein.replication.jraft.storage.SavedTerm;
+import dev.skein.replication.jraft.storage.Tombstone;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.NodeLog;
-import dev.skein.replication.raft.SavedTerm;
-import dev.skein.replication.raft.Tombstone;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -13,7 +13,7 @@ import dev.skein.proto.replication.v1.RaiseFeatureLevel;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.FeatureGate;
-import dev.skein.replication.raft.Members;
+import dev.skein.replication.jraft.Members;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import java.util.ArrayList;

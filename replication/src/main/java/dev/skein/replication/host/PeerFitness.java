@@ -2,7 +2,7 @@ package dev.skein.replication.host;
 
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
-import dev.skein.replication.link.RaftLinks;
+import dev.skein.replication.jraft.rpc.RaftLinks;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

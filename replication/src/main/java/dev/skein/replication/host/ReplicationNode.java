@@ -27,7 +27,7 @@ import dev.skein.replication.control.MembershipService;
 import dev.skein.replication.control.ReplicaBudget;
 import dev.skein.replication.group.HostedShard;
 import dev.skein.replication.group.ShardLog;
-import dev.skein.replication.raft.Members;
+import dev.skein.replication.jraft.Members;
 import dev.skein.wire.Errors;
 import io.grpc.BindableService;
 import java.nio.file.Files;

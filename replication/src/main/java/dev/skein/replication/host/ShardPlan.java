@@ -13,7 +13,7 @@ import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.catchup.Candidate;
 import dev.skein.replication.control.Placement;
 import dev.skein.replication.group.ShardDirective;
-import dev.skein.replication.raft.Members;
+import dev.skein.replication.jraft.Members;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package dev.skein.replication.host;
 
+import dev.skein.replication.jraft.adapter.CheckedSnapshotStorage;
 import dev.skein.replication.nodelog.ScrubResult;
-import dev.skein.replication.raft.CheckedSnapshotStorage;
-import dev.skein.replication.shard.IndexFiles;
+import dev.skein.replication.shard.snapshot.IndexFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

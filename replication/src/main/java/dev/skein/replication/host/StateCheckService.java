@@ -8,7 +8,7 @@ import dev.skein.proto.replication.v1.GroupStates;
 import dev.skein.proto.replication.v1.StateCheckGrpc;
 import dev.skein.proto.replication.v1.StatePoint;
 import dev.skein.replication.group.HostedShard;
-import dev.skein.replication.raft.GroupNames;
+import dev.skein.replication.jraft.GroupNames;
 import io.grpc.stub.StreamObserver;
 import java.util.Collection;
 import java.util.HashSet;

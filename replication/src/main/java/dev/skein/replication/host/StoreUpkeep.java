@@ -2,7 +2,7 @@ package dev.skein.replication.host;
 
 import dev.skein.core.TimeSource;
 import dev.skein.replication.disk.DiskWatch;
-import dev.skein.replication.nodelog.SegmentedNodeLog;
+import dev.skein.replication.nodelog.segmented.SegmentedNodeLog;
 import dev.skein.replication.store.RocksStore;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;

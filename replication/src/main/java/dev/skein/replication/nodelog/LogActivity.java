@@ -11,5 +11,5 @@ import java.util.OptionalLong;
 public record LogActivity(OptionalLong busySince, long turns) {
 
     /** A log that does nothing that could take long. */
-    static final LogActivity NONE = new LogActivity(OptionalLong.empty(), 0);
+    public static final LogActivity NONE = new LogActivity(OptionalLong.empty(), 0);
 }

@@ -2,7 +2,7 @@ package dev.skein.replication.nodelog;
 
 /**
  * What is on disk is not what was written and promised. Never repaired by cutting, which could take back acknowledged entries: a sealed
- * segment of a running node may be mended from other replicas ({@link LogScrub}), any other storage must be quarantined, wiped and
+ * segment of a running node may be mended from other replicas ({@code LogScrub}), any other storage must be quarantined, wiped and
  * filled again by them.
  */
 public final class NodeLogDamagedException extends RuntimeException {
@@ -34,12 +34,12 @@ public final class NodeLogDamagedException extends RuntimeException {
     }
 
     /** Damage at a place in a segment. */
-    static NodeLogDamagedException at(int segment, long offset, String what) {
+    public static NodeLogDamagedException at(int segment, long offset, String what) {
         return new NodeLogDamagedException("segment " + segment + " offset " + offset + ": " + what, segment);
     }
 
     /** Corruption of the log index, which is rebuilt from the segments: no reason for a quarantine. */
-    static NodeLogDamagedException inIndex(String what) {
+    public static NodeLogDamagedException inIndex(String what) {
         return new NodeLogDamagedException("log index: " + what, INDEX);
     }
 

@@ -11,5 +11,5 @@ import java.util.function.BooleanSupplier;
 public record ReclaimConditions(BooleanSupplier anyOrder, BooleanSupplier shortOfSpace) {
 
     /** Feature level 1 and enough free space. */
-    static final ReclaimConditions NONE = new ReclaimConditions(() -> false, () -> false);
+    public static final ReclaimConditions NONE = new ReclaimConditions(() -> false, () -> false);
 }

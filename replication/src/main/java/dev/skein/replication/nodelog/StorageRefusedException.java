@@ -21,12 +21,12 @@ public final class StorageRefusedException extends RuntimeException {
 
     private final Reason reason;
 
-    StorageRefusedException(Reason reason, String text) {
+    public StorageRefusedException(Reason reason, String text) {
         super(text);
         this.reason = reason;
     }
 
-    StorageRefusedException(Reason reason, String text, Throwable cause) {
+    public StorageRefusedException(Reason reason, String text, Throwable cause) {
         super(text, cause);
         this.reason = reason;
     }

@@ -4,11 +4,11 @@
  * index leaves its records readable until retention lets go of them.
  *
  * <p>Start at {@link dev.skein.replication.nodelog.NodeLog} and {@link dev.skein.replication.nodelog.GroupLog}; the format is in
- * {@link dev.skein.replication.nodelog.Frame}, what a restart believes in {@link dev.skein.replication.nodelog.Recovery}.
- * {@link dev.skein.replication.nodelog.LogIndex} keeps the positions of records on disk, and
- * {@link dev.skein.replication.nodelog.Reclaimer} frees space.
+ * {@link dev.skein.replication.nodelog.segment.Frame}, what a restart believes in {@link dev.skein.replication.nodelog.segmented.Recovery}.
+ * {@link dev.skein.replication.nodelog.index.LogIndex} keeps the positions of records on disk, and
+ * {@link dev.skein.replication.nodelog.segmented.Reclaimer} frees space.
  *
- * <p>Threads: {@code nodelog-writer} alone writes segments and changes every {@link dev.skein.replication.nodelog.GroupIndex}, and takes the turns
+ * <p>Threads: {@code nodelog-writer} alone writes segments and changes every {@link dev.skein.replication.nodelog.index.GroupIndex}, and takes the turns
  * of the groups' log queues;
  * {@code nodelog-floor} writes the durable floor, {@code nodelog-maintenance} reclaims segments; callers read anywhere.
  */

@@ -1,7 +1,6 @@
 package dev.skein.replication.presence;
 
 import dev.skein.proto.replication.v1.PresenceChange;
-
 import java.util.List;
 import java.util.function.Consumer;
 

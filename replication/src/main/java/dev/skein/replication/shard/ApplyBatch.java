@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.presence.PresenceOutcome;
+import dev.skein.replication.shard.read.EntryView;
+import dev.skein.replication.shard.row.StateBrokenException;
 import java.util.List;
 
 /**

@@ -1,6 +1,10 @@
 package dev.skein.replication.shard;
 
 import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.ChannelLimits;
+import dev.skein.replication.shard.channel.RunCursor;
+import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.replication.store.StoreView;

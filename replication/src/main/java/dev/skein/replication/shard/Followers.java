@@ -2,6 +2,7 @@ package dev.skein.replication.shard;
 
 import dev.skein.replication.TailBatch;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.wire.ChannelKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

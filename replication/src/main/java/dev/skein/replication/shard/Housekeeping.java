@@ -1,5 +1,6 @@
 package dev.skein.replication.shard;
 
+import dev.skein.replication.shard.row.LoadGuard;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreView;
 import java.util.HashSet;

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Limits;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.Refusals;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
 import java.util.Optional;

@@ -6,6 +6,7 @@ import com.codahale.metrics.Timer;
 import dev.skein.proto.client.v1.ReceiptRun;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.presence.PresenceEvent;
+import dev.skein.replication.shard.presence.PresenceTable;
 import dev.skein.wire.Errors;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard;
 
+import dev.skein.replication.shard.read.TailSlice;
 import java.util.ArrayList;
 import java.util.List;
 

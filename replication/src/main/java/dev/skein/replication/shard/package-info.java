@@ -4,7 +4,7 @@
  * replica decides the same. Knows neither Raft nor RocksDB.
  *
  * <p>Threads: the shard's apply thread owns all mutable state (everything reachable from {@code ShardState}). Other threads read
- * only the store and the last published {@link dev.skein.replication.shard.AppliedPoint}.
+ * only the store and the last published {@link dev.skein.replication.shard.row.AppliedPoint}.
  *
  * <p>Reading order: {@code SectionApplier} has the rules of a publish; {@code ProducerTable} and {@code MessageIdWindow} make it
  * idempotent; {@code Retention} takes messages away; {@code ChannelReader} reads them back out of the Raft log; {@code

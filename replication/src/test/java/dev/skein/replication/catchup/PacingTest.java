@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.NodeId;
 import dev.skein.core.testing.VirtualTime;
+import dev.skein.replication.CatchUpRate;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

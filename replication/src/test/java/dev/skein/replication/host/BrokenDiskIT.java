@@ -17,7 +17,7 @@ import dev.skein.replication.DiskReport.Condition;
 import dev.skein.replication.DiskRules;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ShardReplica;
-import dev.skein.replication.raft.GroupNames;
+import dev.skein.replication.jraft.GroupNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.skein.replication.nodelog.InMemoryNodeLog;
-import dev.skein.replication.nodelog.SlotFile;
-import dev.skein.replication.raft.GroupNames;
+import dev.skein.replication.jraft.GroupNames;
+import dev.skein.replication.nodelog.datadir.SlotFile;
+import dev.skein.replication.nodelog.segmented.InMemoryNodeLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.NodeRecord;
-import dev.skein.replication.raft.RaftTiming;
+import dev.skein.replication.RaftTiming;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

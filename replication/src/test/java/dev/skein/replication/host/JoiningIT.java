@@ -16,7 +16,7 @@ import dev.skein.proto.replication.v1.JoinResponse;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.SetDraining;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.nodelog.InMemoryNodeLog;
+import dev.skein.replication.nodelog.segmented.InMemoryNodeLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.JoinResponse;
-import dev.skein.replication.nodelog.InMemoryNodeLog;
+import dev.skein.replication.jraft.storage.Tombstone;
 import dev.skein.replication.nodelog.LogRecord;
-import dev.skein.replication.nodelog.SlotFile;
-import dev.skein.replication.raft.Tombstone;
+import dev.skein.replication.nodelog.datadir.SlotFile;
+import dev.skein.replication.nodelog.segmented.InMemoryNodeLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

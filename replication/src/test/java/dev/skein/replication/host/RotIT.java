@@ -11,7 +11,7 @@ import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.replication.ReplicaRole;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.raft.GroupNames;
+import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.store.RocksStore;
 import dev.skein.replication.store.ShardStore;
 import java.io.IOException;

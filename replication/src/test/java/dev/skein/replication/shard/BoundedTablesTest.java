@@ -20,6 +20,7 @@ import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.UnsupportedFormatException;
+import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreView;
 import java.nio.ByteBuffer;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
+import dev.skein.replication.shard.row.StateBrokenException;
 import dev.skein.replication.store.InMemoryShardStore;
 import java.util.List;
 import org.junit.jupiter.api.Test;

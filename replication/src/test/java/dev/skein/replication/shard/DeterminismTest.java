@@ -9,6 +9,7 @@ import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.nodelog.IndexRange;
+import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.InMemoryShardStore;
 import dev.skein.replication.store.ShardStore;

@@ -19,6 +19,8 @@ import dev.skein.replication.presence.PresenceEvent;
 import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.presence.PresenceOutcome.RefusedMember;
 import dev.skein.replication.presence.ShardPresence;
+import dev.skein.replication.shard.snapshot.SnapshotFile;
+import dev.skein.replication.shard.snapshot.SnapshotTask;
 import dev.skein.replication.store.InMemoryShardStore;
 import java.io.DataInputStream;
 import java.io.IOException;

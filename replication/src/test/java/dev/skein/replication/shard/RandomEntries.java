@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Entries full of retries, duplicates, conditions and trims, from few names so that they meet. */
-final class RandomEntries {
+public final class RandomEntries {
 
     private static final int CHANNELS = 3;
     private static final int PRODUCERS = 3;
@@ -34,17 +34,17 @@ final class RandomEntries {
     private int entries;
 
     /** At level 1. */
-    RandomEntries(long seed) {
+    public RandomEntries(long seed) {
         this(seed, Integer.MAX_VALUE);
     }
 
     /** At level 2 from an entry on, counted from 1. */
-    RandomEntries(long seed, int boundedFrom) {
+    public RandomEntries(long seed, int boundedFrom) {
         random = new Random(seed);
         this.boundedFrom = boundedFrom;
     }
 
-    ShardEntry next() {
+    public ShardEntry next() {
         time += random.nextInt(10) - 1;
         if (random.nextInt(200) == 0) {
             time += 5_000;

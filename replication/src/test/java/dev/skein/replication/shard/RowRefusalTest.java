@@ -2,6 +2,14 @@ package dev.skein.replication.shard;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.skein.replication.shard.channel.EntryRuns;
+import dev.skein.replication.shard.dedup.RememberedSection;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.replication.shard.row.StateBrokenException;
+import dev.skein.replication.shard.snapshot.SnapshotDamagedException;
+import dev.skein.replication.shard.snapshot.SnapshotFile;
+import dev.skein.replication.shard.snapshot.SnapshotSections;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,6 +15,8 @@ import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.shard.row.AppliedPoint;
+import dev.skein.replication.shard.snapshot.SnapshotTask;
 import dev.skein.replication.store.InMemoryShardStore;
 import dev.skein.replication.store.RocksStore;
 import dev.skein.replication.store.ShardStore;

@@ -5,6 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.replication.shard.channel.Run;
+import dev.skein.replication.shard.channel.RunBlock;
+import dev.skein.replication.shard.channel.Slice;
+import dev.skein.replication.shard.row.RowReader;
+import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.replication.shard.snapshot.SnapshotFile;
+import dev.skein.replication.shard.snapshot.SnapshotTask;
 import dev.skein.replication.store.InMemoryShardStore;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -28,44 +28,44 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.UnaryOperator;
 
 /** A machine with a log of its own and a clock that stands still, for tests. Term 1 unless said otherwise. */
-final class TestShard {
+public final class TestShard {
 
-    static final ShardId ID = new ShardId("default", 3);
-    static final String ROOM = "default:room";
-    static final ByteString ALICE = producer(1);
+    public static final ShardId ID = new ShardId("default", 3);
+    public static final String ROOM = "default:room";
+    public static final ByteString ALICE = producer(1);
     static final ByteString BOB = producer(2);
     static final long EPOCH = 0x5EEDL;
-    static final ShardPolicy POLICY = ShardPolicy.newBuilder()
+    public static final ShardPolicy POLICY = ShardPolicy.newBuilder()
             .setVersion(1)
             .setEpoch(EPOCH)
             .setDedupWindowMs(600_000)
             .build();
 
-    final NavigableMap<Long, ByteString> log;
-    final ShardStore store;
-    ShardMachine machine;
-    long now = 1_000_000;
+    public final NavigableMap<Long, ByteString> log;
+    public final ShardStore store;
+    public ShardMachine machine;
+    public long now = 1_000_000;
     long wallMillis;
     long term = 1;
 
-    TestShard(ShardStore store) {
+    public TestShard(ShardStore store) {
         this(store, new ConcurrentSkipListMap<>());
     }
 
     /** A replica with the same log. */
-    TestShard(ShardStore store, NavigableMap<Long, ByteString> log) {
+    public TestShard(ShardStore store, NavigableMap<Long, ByteString> log) {
         this.store = store;
         this.log = log;
         restart();
     }
 
-    static TestShard withPolicy(ShardStore store) {
+    public static TestShard withPolicy(ShardStore store) {
         TestShard shard = new TestShard(store);
         shard.policy(POLICY);
         return shard;
     }
 
-    void restart() {
+    public void restart() {
         machine = new ShardMachine(
                 ID,
                 store,
@@ -74,7 +74,7 @@ final class TestShard {
                 new ShardMetrics(new MetricRegistry()));
     }
 
-    void policy(ShardPolicy policy) {
+    public void policy(ShardPolicy policy) {
         apply(ShardEntry.newBuilder().setPolicy(policy));
     }
 
@@ -83,7 +83,7 @@ final class TestShard {
         policy(change.apply(next).setVersion(next.getVersion() + 1).build());
     }
 
-    PublishOutcome publish(PublishSection.Builder section) {
+    public PublishOutcome publish(PublishSection.Builder section) {
         return apply(ShardEntry.newBuilder().addSections(section)).get(0);
     }
 
@@ -93,24 +93,24 @@ final class TestShard {
         return applyLogged(index);
     }
 
-    List<PublishOutcome> applyLogged(long index) {
+    public List<PublishOutcome> applyLogged(long index) {
         ApplyBatch batch = machine.begin();
         List<PublishOutcome> outcomes = batch.apply(index, term, log.get(index));
         batch.finish();
         return outcomes;
     }
 
-    List<String> texts(String channel) {
+    public List<String> texts(String channel) {
         return texts(machine.read(ChannelQuery.forward(channel, 1, 1_000, 1 << 20)));
     }
 
-    List<DumpedMessage> dump() {
+    public List<DumpedMessage> dump() {
         List<DumpedMessage> rows = new ArrayList<>();
         machine.dump(rows::add);
         return rows;
     }
 
-    ChannelPage backward(String channel, long from, int max) {
+    public ChannelPage backward(String channel, long from, int max) {
         return machine.read(new ChannelQuery(channel, from, true, max, 1 << 20, OptionalLong.empty()));
     }
 
@@ -118,7 +118,7 @@ final class TestShard {
         return machine.read(new ChannelQuery(channel, 0, false, 100, 1 << 20, OptionalLong.of(millis)));
     }
 
-    static List<String> texts(ChannelPage page) {
+    public static List<String> texts(ChannelPage page) {
         return page.messages().stream().map(TestShard::text).toList();
     }
 
@@ -126,7 +126,7 @@ final class TestShard {
         return decode(message).getBody().getPayload().toStringUtf8();
     }
 
-    static StoredMessage decode(TailMessage message) {
+    public static StoredMessage decode(TailMessage message) {
         try {
             return StoredMessage.parseFrom(message.encoded());
         } catch (InvalidProtocolBufferException e) {
@@ -140,11 +140,11 @@ final class TestShard {
         return ByteString.copyFrom(bytes);
     }
 
-    static PublishSection.Builder to(String channel, String... texts) {
+    public static PublishSection.Builder to(String channel, String... texts) {
         return PublishSection.newBuilder().addChannels(part(channel, texts));
     }
 
-    static SectionChannel.Builder part(String channel, String... texts) {
+    public static SectionChannel.Builder part(String channel, String... texts) {
         SectionChannel.Builder part = SectionChannel.newBuilder().setChannel(channel);
         for (String text : texts) {
             part.addMessages(body(text));
@@ -159,12 +159,12 @@ final class TestShard {
         return section;
     }
 
-    static PublishSection.Builder from(ByteString producer, long sequence, String... texts) {
+    public static PublishSection.Builder from(ByteString producer, long sequence, String... texts) {
         return to(ROOM, texts).setProducer(producer).setFirstSequence(sequence);
     }
 
     /** Each text is {@code id=payload}. */
-    static PublishSection.Builder withIds(String channel, String... texts) {
+    public static PublishSection.Builder withIds(String channel, String... texts) {
         PublishSection.Builder section = to(channel);
         for (String text : texts) {
             String[] parts = text.split("=");
@@ -200,7 +200,7 @@ final class TestShard {
         throw new AssertionError("refused: " + outcome);
     }
 
-    static List<Long> serials(PublishOutcome outcome) {
+    public static List<Long> serials(PublishOutcome outcome) {
         return receipts(outcome).stream().map(Receipt::getSerial).toList();
     }
 
@@ -208,7 +208,7 @@ final class TestShard {
         return receipts(outcome).stream().map(Receipt::getDuplicate).toList();
     }
 
-    static Error refusal(PublishOutcome outcome) {
+    public static Error refusal(PublishOutcome outcome) {
         if (outcome instanceof PublishOutcome.Refused refused) {
             return refused.error();
         }

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A store in memory that counts the removed keys in the ranges of apply's cursors: an LSM tree would walk over them.
  */
-final class TombstoneStore implements ShardStore {
+public final class TombstoneStore implements ShardStore {
 
     private final ShardStore rows = new InMemoryShardStore();
     private final TreeSet<byte[]> removed = new TreeSet<>(Arrays::compareUnsigned);
     private long passed;
 
-    long tombstonesPassed() {
+    public long tombstonesPassed() {
         return passed;
     }
 

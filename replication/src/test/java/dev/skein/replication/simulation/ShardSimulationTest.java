@@ -37,7 +37,7 @@ final class ShardSimulationTest {
 
     /** What the checks here throw, and the state's own. Anything else would be trouble of the simulation's. */
     private static final Pattern BROKEN_PROMISE = Pattern.compile(
-            "schedule \\d+: (java.lang.AssertionError|dev.skein.replication.shard.StateBrokenException): ");
+            "schedule \\d+: (java.lang.AssertionError|dev.skein.replication.shard.row.StateBrokenException): ");
 
     /** Where writes needn't wait for a disk, if the machine has such a place. */
     private static final Path MEMORY = Path.of("/dev/shm");

@@ -7,7 +7,7 @@ import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.PresenceEnter;
 import dev.skein.replication.Replication;
-import dev.skein.replication.shard.PresenceShape;
+import dev.skein.replication.shard.presence.PresenceShape;
 import dev.skein.server.locate.LeaderDirectory;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.ShardMap;

@@ -1,0 +1,169 @@
+package dev.skein.replication.jraft.patch;
+
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
+import com.google.protobuf.Message;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * A group's Raft node that can be looked at without waiting, and that takes no more entries than it can apply. JRaft holds the node's lock while it writes terms and votes, and nearly every
+ * getter takes that lock, so that they stand still together with the disk; whoever reports how this node is must not.
+ */
+public final class GroupNode extends NodeImpl {
+
+    /**
+     * Bytes of committed entries that wait for being applied. Reached: the leader is told to come again later. JRaft's own limit counts
+     * uncommitted entries too, and would keep a new leader from ever committing them.
+     */
+    private static final long LAG_BYTES_MAX = 4L << 20;
+
+    /** Of no term, so that it says nothing but no. */
+    private static final Message NO_VOTE =
+            RequestVoteResponse.newBuilder().setTerm(0).setGranted(false).build();
+
+    private final Supplier<LogId> earliest;
+    private final Supplier<LogId> stored;
+    private final BooleanSupplier mayVote;
+    private final Unapplied unapplied = new Unapplied();
+    private final CatchUp catchUp = new CatchUp(System.nanoTime());
+    private volatile Sight last = new Sight(new Configuration(), 0, 0, 0);
+
+    /**
+     * A node at one moment.
+     *
+     * @param members voters and learners; to be read only
+     * @param lastIndex of the log, 0 when the node is not active
+     * @param committedIndex the last entry known to be committed
+     * @param appliedIndex the last entry applied
+     */
+    public record Sight(Configuration members, long lastIndex, long committedIndex, long appliedIndex) {}
+
+    /**
+     * A node that is still to be started.
+     *
+     * @param earliest a committed entry that can still be compared with a leader's, while those before it can't; 0 when all can
+     * @param stored the last entry that its log has on disk; of term 0 when it has none
+     * @param mayVote whether it has everything that others may count on by its name
+     */
+    public GroupNode(
+            String group, PeerId self, Supplier<LogId> earliest, Supplier<LogId> stored, BooleanSupplier mayVote) {
+        super(group, self);
+        this.earliest = earliest;
+        this.stored = stored;
+        this.mayVote = mayVote;
+    }
+
+    /** Starts, and is seen a first time: from then on there is something to show, whoever holds the lock. */
+    @Override
+    public boolean init(NodeOptions options) {
+        boolean started = super.init(options);
+        readLock.lock();
+        try {
+            last = sight();
+        } finally {
+            readLock.unlock();
+        }
+        return started;
+    }
+
+    @Override
+    public Message handleAppendEntriesRequest(AppendEntriesRequest sent, RpcRequestClosure done) {
+        AppendEntriesRequest request = LackingEntries.of(sent, earliest.get());
+        catchUp.told(request.getCommittedIndex(), () -> look().appliedIndex, System.nanoTime());
+        if (!takes(request)) {
+            return RpcFactoryHelper.responseFactory()
+                    .newResponse(
+                            AppendEntriesResponse.getDefaultInstance(),
+                            RaftError.EBUSY,
+                            "%s has more than %d bytes to apply",
+                            getNodeId(),
+                            LAG_BYTES_MAX);
+        }
+        Message response = super.handleAppendEntriesRequest(request, done);
+        return response instanceof AppendEntriesResponse answer && !answer.getSuccess() && answer.hasLastLogIndex()
+                ? LackingEntries.refusal(answer, request.getPrevLogIndex(), look().committedIndex)
+                : response;
+    }
+
+    @Override
+    public Message handlePreVoteRequest(RequestVoteRequest request) {
+        return mayVote.getAsBoolean() ? super.handlePreVoteRequest(request) : NO_VOTE;
+    }
+
+    /** JRaft votes when all of its log is on disk. */
+    @Override
+    public Message handleRequestVoteRequest(RequestVoteRequest request) {
+        if (!mayVote.getAsBoolean()) {
+            return NO_VOTE;
+        }
+        Message response = super.handleRequestVoteRequest(request);
+        LogId end = stored.get();
+        return response instanceof RequestVoteResponse vote && vote.getGranted() && end.getTerm() > 0
+                ? VotersLogs.withLast(vote, end)
+                : response;
+    }
+
+    /** Whether there is room for a request's entries; they count from then on. */
+    boolean takes(AppendEntriesRequest request) {
+        int count = request.getEntriesCount();
+        long before = request.getPrevLogIndex();
+        if (count > 0 && lags(Math.min(before, request.getCommittedIndex()))) {
+            return false;
+        }
+        if (count > 0) {
+            unapplied.received(before + 1, before + count, request.getData().size());
+        }
+        return true;
+    }
+
+    /** By the leader's word of what is committed: JRaft's own is that of the batch being applied. */
+    private boolean lags(long committedIndex) {
+        return unapplied.bytes() > LAG_BYTES_MAX && unapplied.lag(look().appliedIndex, committedIndex) > LAG_BYTES_MAX;
+    }
+
+    /** Entries of the log that aren't known to be committed. Waits for the node's lock. */
+    public long uncommitted() {
+        readLock.lock();
+        try {
+            return getNodeState().isActive() ? getLastLogIndex() - getLastCommittedIndex() : 0;
+        } finally {
+            readLock.unlock();
+        }
+    }
+
+    /** Whether something that was committed a while ago isn't applied here yet. */
+    public boolean isBehind() {
+        return catchUp.isLate(look().appliedIndex, System.nanoTime());
+    }
+
+    /** The node now; as it was seen last while somebody holds its lock. */
+    public Sight look() {
+        if (readLock.tryLock()) {
+            try {
+                last = sight();
+            } finally {
+                readLock.unlock();
+            }
+        }
+        return last;
+    }
+
+    private Sight sight() {
+        Configuration present = getCurrentConf();
+        Configuration members = present == null ? new Configuration() : present;
+        return getNodeState().isActive()
+                ? new Sight(members, getLastLogIndex(), getLastCommittedIndex(), getLastAppliedLogIndex())
+                : new Sight(members, 0, 0, 0);
+    }
+}

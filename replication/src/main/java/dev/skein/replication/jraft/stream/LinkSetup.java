@@ -1,0 +1,29 @@
+package dev.skein.replication.jraft.stream;
+
+import dev.skein.core.TimeSource;
+import dev.skein.replication.disk.DiskFitness;
+import dev.skein.replication.jraft.AnswerTimes;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * What every part of one node's links shares.
+ *
+ * @param unheard nodes of which this one has heard nothing for about a second
+ */
+public record LinkSetup(
+        LinkConfig config,
+        LinkEnvironment environment,
+        LinkThreads threads,
+        LinkMetrics metrics,
+        AnswerTimes answerTimes,
+        Supplier<List<String>> unheard) {
+
+    public DiskFitness disk() {
+        return environment.disk();
+    }
+
+    public TimeSource time() {
+        return environment.time();
+    }
+}

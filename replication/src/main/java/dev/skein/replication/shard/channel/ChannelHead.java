@@ -1,0 +1,186 @@
+package dev.skein.replication.shard.channel;
+
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.RecentRow;
+import dev.skein.replication.shard.row.RowReader;
+import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.replication.store.ChangingRow;
+import dev.skein.replication.store.StoreReader;
+import dev.skein.wire.ChannelKey;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A channel's counters, and the newest part of its index: a row that changes with each entry that has messages for the channel. Owned by the apply thread; readers make their
+ * own from the row.
+ */
+public final class ChannelHead extends RecentRow<ChannelKey> implements ChangingRow {
+
+    /** What a row takes besides {@link #open}, mostly less. */
+    private static final int NUMBERS_BYTES = 40;
+
+    private static final byte[] NONE = {};
+
+    /** See {@link Keys#head}. Nothing else holds the channel's name: it would be two more objects for each of them. */
+    private final byte[] key;
+
+    private long gathering;
+
+    /** 0 before the first message; never goes back. */
+    public long lastSerial;
+    /** First retained serial, {@code lastSerial + 1} when nothing is retained. */
+    public long firstSerial = 1;
+    /** Bytes of the retained bodies. */
+    long bytes;
+    /** Log time of the newest message that retention took; 0 when it took none. */
+    public long trimmedTime;
+    /** Where the first block with retained runs starts, which may be {@link #open}. */
+    public long firstBlock = 1;
+
+    /** The serial after that block if it is full and was read, else 0. Saves a second read. Not part of the row. */
+    long firstBlockEnd;
+    /** The block that still grows. */
+    public RunBlock open = new RunBlock(1);
+
+    /** Which one of the present entry's runs is the channel's, from 1; 0 when none is. Not a reference: see {@link #written}. */
+    int runOfEntry;
+
+    /** The oldest runs; null when they would have to be looked up. Not part of the row. */
+    @Nullable
+    Deque<Run> oldest;
+
+    // As of the last write. A block's bytes are only added to until it is closed.
+    private long writtenLastSerial;
+    private long writtenFirstSerial;
+    private long writtenBytes;
+    private long writtenTrimmedTime;
+    private long writtenFirstBlock;
+    private long writtenOpen;
+    private byte[] writtenRuns = NONE;
+    private int writtenRunsSize;
+
+    ChannelHead(String channel) {
+        key = Keys.head(channel);
+    }
+
+    public static ChannelHead read(String channel, byte @Nullable [] row) {
+        ChannelHead head = new ChannelHead(channel);
+        if (row != null) {
+            RowReader reader = new RowReader(row);
+            head.lastSerial = reader.number();
+            head.firstSerial = reader.number();
+            head.bytes = reader.number();
+            head.trimmedTime = reader.number();
+            head.firstBlock = reader.number();
+            head.open = RunBlock.read(reader.number(), reader.bytes().toByteArray());
+        }
+        return head;
+    }
+
+    /** The head as readers see it: a channel without a row lies at the shard's floor. */
+    public static ChannelHead of(StoreReader view, Progress progress, String channel) {
+        ChannelHead head = read(channel, view.get(Keys.head(channel)));
+        head.startAtFloor(progress);
+        return head;
+    }
+
+    /** A channel without a row may have been forgotten, so it counts as having lost all serials up to the floor. */
+    void startAtFloor(Progress progress) {
+        if (!exists() && progress.serialFloor != 0) {
+            lastSerial = progress.serialFloor;
+            firstSerial = lastSerial + 1;
+            firstBlock = firstSerial;
+            trimmedTime = progress.floorTime;
+            open = new RunBlock(firstSerial);
+        }
+    }
+
+    /** Full name. */
+    public String channel() {
+        return Keys.headChannel(key);
+    }
+
+    @Override
+    public boolean isOf(ChannelKey channel) {
+        return Keys.isHeadOf(key, channel);
+    }
+
+    @Override
+    public int touch() {
+        return (int) (lastSerial + writtenBytes) + key[key.length - 1] + open.lastByte();
+    }
+
+    @Override
+    public byte[] key() {
+        return key;
+    }
+
+    @Override
+    public boolean join(long present) {
+        boolean joins = gathering != present;
+        gathering = present;
+        return joins;
+    }
+
+    @Override
+    public void written() {
+        writtenLastSerial = lastSerial;
+        writtenFirstSerial = firstSerial;
+        writtenBytes = bytes;
+        writtenTrimmedTime = trimmedTime;
+        writtenFirstBlock = firstBlock;
+        writtenOpen = open.firstSerial();
+        writtenRunsSize = open.size();
+        byte[] runs = open.bytes();
+        if (writtenRuns != runs) {
+            // Stored only when it is another: a collector looks through all old memory where references were stored.
+            writtenRuns = runs;
+        }
+    }
+
+    @Override
+    public int size() {
+        return NUMBERS_BYTES + writtenRunsSize;
+    }
+
+    @Override
+    public synchronized byte[] value() {
+        return new RowWriter(size())
+                .number(writtenLastSerial)
+                .number(writtenFirstSerial)
+                .number(writtenBytes)
+                .number(writtenTrimmedTime)
+                .number(writtenFirstBlock)
+                .number(writtenOpen)
+                .bytes(writtenRuns, 0, writtenRunsSize)
+                .done();
+    }
+
+    /**
+     * Ends the block that grows and returns its row. The next block takes over its memory, so what was last written is read from the row from now on;
+     * under the lock, because {@link #value} may be reading it.
+     */
+    synchronized byte[] closeBlock() {
+        byte[] row = open.row();
+        if (writtenRuns == open.bytes()) {
+            writtenRuns = row;
+        }
+        open.next(lastSerial + 1);
+        return row;
+    }
+
+    /** Whether the head has a row. One that has none may be of a channel that was forgotten: all its runs are dead. */
+    public boolean exists() {
+        return lastSerial != 0;
+    }
+
+    /** Whether the message with a serial is retained, and with it its run. */
+    public boolean retains(long serial) {
+        return firstSerial <= serial && serial <= lastSerial;
+    }
+
+    public boolean isEmpty() {
+        return firstSerial > lastSerial;
+    }
+}

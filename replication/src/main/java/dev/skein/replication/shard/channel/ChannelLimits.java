@@ -1,0 +1,46 @@
+package dev.skein.replication.shard.channel;
+
+import dev.skein.proto.replication.v1.ShardPolicy;
+
+/**
+ * What a policy lets one channel keep. Apply and the leader's scan decide by the same rules. 0 means no limit.
+ *
+ * @param messagesMax messages that stay at least
+ * @param bytesMax bytes of bodies that stay at least
+ * @param idleMillis after its last message, a channel that retains nothing is forgotten
+ */
+public record ChannelLimits(long messagesMax, long bytesMax, long idleMillis) {
+
+    public static ChannelLimits of(ShardPolicy policy) {
+        var retention = policy.getRetention();
+        return new ChannelLimits(
+                retention.getMessagesPerChannel(),
+                retention.getBytesPerChannel(),
+                retention.getForgetChannelsAfterMs());
+    }
+
+    /** Whether there is a limit by count or bytes. */
+    public boolean trims() {
+        return messagesMax != 0 || bytesMax != 0;
+    }
+
+    public boolean isExceeded(ChannelHead head) {
+        return isOver(head.lastSerial - head.firstSerial + 1, messagesMax) || isOver(head.bytes, bytesMax);
+    }
+
+    /** Whether enough stays without the channel's oldest run. */
+    public boolean isSurplus(ChannelHead head, Run oldest) {
+        long messagesLeft = head.lastSerial - oldest.lastSerial();
+        long bytesLeft = head.bytes - oldest.bytes();
+        return (messagesMax > 0 && messagesLeft >= messagesMax) || (bytesMax > 0 && bytesLeft >= bytesMax);
+    }
+
+    /** Whether the head may be forgotten. In an empty channel, the last message trimmed is the last one published. */
+    public boolean isIdle(ChannelHead head, long nowMillis) {
+        return idleMillis > 0 && head.exists() && head.isEmpty() && nowMillis - head.trimmedTime >= idleMillis;
+    }
+
+    private static boolean isOver(long amount, long max) {
+        return max > 0 && amount > max;
+    }
+}

@@ -1,0 +1,236 @@
+package dev.skein.replication.shard.channel;
+
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.RecentRows;
+import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.replication.shard.row.StateBrokenException;
+import dev.skein.wire.ChannelKey;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+/**
+ * The channels' heads and the index of their messages. Serials are given out here: contiguous per channel and per shard. Owned by
+ * the apply thread.
+ */
+public final class ChannelTable {
+
+    private static final int HEAD_BYTES = 500;
+
+    /** A table's heads in memory, at least. */
+    private static final int RECENT_MIN = 2_048;
+
+    /**
+     * Heads of all tables together: an eighth of the heap. A channel that isn't among them costs a read of the store when it gets a message; with 100,000 channels in turn a
+     * cluster took 39,000 messages a second with the least, 60,000 with all of them in memory.
+     */
+    private static final long ALL_MAX = Runtime.getRuntime().maxMemory() / 8 / HEAD_BYTES;
+
+    /** The process's tables, as long as anybody uses them. */
+    private static final Set<ChannelTable> TABLES =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    private final PendingWrites writes;
+    private final Progress progress;
+    private final RecentRows<ChannelKey, ChannelHead> heads = new RecentRows<>(ChannelTable::recentMax, this::stored);
+
+    /** The entry's runs, one for each channel. */
+    private final List<RunBuilder> ofEntry = new ArrayList<>();
+
+    public ChannelTable(PendingWrites writes, Progress progress) {
+        this.writes = writes;
+        this.progress = progress;
+        TABLES.add(this);
+    }
+
+    private static int recentMax() {
+        return (int) Math.max(RECENT_MIN, ALL_MAX / TABLES.size());
+    }
+
+    /** The channel's head; an empty one when it has had no message. */
+    public ChannelHead head(String channel) {
+        return heads.get(ChannelKey.of(channel));
+    }
+
+    /** The serial that the channel's next message follows. */
+    public long lastSerial(String channel) {
+        ChannelHead head = head(channel);
+        return head.exists() ? head.lastSerial : progress.serialFloor;
+    }
+
+    /** Removes the head of a channel that retains nothing. The floor keeps its serials from being used again. */
+    void forget(ChannelHead head) {
+        progress.serialFloor = Math.max(progress.serialFloor, head.lastSerial);
+        progress.floorTime = Math.max(progress.floorTime, head.trimmedTime);
+        heads.remove(ChannelKey.of(head.channel()));
+        writes.remove(head.key());
+        progress.digest.add(Arrays.hashCode(head.key()));
+        progress.digest.add(progress.serialFloor);
+    }
+
+    private ChannelHead stored(ChannelKey key) {
+        String channel = key.toString();
+        return ChannelHead.read(channel, writes.get(Keys.head(channel)));
+    }
+
+    /** The heads of a section's channels, by part. */
+    public ChannelHead[] heads(ChannelKey[] channels) {
+        ChannelHead[] found = new ChannelHead[channels.length];
+        heads.getAll(channels, found);
+        return found;
+    }
+
+    /** Where a channel's messages of this entry go. */
+    public RunBuilder run(ChannelHead head) {
+        heads.changed(head);
+        if (head.runOfEntry == 0) {
+            head.startAtFloor(progress);
+            ofEntry.add(new RunBuilder(head));
+            head.runOfEntry = ofEntry.size();
+        }
+        return ofEntry.get(head.runOfEntry - 1);
+    }
+
+    /**
+     * Gives a message its channel's next serial and the shard's.
+     *
+     * @param section ordinal of the section in the entry
+     * @param ordinal of the message in the section
+     */
+    public void append(RunBuilder run, int section, int ordinal, int bytes) {
+        run.head.lastSerial++;
+        run.head.bytes += bytes;
+        progress.shardSerial++;
+        run.add(section, ordinal, bytes, progress.shardSerial);
+    }
+
+    /** Indexes the entry's messages; returns the channels that got some. */
+    public List<ChannelHead> endEntry() {
+        heads.trim();
+        if (ofEntry.isEmpty()) {
+            return List.of();
+        }
+        List<ChannelHead> touched = new ArrayList<>(ofEntry.size());
+        RowWriter row = EntryRuns.begin(progress.logTime, ofEntry.size());
+        for (RunBuilder run : ofEntry) {
+            ChannelHead head = run.head;
+            head.runOfEntry = 0;
+            index(run);
+            EntryRuns.add(row, head, run.firstSerial);
+            touched.add(head);
+        }
+        writes.append(Keys.numbered(Keys.ENTRIES, progress.index), row.done());
+        ofEntry.clear();
+        return touched;
+    }
+
+    /** The oldest run of a channel that retains some. */
+    Run oldest(ChannelHead head) {
+        if (head.oldest == null) {
+            head.oldest = lookUpOldest(head);
+        }
+        Run run = head.oldest.peek();
+        if (run == null || run.firstSerial() != head.firstSerial) {
+            throw new StateBrokenException(
+                    "channel " + head.channel() + " starts at " + head.firstSerial + " but its oldest run is " + run);
+        }
+        return run;
+    }
+
+    /** Whether retention has not removed a run yet. */
+    boolean isRetained(EntryRuns.Name run) {
+        return head(run.channel()).retains(run.firstSerial());
+    }
+
+    /** Takes the oldest run away from its channel, and returns it. */
+    Run trim(ChannelHead head) {
+        Run run = oldest(head);
+        takeOldest(head);
+        head.firstSerial = run.lastSerial() + 1;
+        head.bytes -= run.bytes();
+        head.trimmedTime = run.timeMillis();
+        if (head.isEmpty()) {
+            removeBlock(head);
+            head.open = new RunBlock(head.firstSerial);
+        }
+        heads.changed(head);
+        progress.digest.add(run.index());
+        progress.digest.add(head.firstSerial);
+        return run;
+    }
+
+    public void settle() {
+        heads.settle(writes::change);
+    }
+
+    private void index(RunBuilder run) {
+        ChannelHead head = run.head;
+        run.addTo(head.open, progress.index, progress.logTime);
+        if (head.open.isFull()) {
+            byte[] key = Keys.run(head.key(), head.open.firstSerial());
+            writes.append(key, head.closeBlock());
+        }
+    }
+
+    /** What is left of the first block; when nothing is, the block goes and the next one is the first. */
+    private Deque<Run> lookUpOldest(ChannelHead head) {
+        Deque<Run> retained = head.firstSerial == head.firstBlockEnd ? new ArrayDeque<>() : retained(head);
+        if (retained.isEmpty()) {
+            removeBlock(head);
+            retained = retained(head);
+        }
+        return retained;
+    }
+
+    private Deque<Run> retained(ChannelHead head) {
+        Deque<Run> retained = new ArrayDeque<>();
+        for (Run run : firstBlock(head)) {
+            if (run.firstSerial() >= head.firstSerial) {
+                retained.add(run);
+            }
+        }
+        return retained;
+    }
+
+    private static void takeOldest(ChannelHead head) {
+        Deque<Run> oldest = Objects.requireNonNull(head.oldest);
+        oldest.remove();
+        if (oldest.isEmpty()) {
+            head.oldest = null;
+        }
+    }
+
+    private List<Run> firstBlock(ChannelHead head) {
+        if (head.firstBlock == head.open.firstSerial()) {
+            return head.open.runs();
+        }
+        byte[] row = writes.get(Keys.run(head.key(), head.firstBlock));
+        if (row == null && head.firstBlock < head.firstSerial) {
+            // Index files omit a block of which every run is trimmed.
+            return List.of();
+        }
+        if (row == null) {
+            throw new StateBrokenException("channel " + head.channel() + " has no block of runs at " + head.firstBlock);
+        }
+        List<Run> runs = RunBlock.runs(head.firstBlock, row);
+        head.firstBlockEnd = runs.get(runs.size() - 1).lastSerial() + 1;
+        return runs;
+    }
+
+    /** Everything in the first block is gone. */
+    private void removeBlock(ChannelHead head) {
+        if (head.firstBlock != head.open.firstSerial()) {
+            writes.remove(Keys.run(head.key(), head.firstBlock));
+        }
+        head.firstBlock = head.firstSerial;
+        head.firstBlockEnd = 0;
+    }
+}

@@ -1,0 +1,207 @@
+package dev.skein.replication.shard.channel;
+
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.StateBrokenException;
+import dev.skein.replication.store.Cursor;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Takes messages away, whole runs from the oldest on. By count and bytes: when their channel gets a message, and so that at least
+ * what the policy grants stays. By age: in log order, when an entry says before which time. Each entry pays for a bounded
+ * amount; what is left over goes with the next ones. Owned by the apply thread.
+ *
+ * <p>At level 1 dead rows of {@link Keys#ENTRIES} count towards that amount ({@link #sweep}, {@link #glean}). From
+ * level 2 on only retained runs count ({@link #trimOlder}), so replicas may differ in the dead rows that they hold.
+ */
+public final class Retention {
+
+    private static final int RUNS_PER_CHANNEL_AND_ENTRY = 64;
+    private static final int RUNS_SWEPT_PER_ENTRY = 256;
+
+    /** Age in entries at which one is looked at first. */
+    private static final int AGE_MIN = 64;
+
+    private final PendingWrites writes;
+    private final Progress progress;
+    private final ChannelTable channels;
+    private final DeadEntries dead;
+    private final TrimTotals totals;
+    private final List<String> leftOver = new ArrayList<>();
+    private ChannelLimits limits;
+
+    /** The oldest entry may have lost its last run, or be too old by now. */
+    private boolean dirty = true;
+
+    public Retention(
+            PendingWrites writes, Progress progress, ChannelTable channels, DeadEntries dead, TrimTotals totals) {
+        this.writes = writes;
+        this.progress = progress;
+        this.channels = channels;
+        this.dead = dead;
+        this.totals = totals;
+        this.limits = ChannelLimits.of(progress.policy);
+    }
+
+    /** The limits may have changed. */
+    public void policyChanged() {
+        limits = ChannelLimits.of(progress.policy);
+    }
+
+    /** By count and bytes, on the channels that just got messages. */
+    public void enforce(List<ChannelHead> heads) {
+        if (!limits.trims()) {
+            return;
+        }
+        for (ChannelHead head : heads) {
+            if (enforce(head, RUNS_PER_CHANNEL_AND_ENTRY) == RUNS_PER_CHANNEL_AND_ENTRY && progress.isBounded()) {
+                leftOver.add(head.channel());
+            }
+        }
+    }
+
+    /** Level 2: by count and bytes, on channels that the leader named, until so many runs are removed. */
+    public void enforce(List<String> names, long runsMax) {
+        long left = runsMax;
+        for (int i = 0; i < names.size() && left > 0; i++) {
+            left -= enforce(channels.head(names.get(i)), left);
+        }
+    }
+
+    /** Level 2: forgets those of the named channels that are still idle. */
+    public void forget(List<String> names) {
+        for (String name : names) {
+            ChannelHead head = channels.head(name);
+            if (limits.isIdle(head, progress.logTime)) {
+                channels.forget(head);
+            }
+        }
+    }
+
+    /** Channels that reached the cap on runs per entry since the last call. */
+    public List<String> takeLeftOver() {
+        List<String> taken = List.copyOf(leftOver);
+        leftOver.clear();
+        return taken;
+    }
+
+    /** Returns how many runs it removed. */
+    private long enforce(ChannelHead head, long runsMax) {
+        long runs = 0;
+        for (; runs < runsMax && limits.isExceeded(head) && limits.isSurplus(head, channels.oldest(head)); runs++) {
+            Run run = trim(head);
+            if (progress.isBounded()) {
+                dead.suspect(run.index());
+            }
+            dirty = true;
+        }
+        return runs;
+    }
+
+    /**
+     * Level 2: removes runs older than a time, in log order and entry by entry. A time in the future means now.
+     *
+     * @param runsMax no further entry is begun once so many retained runs were removed
+     */
+    public void trimOlder(long trimBeforeMillis, long runsMax) {
+        long before = Math.min(trimBeforeMillis, progress.logTime);
+        if (before <= 0) {
+            return;
+        }
+        byte[] from = Keys.numbered(Keys.ENTRIES, progress.trimmedBelow);
+        try (Cursor entries = writes.ascending(from, Keys.end(Keys.ENTRIES))) {
+            for (long runs = 0; runs < runsMax && entries.next(); ) {
+                EntryRuns entry = EntryRuns.read(entries.value());
+                if (entry.timeMillis() >= before) {
+                    return;
+                }
+                for (EntryRuns.Name name : entry.runs()) {
+                    runs += trimIfRetained(name) ? 1 : 0;
+                }
+                writes.remove(entries.key());
+                progress.trimmedBelow = Keys.number(entries.key()) + 1;
+            }
+        }
+    }
+
+    /** Notes that everything older is to go. A time in the future means now. */
+    public void ageOut(long trimBeforeMillis) {
+        long before = Math.min(trimBeforeMillis, progress.logTime);
+        if (before > progress.trimBefore) {
+            progress.trimBefore = before;
+            dirty = true;
+        }
+    }
+
+    /** Entries from the oldest on: those past their age, and those of which nothing is left; some at a time. */
+    public void sweep() {
+        if (!dirty) {
+            return;
+        }
+        byte[] from = Keys.numbered(Keys.ENTRIES, progress.trimmedBelow);
+        try (Cursor entries = writes.ascending(from, Keys.end(Keys.ENTRIES))) {
+            for (int swept = 0; swept < RUNS_SWEPT_PER_ENTRY; ) {
+                EntryRuns entry = entries.next() ? EntryRuns.read(entries.value()) : EntryRuns.NONE;
+                if (entry == EntryRuns.NONE || !sweep(entry)) {
+                    dirty = false;
+                    return;
+                }
+                swept += entry.runs().size();
+                writes.remove(entries.key());
+                progress.trimmedBelow = Keys.number(entries.key()) + 1;
+            }
+        }
+    }
+
+    /**
+     * Forgets entries of which nothing is left, also between others: where only count and bytes decide, a quiet channel keeps its messages for ever, and the oldest entry with them.
+     * Each entry is looked at again whenever it has got twice as old; so all replicas look at the same ones, and nothing has to be remembered for it.
+     */
+    public void glean() {
+        if (!limitsChannels()) {
+            return;
+        }
+        for (long age = AGE_MIN; progress.index - age >= progress.trimmedBelow; age *= 2) {
+            byte[] key = Keys.numbered(Keys.ENTRIES, progress.index - age);
+            byte[] row = writes.get(key);
+            if (row != null && !EntryRuns.anyRun(row, channels::isRetained)) {
+                writes.remove(key);
+            }
+        }
+    }
+
+    /** Whether nothing of the entry is left after this. */
+    private boolean sweep(EntryRuns entry) {
+        if (entry.timeMillis() >= progress.trimBefore) {
+            return entry.runs().stream().noneMatch(channels::isRetained);
+        }
+        entry.runs().forEach(this::trimIfRetained);
+        return true;
+    }
+
+    /** For a run of the oldest entry. */
+    private boolean trimIfRetained(EntryRuns.Name name) {
+        ChannelHead head = channels.head(name.channel());
+        if (!head.retains(name.firstSerial())) {
+            return false;
+        }
+        if (head.firstSerial != name.firstSerial()) {
+            throw new StateBrokenException("channel " + name.channel() + " starts at " + head.firstSerial
+                    + " but the oldest entry with it at " + name.firstSerial());
+        }
+        trim(head);
+        return true;
+    }
+
+    private Run trim(ChannelHead head) {
+        Run run = channels.trim(head);
+        totals.add(run);
+        return run;
+    }
+
+    public boolean limitsChannels() {
+        return limits.trims();
+    }
+}

@@ -1,0 +1,134 @@
+package dev.skein.replication.shard.channel;
+
+import dev.skein.replication.shard.row.RowReader;
+import dev.skein.replication.shard.row.RowWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Neighbouring runs of a channel, stored together: a row for each run would be most of what applying to many channels costs. The block
+ * that still grows is part of its channel's {@link ChannelHead}; a full one becomes a row of {@code Keys.RUNS}. In the row, index, time
+ * and shard serial are differences to the run before. A block writes its row as it grows.
+ */
+public final class RunBlock extends RowWriter {
+
+    /** More makes heads longer, which are stored time and again; fewer makes more rows. */
+    private static final int RUNS_MAX = 16;
+
+    private static final int BYTES_MAX = 1024;
+
+    /** A slice is four numbers. */
+    private static final int SLICE_BYTES_MIN = 4;
+
+    private long firstSerial;
+    private int runs;
+
+    // Of the last run, which the next one is told by. Not the run itself: it would be kept for every channel.
+    private long index;
+    private long timeMillis;
+    private long shardSerial;
+
+    /**
+     * An empty block.
+     *
+     * @param firstSerial that the first run will have
+     */
+    public RunBlock(long firstSerial) {
+        this.firstSerial = firstSerial;
+    }
+
+    /** Begins the next block in the same memory: new memory would live just long enough to be copied by each collection. */
+    void next(long nextSerial) {
+        clear(2 * BYTES_MAX);
+        firstSerial = nextSerial;
+        runs = 0;
+        index = 0;
+        timeMillis = 0;
+        shardSerial = 0;
+    }
+
+    public static RunBlock read(long firstSerial, byte[] row) {
+        RunBlock block = new RunBlock(firstSerial);
+        runs(firstSerial, row).forEach(block::add);
+        return block;
+    }
+
+    public static List<Run> runs(long firstSerial, byte[] row) {
+        RowReader reader = new RowReader(row);
+        List<Run> runs = new ArrayList<>(RUNS_MAX);
+        Run before = start(firstSerial);
+        while (reader.hasMore()) {
+            before = run(reader, before);
+            runs.add(before);
+        }
+        return runs;
+    }
+
+    public long firstSerial() {
+        return firstSerial;
+    }
+
+    boolean isFull() {
+        return runs >= RUNS_MAX || size() >= BYTES_MAX;
+    }
+
+    public void add(Run run) {
+        beginRun(
+                run.index(),
+                run.timeMillis(),
+                run.count(),
+                run.bytes(),
+                run.slices().size());
+        for (Slice slice : run.slices()) {
+            slice(slice.section(), slice.ordinal(), slice.count(), slice.shardSerial());
+        }
+        shardSerial = run.lastShardSerial();
+    }
+
+    /** Adds a run, see {@link Run}, whose slices must follow. */
+    void beginRun(long ofIndex, long ofTimeMillis, int messages, long bytes, int slices) {
+        number(ofIndex - index)
+                .number(ofTimeMillis - timeMillis)
+                .number(messages)
+                .number(bytes)
+                .number(slices);
+        index = ofIndex;
+        timeMillis = ofTimeMillis;
+        runs++;
+    }
+
+    /** Adds a slice of the last run, see {@link Slice}. */
+    void slice(long section, long ordinal, long messages, long ofShardSerial) {
+        number(section).number(ordinal).number(messages).number(ofShardSerial - shardSerial);
+        shardSerial = ofShardSerial;
+    }
+
+    List<Run> runs() {
+        return runs(firstSerial, row());
+    }
+
+    public byte[] row() {
+        return done();
+    }
+
+    /** Stands before the first run. */
+    private static Run start(long firstSerial) {
+        return new Run(firstSerial, 0, 0, 0, 0, List.of());
+    }
+
+    private static Run run(RowReader reader, Run before) {
+        long index = before.index() + reader.number();
+        long time = before.timeMillis() + reader.number();
+        int count = reader.count();
+        long bytes = reader.number();
+        int size = reader.count(SLICE_BYTES_MIN);
+        List<Slice> slices = new ArrayList<>(size);
+        long shardSerial = before.lastShardSerial();
+        for (int i = 0; i < size; i++) {
+            Slice slice = new Slice(reader.count(), reader.count(), reader.count(), shardSerial + reader.number());
+            slices.add(slice);
+            shardSerial = slice.shardSerial();
+        }
+        return new Run(before.lastSerial() + 1, index, time, count, bytes, slices);
+    }
+}

@@ -1,0 +1,152 @@
+package dev.skein.replication.shard.dedup;
+
+import com.google.protobuf.ByteString;
+import dev.skein.proto.client.v1.Receipt;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.MessageFields;
+import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.RowReader;
+import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.replication.store.Cursor;
+import dev.skein.wire.SectionView;
+import dev.skein.wire.WireReader;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes publishes idempotent by message id, per channel, within the namespace's window of log time. Whether an id is still
+ * remembered follows from its time and the present window; rows are removed later, some entries' ids at a time, and what is
+ * removed doesn't come back when the window grows.
+ */
+public final class MessageIdWindow {
+
+    /** Entries whose ids are removed per entry applied: more than one, so that it keeps up. */
+    private static final int SWEEP_PER_ENTRY = 4;
+
+    private final PendingWrites writes;
+    private final Progress progress;
+    private final List<Id> ofEntry = new ArrayList<>();
+
+    /** Nothing expires before this log time; found anew after a restart or a policy change. */
+    private long nextExpiry;
+
+    public MessageIdWindow(PendingWrites writes, Progress progress) {
+        this.writes = writes;
+        this.progress = progress;
+        try (Cursor entries = entries()) {
+            nextExpiry = entries.next() ? expiry(new RowReader(entries.value()).number()) : Long.MAX_VALUE;
+        }
+    }
+
+    /** A message's id, by a reader of the section; empty when it has none or none is remembered. */
+    public ByteString idOf(SectionView section, int ordinal, WireReader reader) {
+        return window() == 0 ? ByteString.EMPTY : MessageFields.messageId(section, ordinal, reader);
+    }
+
+    /** The original's receipt, marked as a duplicate; null when the id is new, empty or forgotten. */
+    public @Nullable Receipt find(String channel, ByteString id) {
+        if (id.isEmpty() || window() == 0) {
+            return null;
+        }
+        byte[] row = writes.get(Keys.messageId(channel, id));
+        if (row == null) {
+            return null;
+        }
+        RowReader reader = new RowReader(row);
+        reader.number();
+        long serial = reader.number();
+        long shardSerial = reader.number();
+        long time = reader.number();
+        return isExpired(time) ? null : Receipts.of(progress.epoch(), serial, shardSerial, time, true);
+    }
+
+    /** The message that was just given a serial. */
+    public void remember(String channel, ByteString id, long serial) {
+        byte[] row = new RowWriter()
+                .number(progress.index)
+                .number(serial)
+                .number(progress.shardSerial)
+                .number(progress.logTime)
+                .done();
+        writes.put(Keys.messageId(channel, id), row);
+        ofEntry.add(new Id(channel, id));
+    }
+
+    /** Notes when the entry's ids expire. */
+    public void endEntry() {
+        if (ofEntry.isEmpty()) {
+            return;
+        }
+        RowWriter row = new RowWriter().number(progress.logTime).number(ofEntry.size());
+        ofEntry.forEach(id -> row.text(id.channel()).bytes(id.id()));
+        writes.put(Keys.numbered(Keys.ID_EXPIRY, progress.index), row.done());
+        ofEntry.clear();
+        nextExpiry = Math.min(nextExpiry, expiry(progress.logTime));
+    }
+
+    /** The window may have changed. */
+    public void policyChanged() {
+        nextExpiry = 0;
+    }
+
+    /** No id expires before this log time. */
+    public long nextExpiry() {
+        return nextExpiry;
+    }
+
+    /** Removes expired ids: those of a few entries, and more until a budget of ids is used up. */
+    public void sweep(long idsMax) {
+        if (progress.logTime < nextExpiry) {
+            return;
+        }
+        try (Cursor entries = entries()) {
+            for (long i = 0, ids = 0; i < SWEEP_PER_ENTRY || ids < idsMax; i++) {
+                if (!entries.next()) {
+                    nextExpiry = Long.MAX_VALUE;
+                    return;
+                }
+                RowReader row = new RowReader(entries.value());
+                nextExpiry = expiry(row.number());
+                if (progress.logTime < nextExpiry) {
+                    return;
+                }
+                ids += forget(Keys.number(entries.key()), row);
+                writes.remove(entries.key());
+            }
+        }
+    }
+
+    private Cursor entries() {
+        return writes.ascending(Keys.numbered(Keys.ID_EXPIRY, progress.idsForgottenBelow), Keys.end(Keys.ID_EXPIRY));
+    }
+
+    private int forget(long index, RowReader ids) {
+        int count = ids.count();
+        for (int i = 0; i < count; i++) {
+            byte[] key = Keys.messageId(ids.text(), ids.bytes());
+            byte[] row = writes.get(key);
+            // The id may have been used again after it expired; then a later entry removes it.
+            if (row != null && new RowReader(row).number() == index) {
+                writes.remove(key);
+            }
+        }
+        progress.idsForgottenBelow = index + 1;
+        return count;
+    }
+
+    private long window() {
+        return progress.policy.getDedupWindowMs();
+    }
+
+    private boolean isExpired(long time) {
+        return progress.logTime >= expiry(time);
+    }
+
+    private long expiry(long time) {
+        return window() > Long.MAX_VALUE - time ? Long.MAX_VALUE : time + window();
+    }
+
+    private record Id(String channel, ByteString id) {}
+}

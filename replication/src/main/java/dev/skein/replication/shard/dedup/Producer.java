@@ -1,0 +1,57 @@
+package dev.skein.replication.shard.dedup;
+
+import com.google.protobuf.ByteString;
+import dev.skein.replication.shard.row.RecentRow;
+import dev.skein.replication.shard.row.RowReader;
+import dev.skein.replication.shard.row.RowWriter;
+import org.jspecify.annotations.Nullable;
+
+/** What is known of a producer besides its remembered sections. Owned by the apply thread. */
+public final class Producer extends RecentRow<ByteString> {
+
+    public final ByteString id;
+
+    /** Last sequence taken; the next one must be one more. */
+    public long last;
+    /** Log time of the last section taken. */
+    long lastTime;
+    /** Where the first remembered section starts. */
+    public long rememberedFrom = 1;
+    /** Time in the key of the producer's one row in {@code Keys.PRODUCER_CHECKS}. */
+    long checkTime;
+
+    /** Not part of the row. */
+    final SectionStarts sections = new SectionStarts();
+
+    /** An unknown one, which is like one without sequences. */
+    Producer(ByteString id) {
+        this.id = id;
+    }
+
+    public static Producer read(ByteString id, byte @Nullable [] row) {
+        Producer producer = new Producer(id);
+        if (row == null) {
+            return producer;
+        }
+        RowReader reader = new RowReader(row);
+        producer.last = reader.number();
+        producer.lastTime = reader.number();
+        producer.rememberedFrom = reader.number();
+        producer.checkTime = reader.number();
+        return producer;
+    }
+
+    @Override
+    public boolean isOf(ByteString other) {
+        return id.equals(other);
+    }
+
+    byte[] row() {
+        return new RowWriter()
+                .number(last)
+                .number(lastTime)
+                .number(rememberedFrom)
+                .number(checkTime)
+                .done();
+    }
+}

@@ -1,0 +1,163 @@
+package dev.skein.replication.shard.read;
+
+import dev.skein.core.TimeSource;
+import dev.skein.replication.ChannelExtent;
+import dev.skein.replication.ChannelPage;
+import dev.skein.replication.ChannelQuery;
+import dev.skein.replication.DumpedMessage;
+import dev.skein.replication.nodelog.IndexRange;
+import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.EntryRuns;
+import dev.skein.replication.shard.channel.Run;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.LoadGuard;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.store.Cursor;
+import dev.skein.replication.store.ShardStore;
+import dev.skein.replication.store.StoreReader;
+import dev.skein.replication.store.StoreView;
+import dev.skein.wire.ChannelKey;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads channels, from any thread. Each answer comes from one view of the store, so that head, index and progress belong
+ * together whatever apply writes meanwhile. The messages themselves come from the log; a view may be older than what retention has
+ * let go of since, so a missing entry counts only when a fresh view still needs it.
+ */
+public final class ChannelReader {
+
+    private static final int ATTEMPTS = 3;
+
+    private final ShardStore store;
+    private final StoredEntries entries;
+    private final TimeSource time;
+    private final LoadGuard guard;
+
+    public ChannelReader(ShardStore store, EntrySource entries, TimeSource time, LoadGuard guard) {
+        this.store = store;
+        this.entries = new StoredEntries(entries);
+        this.time = time;
+        this.guard = guard;
+    }
+
+    public ChannelExtent extent(String channel) {
+        try (StoreView view = guard.view(store)) {
+            Progress progress = progress(view);
+            ChannelHead head = ChannelHead.of(view, progress, channel);
+            return new ChannelExtent(progress.epoch(), head.firstSerial, head.lastSerial);
+        }
+    }
+
+    public Map<String, ChannelExtent> channels(String prefix, String after, int max) {
+        Map<String, ChannelExtent> found = new LinkedHashMap<>();
+        try (StoreView view = guard.view(store);
+                Cursor heads =
+                        view.ascending(after.isEmpty() ? Keys.heads(prefix) : Keys.head(after), Keys.end(Keys.HEADS))) {
+            long epoch = progress(view).epoch();
+            while (found.size() < max && heads.next()) {
+                String channel = Keys.headChannel(heads.key());
+                if (!channel.startsWith(prefix)) {
+                    break;
+                }
+                if (!channel.equals(after)) {
+                    ChannelHead head = ChannelHead.read(channel, heads.value());
+                    found.put(channel, new ChannelExtent(epoch, head.firstSerial, head.lastSerial));
+                }
+            }
+        }
+        return found;
+    }
+
+    public ChannelPage read(ChannelQuery query) {
+        for (int attempt = 1; ; attempt++) {
+            try (StoreView view = guard.view(store)) {
+                return new PageReader(view, entries, query, time.wallMillis()).read();
+            } catch (EntryMissingException e) {
+                if (attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    public void dump(Consumer<DumpedMessage> rows) {
+        try (StoreView view = guard.view(store);
+                Cursor heads = view.ascending(Keys.start(Keys.HEADS), Keys.end(Keys.HEADS))) {
+            Dump dump = new Dump(this, view, rows);
+            while (heads.next()) {
+                String channel = Keys.headChannel(heads.key());
+                dump.channel(ChannelHead.read(channel, heads.value()));
+            }
+        }
+    }
+
+    public OptionalLong oldestRetainedMillis() {
+        try (StoreView view = guard.view(store);
+                Cursor runs = retained(view, 0)) {
+            if (!runs.next()) {
+                return OptionalLong.empty();
+            }
+            return OptionalLong.of(EntryRuns.timeMillis(runs.value()));
+        }
+    }
+
+    public List<Long> retainedIndexes(long from, int max) {
+        List<Long> indexes = new ArrayList<>();
+        try (StoreView view = guard.view(store);
+                Cursor runs = retained(view, from)) {
+            while (indexes.size() < max && runs.next()) {
+                indexes.add(Keys.number(runs.key()));
+            }
+        }
+        return indexes;
+    }
+
+    public boolean holdsMessages(IndexRange entries) {
+        try (StoreView view = guard.view(store);
+                Cursor rows = retained(view, entries.from())) {
+            while (rows.next() && Keys.number(rows.key()) <= entries.to()) {
+                for (EntryRuns.Name run : EntryRuns.read(rows.value()).runs()) {
+                    if (head(view, run.channel()).retains(run.firstSerial())) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    /** A run's messages as the log has them now, which is what a dump is to show; null when retention took the run since the view was taken. */
+    @Nullable
+    RunMessages messages(String channel, Run run) {
+        try {
+            return RunMessages.read(entries::fromLog, ChannelKey.of(channel), run);
+        } catch (EntryMissingException e) {
+            try (StoreView now = guard.view(store)) {
+                if (!head(now, channel).retains(run.lastSerial())) {
+                    return null;
+                }
+            }
+            throw e;
+        }
+    }
+
+    /** Starts behind what the sweep has passed, rather than walking over its tombstones. */
+    public static Cursor retained(StoreReader view, long from) {
+        long start = Math.max(from, progress(view).trimmedBelow);
+        return view.ascending(Keys.numbered(Keys.ENTRIES, start), Keys.end(Keys.ENTRIES));
+    }
+
+    private static ChannelHead head(StoreView view, String channel) {
+        return ChannelHead.read(channel, view.get(Keys.head(channel)));
+    }
+
+    private static Progress progress(StoreReader view) {
+        return Progress.read(view.get(Keys.meta()));
+    }
+}

@@ -1,0 +1,126 @@
+package dev.skein.replication.shard.read;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
+import dev.skein.core.Checks;
+import dev.skein.proto.replication.v1.Cleanup;
+import dev.skein.proto.replication.v1.PresenceChange;
+import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.replication.UnsupportedFormatException;
+import dev.skein.wire.ByteRange;
+import dev.skein.wire.SectionView;
+import dev.skein.wire.WireReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A serialised {@link ShardEntry}, read where it lies. A section is looked at when it is asked for. */
+public final class EntryView {
+
+    private final List<ByteRange> sections = new ArrayList<>();
+    private final List<PresenceChange> presence = new ArrayList<>();
+    private long timeMillis;
+    private long trimBeforeMillis;
+    private @Nullable ShardPolicy policy;
+    private @Nullable Cleanup cleanup;
+
+    private EntryView() {}
+
+    /** @throws UnsupportedFormatException if a later release wrote the entry */
+    public static EntryView of(ByteString bytes) throws InvalidProtocolBufferException {
+        ByteRange range = ByteRange.of(bytes);
+        EntryView entry = new EntryView();
+        WireReader in = new WireReader(range.array(), range.from(), range.to());
+        for (int tag = in.tag(); tag != 0; tag = in.tag()) {
+            entry.field(tag, range.array(), in);
+        }
+        return entry;
+    }
+
+    public long timeMillis() {
+        return timeMillis;
+    }
+
+    /** 0: nothing goes. */
+    public long trimBeforeMillis() {
+        return trimBeforeMillis;
+    }
+
+    public @Nullable ShardPolicy policy() {
+        return policy;
+    }
+
+    public @Nullable Cleanup cleanup() {
+        return cleanup;
+    }
+
+    public int sections() {
+        return sections.size();
+    }
+
+    public SectionView section(int ordinal) throws InvalidProtocolBufferException {
+        return SectionView.of(sections.get(ordinal));
+    }
+
+    public List<PresenceChange> presence() {
+        return presence;
+    }
+
+    private void field(int tag, byte[] array, WireReader in) throws InvalidProtocolBufferException {
+        int field = WireFormat.getTagFieldNumber(tag);
+        switch (WireFormat.getTagWireType(tag)) {
+            case WireFormat.WIRETYPE_LENGTH_DELIMITED -> {
+                int length = in.length();
+                bytes(field, new ByteRange(array, in.position() - length, in.position()));
+            }
+            case WireFormat.WIRETYPE_VARINT -> number(field, in.varint());
+            default -> {
+                in.skip(tag);
+                throw unknown("a shard entry", field);
+            }
+        }
+    }
+
+    private void bytes(int field, ByteRange value) throws InvalidProtocolBufferException {
+        if (field == ShardEntry.SECTIONS_FIELD_NUMBER) {
+            sections.add(value);
+        } else if (field == ShardEntry.POLICY_FIELD_NUMBER) {
+            policy = ShardPolicy.parseFrom(value.toByteString());
+            UnsupportedFormatException.checkLevel("a shard policy", policy.getFeatureLevel());
+            checkKnown("a shard policy", policy);
+        } else if (field == ShardEntry.PRESENCE_FIELD_NUMBER) {
+            presence.add(PresenceChange.parseFrom(value.toByteString()));
+        } else if (field == ShardEntry.CLEANUP_FIELD_NUMBER) {
+            cleanup = Cleanup.parseFrom(value.toByteString());
+            checkKnown("a shard entry's cleanup", cleanup);
+        } else {
+            throw unknown("a shard entry", field);
+        }
+    }
+
+    private void number(int field, long value) {
+        if (field == ShardEntry.TIME_MS_FIELD_NUMBER) {
+            timeMillis = value;
+        } else if (field == ShardEntry.TRIM_BEFORE_MS_FIELD_NUMBER) {
+            trimBeforeMillis = value;
+        } else {
+            throw unknown("a shard entry", field);
+        }
+    }
+
+    /** Not recursive: sections and a policy's settings come from clients, which must not be able to stop a node. */
+    private static void checkKnown(String source, Message message) {
+        Set<Integer> fields = message.getUnknownFields().asMap().keySet();
+        if (!fields.isEmpty()) {
+            throw unknown(source, fields.iterator().next());
+        }
+    }
+
+    private static UnsupportedFormatException unknown(String source, int field) {
+        return new UnsupportedFormatException(Checks.text("field of " + source, field, "one that this release knows"));
+    }
+}

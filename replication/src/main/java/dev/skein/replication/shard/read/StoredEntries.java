@@ -1,0 +1,44 @@
+package dev.skein.replication.shard.read;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import java.util.Optional;
+
+/**
+ * A shard's committed entries, for those who read messages. An entry is read and checked as a whole, though it may hold a thousand channels and several pages: so
+ * readers share it for as long as it is in memory anyway, which is until the next collection. Keeping it longer would have each collection copy it. Thread-safe.
+ */
+final class StoredEntries {
+
+    /** A smaller entry costs little more to read than to remember. */
+    static final int SHARED_BYTES_MIN = 2 << 10;
+
+    private static final int SHARED_MAX = 1_024;
+
+    private final EntrySource log;
+    private final Cache<Long, StoredEntry> shared = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(SHARED_MAX)
+            .weakValues()
+            .build();
+
+    StoredEntries(EntrySource log) {
+        this.log = log;
+    }
+
+    /** What the log has now; empty when it hasn't the entry. */
+    Optional<StoredEntry> fromLog(long index) {
+        return log.read(index).map(bytes -> new StoredEntry(index, bytes));
+    }
+
+    /** The same, or what the log had a moment ago. */
+    Optional<StoredEntry> shared(long index) {
+        StoredEntry known = shared.getIfPresent(index);
+        if (known != null) {
+            return Optional.of(known);
+        }
+        Optional<StoredEntry> read = fromLog(index);
+        read.filter(entry -> entry.size() >= SHARED_BYTES_MIN).ifPresent(entry -> shared.put(index, entry));
+        return read;
+    }
+}

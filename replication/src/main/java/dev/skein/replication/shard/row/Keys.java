@@ -1,0 +1,247 @@
+package dev.skein.replication.shard.row;
+
+import com.google.protobuf.ByteString;
+import dev.skein.wire.ChannelKey;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Keys of a shard's rows. The first byte is the table. Numbers are big-endian, so that rows sort by them; a channel's name ends
+ * with a zero byte, which no name contains, so that no name is a prefix of another's rows.
+ */
+public final class Keys {
+
+    /** One row: {@link Progress}. */
+    public static final byte META = 'M';
+    /** Channel name to {@code ChannelHead}. */
+    public static final byte HEADS = 'H';
+    /** Channel name, first serial to a full {@code RunBlock}. */
+    public static final byte RUNS = 'R';
+    /** Raft index to the {@code EntryRuns} of that entry: retention in log order. */
+    public static final byte ENTRIES = 'E';
+    /** Producer to {@code Producer}. */
+    public static final byte PRODUCERS = 'P';
+    /** Time, producer: when to look whether it fell silent; one row per producer. */
+    public static final byte PRODUCER_CHECKS = 'Q';
+    /** Producer, first sequence to {@code RememberedSection}. */
+    public static final byte SEQUENCES = 'S';
+    /** Channel name, message id to the original's place. */
+    public static final byte MESSAGE_IDS = 'I';
+    /** Raft index to time and message ids of that entry: when to forget them. */
+    public static final byte ID_EXPIRY = 'X';
+
+    /** Holder to {@code PresenceHolder}. */
+    public static final byte HOLDERS = 'L';
+    /** Channel name, client to {@code PresenceRow}. */
+    public static final byte MEMBERS = 'N';
+    /** Holder, channel name, client to nothing: whose members leave with it. */
+    public static final byte HELD = 'O';
+    /** Channel name to its numbers of members and users. */
+    public static final byte MEMBER_COUNTS = 'C';
+    /** Channel name, user to the number of its members. */
+    public static final byte MEMBER_USERS = 'U';
+
+    /** Where the name is in a key of {@link #HEADS}; one byte follows it. */
+    public static final int HEAD_NAME_AT = 1;
+
+    public static final int PRODUCER_BYTES = 16;
+    public static final int HOLDER_BYTES = 16;
+
+    private static final byte NAME_END = 0;
+
+    private Keys() {}
+
+    /** Where a table starts. */
+    public static byte[] start(byte table) {
+        return new byte[] {table};
+    }
+
+    /** Where a table ends, exclusive. */
+    public static byte[] end(byte table) {
+        return new byte[] {(byte) (table + 1)};
+    }
+
+    public static byte[] meta() {
+        return start(META);
+    }
+
+    public static byte[] head(String channel) {
+        return named(HEADS, channel, 0).array();
+    }
+
+    /** Where the heads of channels begin whose names begin so. */
+    public static byte[] heads(String prefix) {
+        byte[] name = prefix.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(1 + name.length).put(HEADS).put(name).array();
+    }
+
+    /** Of the block that starts with a serial, by its channel's key of {@link #HEADS}. */
+    public static byte[] run(byte[] head, long firstSerial) {
+        byte[] key = Arrays.copyOf(head, head.length + Long.BYTES);
+        key[0] = RUNS;
+        return ByteBuffer.wrap(key).putLong(head.length, firstSerial).array();
+    }
+
+    /** Past the last block of a channel. */
+    public static byte[] runsEnd(String channel) {
+        byte[] key = named(RUNS, channel, 0).array();
+        key[key.length - 1] = NAME_END + 1;
+        return key;
+    }
+
+    /** Where the rows of an index, or after it, start in a table that is ordered by index or time. */
+    public static byte[] numbered(byte table, long number) {
+        return ByteBuffer.allocate(1 + Long.BYTES).put(table).putLong(number).array();
+    }
+
+    public static byte[] producer(ByteString producer) {
+        ByteBuffer key = ByteBuffer.allocate(1 + PRODUCER_BYTES).put(PRODUCERS);
+        producer.copyTo(key);
+        return key.array();
+    }
+
+    public static byte[] producerCheck(long time, ByteString producer) {
+        ByteBuffer key = ByteBuffer.allocate(1 + Long.BYTES + PRODUCER_BYTES)
+                .put(PRODUCER_CHECKS)
+                .putLong(time);
+        producer.copyTo(key);
+        return key.array();
+    }
+
+    public static byte[] sequence(ByteString producer, long sequence) {
+        ByteBuffer key = ByteBuffer.allocate(1 + PRODUCER_BYTES + Long.BYTES).put(SEQUENCES);
+        producer.copyTo(key);
+        return key.putLong(sequence).array();
+    }
+
+    public static byte[] messageId(String channel, ByteString id) {
+        ByteBuffer key = named(MESSAGE_IDS, channel, id.size());
+        id.copyTo(key);
+        return key.array();
+    }
+
+    public static byte[] holder(ByteString holder) {
+        return of(HOLDERS, holder, 0).array();
+    }
+
+    /** Holder of a {@link #HOLDERS} key. */
+    public static ByteString holder(byte[] key) {
+        return ByteString.copyFrom(key, 1, HOLDER_BYTES);
+    }
+
+    public static byte[] member(String channel, String client) {
+        byte[] end = client.getBytes(StandardCharsets.UTF_8);
+        return named(MEMBERS, channel, end.length).put(end).array();
+    }
+
+    /** Where a channel's members begin. */
+    public static byte[] members(String channel) {
+        return named(MEMBERS, channel, 0).array();
+    }
+
+    /** Past the last member of a channel. */
+    public static byte[] membersEnd(String channel) {
+        byte[] key = named(MEMBERS, channel, 0).array();
+        key[key.length - 1] = NAME_END + 1;
+        return key;
+    }
+
+    /** Client of a {@link #MEMBERS} key of this channel. */
+    public static String memberClient(byte[] key, String channel) {
+        int from = 2 + channel.getBytes(StandardCharsets.UTF_8).length;
+        return new String(key, from, key.length - from, StandardCharsets.UTF_8);
+    }
+
+    public static byte[] memberCounts(String channel) {
+        return named(MEMBER_COUNTS, channel, 0).array();
+    }
+
+    public static byte[] memberUser(String channel, String user) {
+        byte[] end = user.getBytes(StandardCharsets.UTF_8);
+        return named(MEMBER_USERS, channel, end.length).put(end).array();
+    }
+
+    public static byte[] held(ByteString holder, String channel, String client) {
+        byte[] name = channel.getBytes(StandardCharsets.UTF_8);
+        byte[] end = client.getBytes(StandardCharsets.UTF_8);
+        return of(HELD, holder, name.length + 1 + end.length)
+                .put(name)
+                .put(NAME_END)
+                .put(end)
+                .array();
+    }
+
+    /** Where what a holder holds begins. */
+    public static byte[] held(ByteString holder) {
+        return of(HELD, holder, 0).array();
+    }
+
+    /** Channel of a {@link #HELD} key. */
+    public static String heldChannel(byte[] key) {
+        return new String(key, 1 + HOLDER_BYTES, heldNameEnd(key) - 1 - HOLDER_BYTES, StandardCharsets.UTF_8);
+    }
+
+    /** Client of a {@link #HELD} key. */
+    public static String heldClient(byte[] key) {
+        int from = heldNameEnd(key) + 1;
+        return new String(key, from, key.length - from, StandardCharsets.UTF_8);
+    }
+
+    private static int heldNameEnd(byte[] key) {
+        int at = 1 + HOLDER_BYTES;
+        while (key[at] != NAME_END) {
+            at++;
+        }
+        return at;
+    }
+
+    private static ByteBuffer of(byte table, ByteString holder, int more) {
+        ByteBuffer key = ByteBuffer.allocate(1 + HOLDER_BYTES + more).put(table);
+        holder.copyTo(key);
+        return key;
+    }
+
+    /** The number right behind the table byte. */
+    public static long number(byte[] key) {
+        return ByteBuffer.wrap(key).getLong(1);
+    }
+
+    /** First serial of a {@link #RUNS} key; sequence of a {@link #SEQUENCES} key. */
+    public static long lastNumber(byte[] key) {
+        return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
+    }
+
+    /** Channel of a {@link #HEADS} key. */
+    public static String headChannel(byte[] key) {
+        return new String(key, HEAD_NAME_AT, key.length - HEAD_NAME_AT - 1, StandardCharsets.UTF_8);
+    }
+
+    /** Channel of a {@link #RUNS} key. */
+    public static String runChannel(byte[] key) {
+        return new String(key, HEAD_NAME_AT, key.length - HEAD_NAME_AT - 1 - Long.BYTES, StandardCharsets.UTF_8);
+    }
+
+    /** Whether a key of {@link #HEADS} is this channel's. */
+    public static boolean isHeadOf(byte[] key, ChannelKey channel) {
+        return channel.isAt(key, HEAD_NAME_AT, key.length - 1);
+    }
+
+    /** Producer of a {@link #PRODUCER_CHECKS} key. */
+    public static ByteString checkedProducer(byte[] key) {
+        return ByteString.copyFrom(key, 1 + Long.BYTES, PRODUCER_BYTES);
+    }
+
+    /** The next key in order: turns an inclusive bound into an exclusive one and the other way round. */
+    public static byte[] after(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
+
+    private static ByteBuffer named(byte table, String channel, int more) {
+        byte[] name = channel.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(1 + name.length + 1 + more)
+                .put(table)
+                .put(name)
+                .put(NAME_END);
+    }
+}

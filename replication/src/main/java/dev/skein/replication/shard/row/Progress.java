@@ -1,0 +1,119 @@
+package dev.skein.replication.shard.row;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
+import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.replication.UnsupportedFormatException;
+import org.jspecify.annotations.Nullable;
+
+/** How far the shard is: the row that is written with every batch. Owned by the apply thread. */
+public final class Progress {
+
+    public long index;
+    public long term;
+    public Digest digest = new Digest(0);
+    public long logTime;
+    public long shardSerial;
+    public ShardPolicy policy = ShardPolicy.getDefaultInstance();
+
+    /**
+     * Messages older than this are to go; never beyond the log time, so that no later message falls under it. 0 from
+     * level 2 on.
+     */
+    public long trimBefore;
+    /** No entry below this index has a retained message: where the sweep by age goes on. */
+    public long trimmedBelow;
+    /** No entry below this index has a remembered message id. */
+    public long idsForgottenBelow;
+    /** The highest serial of any channel that was forgotten. A channel without a head continues above it. */
+    public long serialFloor;
+    /** Log time of the newest message of any channel that was forgotten. */
+    public long floorTime;
+    /** See {@code DeadEntries.uncheckedFrom}. Like {@link #trimmedBelow} at level 2, it may differ between replicas. */
+    public long uncheckedFrom;
+
+    public static Progress read(byte @Nullable [] row) {
+        Progress progress = new Progress();
+        if (row != null) {
+            RowReader reader = new RowReader(row);
+            progress.index = reader.number();
+            progress.term = reader.number();
+            progress.digest = new Digest(reader.fixedLong());
+            progress.logTime = reader.number();
+            progress.shardSerial = reader.number();
+            progress.trimBefore = reader.number();
+            progress.trimmedBelow = reader.number();
+            progress.idsForgottenBelow = reader.number();
+            progress.policy = policyOf(reader);
+            UnsupportedFormatException.checkLevel("a shard's state", progress.policy.getFeatureLevel());
+            if (progress.isBounded()) {
+                progress.serialFloor = reader.number();
+                progress.floorTime = reader.number();
+                progress.uncheckedFrom = reader.number();
+            }
+        }
+        return progress;
+    }
+
+    public byte[] row() {
+        RowWriter row = new RowWriter()
+                .number(index)
+                .number(term)
+                .fixed(digest.value())
+                .number(logTime)
+                .number(shardSerial)
+                .number(trimBefore)
+                .number(trimmedBelow)
+                .number(idsForgottenBelow)
+                .bytes(policy.toByteString());
+        if (isBounded()) {
+            row.number(serialFloor).number(floorTime).number(uncheckedFrom);
+        }
+        return row.done();
+    }
+
+    public AppliedPoint point() {
+        return new AppliedPoint(index, term, digest.value(), logTime, shardSerial);
+    }
+
+    /** Whether the rules of a {@link dev.skein.core.FeatureLevel} are in force. */
+    public boolean hasLevel(int level) {
+        return policy.getFeatureLevel() >= level;
+    }
+
+    /** Whether the rules of {@link FeatureLevel#BOUNDED_STATE} are in force. */
+    public boolean isBounded() {
+        return hasLevel(FeatureLevel.BOUNDED_STATE);
+    }
+
+    public long epoch() {
+        return policy.getEpoch();
+    }
+
+    /** Time stands still rather than going back when a new leader's clock is behind. */
+    public void advanceTime(long millis) {
+        logTime = Math.max(logTime, millis);
+    }
+
+    /** Takes a policy unless it is older than the present one. The first one fixes the epoch. */
+    public void adopt(ShardPolicy next) {
+        if (next.getVersion() < policy.getVersion()) {
+            return;
+        }
+        boolean first = policy.equals(ShardPolicy.getDefaultInstance());
+        policy = next.toBuilder()
+                .setEpoch(first ? next.getEpoch() : policy.getEpoch())
+                .setFeatureLevel(Math.max(next.getFeatureLevel(), policy.getFeatureLevel()))
+                .build();
+        digest.add(policy.getVersion());
+        digest.add(policy.getEpoch());
+    }
+
+    private static ShardPolicy policyOf(RowReader reader) {
+        try {
+            return ShardPolicy.parseFrom(reader.bytes());
+        } catch (InvalidProtocolBufferException e) {
+            throw new StateBrokenException("policy row is damaged", e);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package dev.skein.replication.shard.row;
+
+import com.google.protobuf.ByteString;
+import java.nio.charset.StandardCharsets;
+
+/** Reads what {@link RowWriter} wrote. A row that ends early is a broken state. */
+public final class RowReader {
+
+    private final byte[] bytes;
+    private int at;
+
+    public RowReader(byte[] bytes) {
+        this.bytes = bytes;
+    }
+
+    public long number() {
+        long value = 0;
+        for (int shift = 0; shift < Long.SIZE; shift += 7) {
+            byte next = take();
+            value |= (long) (next & 0x7F) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+        throw broken();
+    }
+
+    public int count() {
+        long value = number();
+        if (value < 0 || value > Integer.MAX_VALUE) {
+            throw broken();
+        }
+        return (int) value;
+    }
+
+    /** A count of things that follow, each of at least so many bytes: more than the row can hold isn't believed. */
+    public int count(int bytesEach) {
+        int value = count();
+        if (value > (bytes.length - at) / bytesEach) {
+            throw broken();
+        }
+        return value;
+    }
+
+    public long signed() {
+        long value = number();
+        return value >>> 1 ^ -(value & 1);
+    }
+
+    public long fixedLong() {
+        long value = 0;
+        for (int i = 0; i < Long.BYTES; i++) {
+            value = value << 8 | take() & 0xFF;
+        }
+        return value;
+    }
+
+    public int fixedInt() {
+        int value = 0;
+        for (int i = 0; i < Integer.BYTES; i++) {
+            value = value << 8 | take() & 0xFF;
+        }
+        return value;
+    }
+
+    public ByteString bytes() {
+        int length = count();
+        if (length > bytes.length - at) {
+            throw broken();
+        }
+        ByteString value = ByteString.copyFrom(bytes, at, length);
+        at += length;
+        return value;
+    }
+
+    public boolean hasMore() {
+        return at < bytes.length;
+    }
+
+    public String text() {
+        return bytes().toString(StandardCharsets.UTF_8);
+    }
+
+    private byte take() {
+        if (at == bytes.length) {
+            throw broken();
+        }
+        return bytes[at++];
+    }
+
+    public StateBrokenException broken() {
+        return new StateBrokenException("row of " + bytes.length + " bytes ends early or holds a bad number at " + at);
+    }
+}

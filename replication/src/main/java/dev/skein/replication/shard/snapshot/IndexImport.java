@@ -1,0 +1,110 @@
+package dev.skein.replication.shard.snapshot;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.EntryRuns;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.store.Cursor;
+import dev.skein.replication.store.ShardStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Loads a snapshot whose message index is in {@link IndexFiles}. The store keeps the index rows that it has, so a
+ * replica that fell behind pays for what it missed and not for the whole history. Used once, by the apply thread.
+ */
+final class IndexImport {
+
+    private static final int CACHED_HEADS = 50_000;
+
+    /** What a head says about which rows are retained. */
+    private record Extent(long firstSerial, long lastSerial, long firstBlock, long openBlock) {}
+
+    private final ShardStore store;
+    private final IndexFiles files;
+    private final List<IndexFile> needed;
+    private final long applied;
+    private final LoadingCache<String, Extent> extents =
+            CacheBuilder.newBuilder().maximumSize(CACHED_HEADS).build(CacheLoader.from(this::extent));
+
+    /**
+     * Verifies the files that a store needs to reach a snapshot. Changes nothing.
+     *
+     * @param applied the last entry whose rows the store has
+     */
+    IndexImport(ShardStore store, IndexFiles files, long applied, long snapshot) throws IOException {
+        this.store = store;
+        this.files = files;
+        this.applied = applied;
+        this.needed = files.require(snapshot, applied);
+        for (IndexFile file : needed) {
+            files.verify(file);
+        }
+    }
+
+    /** The progress row goes first and comes back last: a store without it is cleared at the next start. */
+    void load(SnapshotFile state, Path directory) throws IOException {
+        SnapshotLoad load = new SnapshotLoad(store);
+        load.remove(Keys.meta());
+        for (byte table : SnapshotSections.withoutIndex(SnapshotSections.ALL)) {
+            remove(load, Keys.start(table), Keys.end(table));
+        }
+        load.writeChunk();
+        state.read(directory, load);
+        load.writeChunk();
+        remove(load, Keys.start(Keys.ENTRIES), Keys.numbered(Keys.ENTRIES, load.progress().trimmedBelow));
+        removeTrimmedBlocks(load);
+        for (IndexFile file : needed) {
+            IndexFileFormat.read(files.path(file), files.shard(), (key, value) -> {
+                if (key[0] == Keys.RUNS ? isRetainedBlock(key) : Keys.number(key) > applied && isRetainedEntry(value)) {
+                    load.row(key, value);
+                }
+            });
+        }
+        load.finish();
+    }
+
+    private void remove(SnapshotLoad load, byte[] from, byte[] to) {
+        try (Cursor rows = store.ascending(from, to)) {
+            while (rows.next()) {
+                load.remove(rows.key());
+            }
+        }
+    }
+
+    /** One seek a channel: its trimmed blocks come first. */
+    private void removeTrimmedBlocks(SnapshotLoad load) {
+        for (byte[] from = Keys.start(Keys.RUNS); ; ) {
+            try (Cursor blocks = store.ascending(from, Keys.end(Keys.RUNS))) {
+                boolean more = blocks.next();
+                for (; more && !isRetainedBlock(blocks.key()); more = blocks.next()) {
+                    load.remove(blocks.key());
+                }
+                if (!more) {
+                    return;
+                }
+                from = Keys.runsEnd(Keys.runChannel(blocks.key()));
+            }
+        }
+    }
+
+    private boolean isRetainedBlock(byte[] key) {
+        Extent extent = extents.getUnchecked(Keys.runChannel(key));
+        return extent.firstBlock() <= Keys.lastNumber(key) && Keys.lastNumber(key) < extent.openBlock();
+    }
+
+    private boolean isRetainedEntry(byte[] row) {
+        return EntryRuns.anyRun(row, run -> {
+            Extent extent = extents.getUnchecked(run.channel());
+            return extent.firstSerial() <= run.firstSerial() && run.firstSerial() <= extent.lastSerial();
+        });
+    }
+
+    private Extent extent(String channel) {
+        ChannelHead head = ChannelHead.read(channel, store.get(Keys.head(channel)));
+        return new Extent(head.firstSerial, head.lastSerial, head.firstBlock, head.open.firstSerial());
+    }
+}

@@ -1,0 +1,69 @@
+package dev.skein.replication.shard.snapshot;
+
+import com.google.protobuf.ByteString;
+import dev.skein.replication.Mutation;
+import dev.skein.replication.shard.dedup.Producer;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.RowReader;
+import dev.skein.replication.shard.snapshot.SnapshotFile.SnapshotRows;
+import dev.skein.replication.store.Cursor;
+import dev.skein.replication.store.StoreReader;
+import java.io.IOException;
+
+/**
+ * Enumerates a table for a snapshot. Three tables delete a row for nearly every publish, and the store keeps those
+ * tombstones until a full compaction, so a scan of them would take time in proportion to the history. Their rows are
+ * found through the rows that refer to them.
+ */
+final class LiveRows {
+
+    private LiveRows() {}
+
+    /** Hands out every row of a table once, in no particular order. */
+    static void forEach(StoreReader view, byte table, SnapshotRows rows) throws IOException {
+        switch (table) {
+            case Keys.SEQUENCES -> forEach(view, Keys.PRODUCERS, (key, row) -> sequences(view, key, row, rows));
+            case Keys.MESSAGE_IDS ->
+                forEach(view, Keys.ID_EXPIRY, (key, row) -> ids(view, Keys.number(key), row, rows));
+            case Keys.ID_EXPIRY -> {
+                long first = Progress.read(view.get(Keys.meta())).idsForgottenBelow;
+                scan(view, Keys.numbered(table, first), Keys.end(table), rows);
+            }
+            default -> scan(view, Keys.start(table), Keys.end(table), rows);
+        }
+    }
+
+    private static void sequences(StoreReader view, byte[] key, byte[] row, SnapshotRows rows) throws IOException {
+        Producer producer = Producer.read(ByteString.copyFrom(key, 1, Keys.PRODUCER_BYTES), row);
+        scan(
+                view,
+                Keys.sequence(producer.id, producer.rememberedFrom),
+                Keys.sequence(producer.id, producer.last + 1),
+                rows);
+    }
+
+    private static void ids(StoreReader view, long index, byte[] expiry, SnapshotRows rows) throws IOException {
+        RowReader ids = new RowReader(expiry);
+        ids.number();
+        for (int left = ids.count(); left > 0; left--) {
+            byte[] key = Keys.messageId(ids.text(), ids.bytes());
+            byte[] row = view.get(key);
+            // An id that was used again belongs to the later entry.
+            if (row != null && new RowReader(row).number() == index) {
+                rows.row(key, row);
+            }
+        }
+    }
+
+    private static void scan(StoreReader view, byte[] from, byte[] to, SnapshotRows rows) throws IOException {
+        try (Cursor cursor = view.ascending(from, to)) {
+            if (from[0] == Keys.RUNS && Mutation.SNAPSHOT_LACKS_A_RUN.isOn()) {
+                cursor.next();
+            }
+            while (cursor.next()) {
+                rows.row(cursor.key(), cursor.value());
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package dev.skein.replication.shard.snapshot;
+
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.StateBrokenException;
+import dev.skein.replication.store.ShardStore;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a snapshot's rows into a store, a bounded amount at a time, the progress row last of all. */
+final class SnapshotLoad implements SnapshotFile.SnapshotRows {
+
+    private static final long CHUNK_BYTES = 1 << 20;
+
+    private final ShardStore store;
+    private final PendingWrites chunk;
+    private long chunkBytes;
+    private byte @Nullable [] progress;
+
+    SnapshotLoad(ShardStore store) {
+        this.store = store;
+        this.chunk = new PendingWrites(store);
+    }
+
+    @Override
+    public void row(byte[] key, byte[] value) {
+        if (key[0] == Keys.META) {
+            progress = value;
+            return;
+        }
+        chunk.put(key, value);
+        count(key.length + value.length);
+    }
+
+    void remove(byte[] key) {
+        chunk.remove(key);
+        count(key.length);
+    }
+
+    /** What the snapshot's progress row says, once it was read. */
+    Progress progress() {
+        return Progress.read(progress);
+    }
+
+    private void count(int bytes) {
+        chunkBytes += bytes;
+        if (chunkBytes >= CHUNK_BYTES) {
+            writeChunk();
+        }
+    }
+
+    void finish() {
+        writeChunk();
+        if (progress == null) {
+            throw new StateBrokenException("snapshot without progress");
+        }
+        chunk.put(Keys.meta(), progress);
+        writeChunk();
+    }
+
+    void writeChunk() {
+        store.write(chunk);
+        chunk.clear();
+        chunkBytes = 0;
+    }
+}

@@ -1,0 +1,127 @@
+package dev.skein.replication.shard.snapshot;
+
+import dev.skein.core.FeatureLevel;
+import dev.skein.core.ShardId;
+import dev.skein.replication.shard.channel.ChannelLimits;
+import dev.skein.replication.shard.read.RetainedEntries;
+import dev.skein.replication.shard.row.AppliedPoint;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.LoadGuard;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.store.ShardStore;
+import dev.skein.replication.store.StoreView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Writes, verifies and loads a shard's snapshots in the format of its feature level. At level 1 the {@link
+ * SnapshotFile} holds everything. From level 2 on the message index is in {@link IndexFiles}. Thread-safe.
+ */
+public final class StateSnapshots {
+
+    /** Replaces the content of the store. */
+    public interface Load {
+        void run() throws IOException;
+    }
+
+    private final SnapshotFile state;
+    private final ShardStore store;
+    private final LoadGuard guard;
+    private final Optional<IndexUpkeep> index;
+    private final LongSupplier trimmedRuns;
+
+    public StateSnapshots(
+            ShardId shard, ShardStore store, LoadGuard guard, Optional<IndexFiles> files, LongSupplier trimmedRuns) {
+        this.state = new SnapshotFile(shard, SnapshotSections.all());
+        this.store = store;
+        this.guard = guard;
+        this.index = files.map(IndexUpkeep::new);
+        this.trimmedRuns = trimmedRuns;
+    }
+
+    /** Empty when snapshots hold the index themselves at every level. */
+    public Optional<IndexFiles> files() {
+        return index.map(IndexUpkeep::files);
+    }
+
+    /** Whether another snapshot would free more space, even if nothing is applied first. */
+    public boolean hasWork() {
+        return index.filter(IndexUpkeep::isUnfinished).isPresent();
+    }
+
+    /**
+     * Does the upkeep that goes with a snapshot for a state that the last snapshot already holds. Blocks for the disk.
+     *
+     * @param snapshotIndex Raft index of the last durable snapshot
+     * @return empty when the state is newer than that snapshot
+     */
+    public Optional<RetainedEntries> review(long snapshotIndex, long raftFirstIndex) throws IOException {
+        try (StoreView view = guard.view(store)) {
+            return Progress.read(view.get(Keys.meta())).index > snapshotIndex
+                    ? Optional.empty()
+                    : Optional.of(upkeep(view, raftFirstIndex));
+        }
+    }
+
+    /** Whether retention may ever have removed a message. */
+    public boolean mayHaveTrimmed() {
+        Progress progress = Progress.read(store.get(Keys.meta()));
+        return progress.trimmedBelow > 0 || ChannelLimits.of(progress.policy).trims();
+    }
+
+    /** Deletes the index files that only earlier snapshots needed. Blocks for the disk. */
+    public void deleteUnused() throws IOException {
+        if (index.isPresent()) {
+            index.get().files().deleteUnused();
+        }
+    }
+
+    /** Writes a view durably, and returns the entries that it needs. */
+    RetainedEntries write(Path directory, StoreView view, AppliedPoint point, long raftFirstIndex) throws IOException {
+        if (separateIndex(view).isPresent()) {
+            state.writeWithoutIndex(directory, view, point);
+        } else {
+            state.write(directory, view, point);
+        }
+        return upkeep(view, raftFirstIndex);
+    }
+
+    private RetainedEntries upkeep(StoreView view, long raftFirstIndex) throws IOException {
+        Optional<IndexUpkeep> upkeep = separateIndex(view);
+        return upkeep.isPresent()
+                ? upkeep.get().run(view, raftFirstIndex, trimmedRuns.getAsLong())
+                : RetainedEntries.of(view, Progress.read(view.get(Keys.meta())).index + 1);
+    }
+
+    private Optional<IndexUpkeep> separateIndex(StoreView view) {
+        return index.filter(unused -> Progress.read(view.get(Keys.meta())).hasLevel(FeatureLevel.BOUNDED_STATE));
+    }
+
+    /** Reads all of the state file. */
+    public AppliedPoint verify(Path directory) throws IOException {
+        return state.verify(directory);
+    }
+
+    /**
+     * Verifies what else a verified snapshot needs to replace a state, and changes nothing yet.
+     *
+     * @param applied the last index that the store has applied
+     */
+    public Load prepareLoad(Path directory, AppliedPoint point, long applied) throws IOException {
+        if (!IndexFiles.areNeededBy(directory)) {
+            return () -> {
+                store.clear();
+                state.load(directory, store);
+            };
+        }
+        IndexImport load = new IndexImport(store, requireFiles(), applied, point.index());
+        return () -> load.load(state, directory);
+    }
+
+    private IndexFiles requireFiles() throws SnapshotDamagedException {
+        return files().orElseThrow(
+                        () -> new SnapshotDamagedException("snapshot: needs index files, and there are none"));
+    }
+}
