@@ -3,6 +3,7 @@ package dev.skein.compatibility.lint;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,21 +81,29 @@ public final class Lint {
         return file.contains("/src/test/") + " " + path.subpath(path.getNameCount() - parts, path.getNameCount());
     }
 
-    /** Generated code is under {@code target}, and is never found here. */
-    private static List<String> javaFiles(Path root) throws IOException {
+    /** The files under {@code src} of every module, nested ones too. Generated code is under {@code target}. */
+    static List<String> javaFiles(Path root) throws IOException {
         List<String> files = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(root)) {
-            for (Path sources : modules.map(module -> module.resolve("src"))
-                    .filter(Files::isDirectory)
+        addJavaFiles(root, root, files);
+        return files;
+    }
+
+    private static void addJavaFiles(Path root, Path directory, List<String> files) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.filter(each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS))
                     .toList()) {
-                try (Stream<Path> tree = Files.walk(sources)) {
-                    tree.map(file -> root.relativize(file).toString().replace(File.separatorChar, '/'))
-                            .filter(file -> file.endsWith(".java"))
-                            .forEach(files::add);
+                String name = entry.getFileName().toString();
+                if (name.equals("src")) {
+                    try (Stream<Path> tree = Files.walk(entry)) {
+                        tree.map(file -> root.relativize(file).toString().replace(File.separatorChar, '/'))
+                                .filter(file -> file.endsWith(".java"))
+                                .forEach(files::add);
+                    }
+                } else if (!name.equals("target") && !name.startsWith(".")) {
+                    addJavaFiles(root, entry, files);
                 }
             }
         }
-        return files;
     }
 
     private static boolean passes(List<Path> files, Path module, String kind, String classPath, String plugin)

@@ -3,9 +3,13 @@ package dev.skein.compatibility.lint;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class LintTest {
     private static final String OLD = "core/src/main/java/a/Log.java";
@@ -38,5 +42,15 @@ class LintTest {
     void aMoveWithTwoCandidatesMustBeStated() {
         List<String> present = List.of(ELSEWHERE, "cli/src/main/java/c/Log.java");
         assertThrows(IllegalStateException.class, () -> Lint.newFiles(List.of(OLD), present));
+    }
+
+    @Test
+    void findsTheSourcesOfNestedModulesButNoGeneratedCode(@TempDir Path root) throws IOException {
+        String nested = "examples/chat/src/main/java/a/Chat.java";
+        for (String file : List.of(OLD, nested, "core/target/src/Generated.java", ".skein/src/Copy.java")) {
+            Files.createDirectories(root.resolve(file).getParent());
+            Files.createFile(root.resolve(file));
+        }
+        assertEquals(Set.of(OLD, nested), Set.copyOf(Lint.javaFiles(root)));
     }
 }
