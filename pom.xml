@@ -31,6 +31,7 @@
     <module>system-tests</module>
     <module>benchmarks</module>
     <module>compatibility</module>
+    <module>testkit</module>
   </modules>
 
   <properties>
