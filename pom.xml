@@ -32,6 +32,8 @@
     <module>benchmarks</module>
     <module>compatibility</module>
     <module>testkit</module>
+    <module>examples/chat</module>
+    <module>examples/spring-boot</module>
   </modules>
 
   <properties>

@@ -1,0 +1,79 @@
+package dev.skein.examples.chat;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.MACVerifier;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import java.nio.charset.StandardCharsets;
+import java.text.ParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Signs and verifies tokens with the secret that the backend shares with Skein. */
+final class Tokens {
+
+    private static final Duration LIFETIME = Duration.ofMinutes(15);
+
+    private final byte[] secret;
+
+    Tokens(String secret) {
+        this.secret = secret.getBytes(StandardCharsets.UTF_8);
+        if (this.secret.length < 32) {
+            throw new IllegalArgumentException(
+                    "token secret: " + this.secret.length + " bytes (expected: at least 32)");
+        }
+    }
+
+    /** A user may read the room but not publish to it, so nobody can write under another name. */
+    String forUser(String name) {
+        return sign(name, List.of(capability(ChatServer.ROOM, "subscribe", "history", "presence")));
+    }
+
+    /** The backend creates the namespace and publishes. */
+    String forBackend() {
+        return sign("chat-backend", List.of(capability(ChatServer.ROOM, "publish"), capability("*", "admin")));
+    }
+
+    /** The user of a valid token that has not expired. */
+    Optional<String> user(String token) {
+        try {
+            SignedJWT jwt = SignedJWT.parse(token);
+            JWTClaimsSet claims = jwt.getJWTClaimsSet();
+            boolean valid = jwt.verify(new MACVerifier(secret))
+                    && claims.getExpirationTime() != null
+                    && claims.getExpirationTime().toInstant().isAfter(Instant.now());
+            return valid ? Optional.ofNullable(claims.getSubject()) : Optional.empty();
+        } catch (ParseException | JOSEException invalid) {
+            return Optional.empty();
+        }
+    }
+
+    private static Map<String, Object> capability(String channels, String... permissions) {
+        return Map.of("channels", channels, "permissions", List.of(permissions));
+    }
+
+    private String sign(String subject, List<Map<String, Object>> capabilities) {
+        Instant now = Instant.now();
+        JWTClaimsSet claims = new JWTClaimsSet.Builder()
+                .subject(subject)
+                .audience("skein")
+                .issueTime(Date.from(now))
+                .expirationTime(Date.from(now.plus(LIFETIME)))
+                .claim("caps", capabilities)
+                .build();
+        try {
+            SignedJWT jwt = new SignedJWT(new JWSHeader(JWSAlgorithm.HS256), claims);
+            jwt.sign(new MACSigner(secret));
+            return jwt.serialize();
+        } catch (JOSEException unusable) {
+            throw new IllegalStateException(unusable);
+        }
+    }
+}
