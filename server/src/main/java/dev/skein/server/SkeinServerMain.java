@@ -7,17 +7,13 @@ import dev.skein.server.config.ConfigPrinter;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.startup.ExitCode;
 import dev.skein.server.startup.LayoutWarnings;
-import dev.skein.server.startup.NativeLibraries;
 import dev.skein.server.startup.SoftwareVersion;
-import dev.skein.server.startup.StartException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,7 +25,7 @@ import picocli.CommandLine.Spec;
  * stops gracefully on SIGTERM. Exit status: see {@link ExitCode}.
  */
 @Command(
-        name = "skein-server",
+        name = "skein server",
         mixinStandardHelpOptions = true,
         versionProvider = SkeinServerMain.Version.class,
         description = "Runs one node of a Skein cluster.",
@@ -44,14 +40,6 @@ import picocli.CommandLine.Spec;
             "6:the data or the cluster needs a later release"
         })
 public final class SkeinServerMain implements Callable<Integer> {
-
-    private static final Logger log = LoggerFactory.getLogger(SkeinServerMain.class);
-
-    /** More than a well disk needs. */
-    private static final long CLOSE_MILLIS_MAX = 5_000;
-
-    /** The same with handing everything over before. */
-    private static final long STOP_MILLIS_MAX = 30_000;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -105,7 +93,9 @@ public final class SkeinServerMain implements Callable<Integer> {
                         + read.cluster().hash());
                 return ExitCode.OK.number();
             }
-            return serve(read);
+            return new ForegroundNode(err(), server -> out().println(readyLine(server)), () -> {})
+                    .run(read)
+                    .number();
         } catch (ConfigException bad) {
             bad.problems().forEach(err()::println);
             return ExitCode.BAD_CONFIGURATION.number();
@@ -113,54 +103,6 @@ public final class SkeinServerMain implements Callable<Integer> {
             err().println(unusable.getMessage());
             return ExitCode.BAD_CONFIGURATION.number();
         }
-    }
-
-    private int serve(SkeinConfig read) {
-        try {
-            NativeLibraries.load(read);
-            SkeinServer server = SkeinServer.start(read);
-            return waitForEnd(server);
-        } catch (StartException refused) {
-            err().println(refused.getMessage());
-            return refused.exitCode().number();
-        } catch (RuntimeException unforeseen) {
-            log.error("the node cannot start", unforeseen);
-            err().println("the node cannot start: " + unforeseen);
-            return ExitCode.FAILED.number();
-        }
-    }
-
-    /** Returns only if the node must stop by itself; a signal ends the process from its own thread. */
-    private int waitForEnd(SkeinServer server) {
-        Thread onSignal = new Thread(() -> stopped(server), "skein-stop");
-        Runtime.getRuntime().addShutdownHook(onSignal);
-        out().println(readyLine(server));
-        StartException why = server.failed().join();
-        Runtime.getRuntime().removeShutdownHook(onSignal);
-        // Hands nothing over: its storage failed, or its name is another's, which would seem to drain.
-        inTime(server::closeAtOnce, CLOSE_MILLIS_MAX);
-        err().println(why.getMessage());
-        return why.exitCode().number();
-    }
-
-    /** A disk that stands still would hold up the closing for ever. */
-    private static void inTime(Runnable close, long millis) {
-        Thread closing = new Thread(close, "skein-close");
-        closing.setDaemon(true);
-        closing.start();
-        try {
-            closing.join(millis);
-        } catch (InterruptedException endNow) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Being asked to stop is no failure, so the exit status is 0 and not that of a killed process. */
-    private static void stopped(SkeinServer server) {
-        log.info("stopping");
-        inTime(server::close, STOP_MILLIS_MAX);
-        log.info("stopped");
-        Runtime.getRuntime().halt(ExitCode.OK.number());
     }
 
     private static String readyLine(SkeinServer server) {

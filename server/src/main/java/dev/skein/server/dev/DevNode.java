@@ -1,0 +1,100 @@
+package dev.skein.server.dev;
+
+import dev.skein.server.config.SkeinConfig;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+
+/**
+ * The addresses and the configuration of a development node. Its four ports are those of a local cluster's first node.
+ *
+ * @param port for gRPC clients; the peer port is just below it, and the metrics and gateway ports are just above
+ * @param tokenSecret turns access control on; it verifies tokens, and is also an API key
+ */
+record DevNode(int port, Optional<String> tokenSecret) {
+
+    static final int DEFAULT_PORT = 7201;
+
+    private static final String HOST = "127.0.0.1";
+
+    /** The cluster part is the identity of a kept data directory. If it changes, earlier directories are refused. */
+    private static final String CONFIGURATION =
+            """
+            cluster:
+              name: dev
+              regions: [local]
+              nodes: [{id: dev, region: local, zone: a, peer: '%s', client: '%s'}]
+              namespaces: [{name: default, shards: 2, presence: {enabled: true, joinLeave: asked}}]
+            node:
+              id: dev
+              transport: plaintext
+              metrics: '%s'
+              edge: {listen: '%s', origins: ['http://localhost:*', 'http://127.0.0.1:*']}
+              logSegmentBytes: 16MiB
+              dataDirectory: %s
+            """;
+
+    private static final String ACCESS =
+            """
+              access:
+                tokens: {secret: %1$s, audience: skein}
+                apiKeys: [{name: dev, key: %1$s, clientPort: true}]
+            """;
+
+    int firstPort() {
+        return port - 1;
+    }
+
+    int lastPort() {
+        return port + 2;
+    }
+
+    String client() {
+        return address(port);
+    }
+
+    String metrics() {
+        return address(port + 1);
+    }
+
+    String gateway() {
+        return address(lastPort());
+    }
+
+    SkeinConfig config(Path data) {
+        String directory = quote(data.toAbsolutePath().toString().replace("$", "$$"));
+        String access = tokenSecret
+                .map(secret -> ACCESS.formatted(quote(secret.replace("${", "$${"))))
+                .orElse("");
+        String node = CONFIGURATION.formatted(address(firstPort()), client(), metrics(), gateway(), directory);
+        return SkeinConfig.parse(node + access, "skein dev");
+    }
+
+    /** A port that cannot be opened, with the client port first. */
+    OptionalInt takenPort() {
+        return IntStream.of(port, firstPort(), port + 1, lastPort())
+                .filter(DevNode::isTaken)
+                .findFirst();
+    }
+
+    private static boolean isTaken(int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress(HOST, port));
+            return false;
+        } catch (IOException taken) {
+            return true;
+        }
+    }
+
+    private static String address(int port) {
+        return HOST + ":" + port;
+    }
+
+    private static String quote(String text) {
+        return "'" + text.replace("'", "''") + "'";
+    }
+}
