@@ -28,6 +28,7 @@
     <module>client-java</module>
     <module>cli</module>
     <module>local-cluster</module>
+    <module>dist</module>
     <module>system-tests</module>
     <module>benchmarks</module>
     <module>compatibility</module>

@@ -1,7 +1,5 @@
 package dev.skein.benchmarks;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import dev.skein.benchmarks.age.AgeBench;
 import dev.skein.benchmarks.age.AgePlan;
 import dev.skein.benchmarks.age.AgeReport;
@@ -19,18 +17,17 @@ import dev.skein.benchmarks.workload.Settings;
 import dev.skein.benchmarks.workload.Workloads;
 import dev.skein.core.Checks;
 import dev.skein.local.process.Progress;
+import dev.skein.local.run.Runs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,7 +50,6 @@ import picocli.CommandLine.Option;
 public final class BenchMain implements Callable<Integer> {
 
     private static final int FAILED = 1;
-    private static final int USAGE = 2;
 
     @Option(
             names = "--workload",
@@ -176,15 +172,8 @@ public final class BenchMain implements Callable<Integer> {
     static CommandLine commandLine(String... args) {
         BenchMain main = new BenchMain();
         main.command = "scripts/bench " + String.join(" ", args);
-        CommandLine commandLine = new CommandLine(main);
+        CommandLine commandLine = Runs.commandLine(main);
         commandLine.getCommandSpec().usageMessage().footer(workloadLines());
-        commandLine.setExecutionExceptionHandler((failure, command, result) -> {
-            if (failure instanceof IllegalArgumentException || failure instanceof IOException) {
-                System.err.println("bench: " + failure.getMessage());
-                return failure instanceof IOException ? FAILED : USAGE;
-            }
-            throw failure;
-        });
         return commandLine;
     }
 
@@ -204,8 +193,8 @@ public final class BenchMain implements Callable<Integer> {
             return age();
         }
         BenchPlan plan = plan();
-        quieten();
-        Progress progress = timed();
+        Runs.logOnlyErrors(Logger.ROOT_LOGGER_NAME);
+        Progress progress = Progress.timed();
         progress.say(Machine.describe());
         Bench bench = new Bench(plan, progress);
         List<Row> rows = bench.run();
@@ -233,11 +222,11 @@ public final class BenchMain implements Callable<Integer> {
                         ? Set.of(Part.values())
                         : Set.copyOf(parts.stream().map(Part::named).toList()),
                 scale == null ? (quick ? 0.02 : 1) : scale,
-                data == null ? freshDirectory() : data,
+                data == null ? Runs.newDirectory("bench") : data,
                 keep,
                 skeinJavaOptions);
-        quieten();
-        Progress progress = timed();
+        Runs.logOnlyErrors(Logger.ROOT_LOGGER_NAME);
+        Progress progress = Progress.timed();
         progress.say(Machine.describe());
         AgeReport report = AgeBench.run(plan, progress);
         System.out.print(report.text());
@@ -262,7 +251,7 @@ public final class BenchMain implements Callable<Integer> {
                 this::shapes,
                 settings(),
                 repeat,
-                data == null ? freshDirectory() : data,
+                data == null ? Runs.newDirectory("bench") : data,
                 keep);
     }
 
@@ -326,23 +315,5 @@ public final class BenchMain implements Callable<Integer> {
             case "cache" -> Durability.PAGE_CACHE;
             default -> throw new IllegalArgumentException(Checks.text("durability", word, "fsync or cache"));
         };
-    }
-
-    /** The clients' own words would drown the progress. */
-    private static void quieten() {
-        if (LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
-            root.setLevel(Level.ERROR);
-        }
-    }
-
-    private static Path freshDirectory() {
-        String time =
-                DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).format(LocalDateTime.now());
-        return Path.of(".skein", "bench", time + "-" + ProcessHandle.current().pid());
-    }
-
-    private static Progress timed() {
-        long start = System.nanoTime();
-        return line -> System.err.printf(Locale.ROOT, "%7.1f s  %s%n", (System.nanoTime() - start) / 1e9, line);
     }
 }

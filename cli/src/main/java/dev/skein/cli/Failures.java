@@ -28,6 +28,9 @@ final class Failures {
             command.getErr().println("skein: " + Printable.escape(text(cause)));
             command.getErr().flush();
         }
+        if (cause instanceof CommandLine.IExitCodeGenerator own) {
+            return own.getExitCode();
+        }
         return cause instanceof IllegalArgumentException ? SkeinCli.USAGE : SkeinCli.FAILED;
     }
 

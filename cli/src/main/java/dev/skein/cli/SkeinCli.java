@@ -20,6 +20,7 @@ import dev.skein.cli.token.TokenCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.logging.LogManager;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -69,6 +70,12 @@ public final class SkeinCli implements Runnable {
 
     /** Runs and exits. */
     public static void main(String[] args) {
+        configureLogging();
+        runAndExit(commandLine(), args);
+    }
+
+    /** Sets up the log of a command. It must be called before the first logger is created. */
+    public static void configureLogging() {
         if (System.getProperty(LOG_CONFIGURATION) == null) {
             System.setProperty(LOG_CONFIGURATION, "skein-cli-logback.xml");
         }
@@ -76,9 +83,11 @@ public final class SkeinCli implements Runnable {
             // gRPC logs stack traces through java.util.logging for failures that the command reports itself.
             LogManager.getLogManager().reset();
         }
-        CommandLine commandLine = commandLine()
-                .setOut(StandardOutput.open())
-                .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+    }
+
+    /** Executes a command line on this process's standard streams. */
+    public static void runAndExit(CommandLine commandLine, String[] args) {
+        commandLine.setOut(StandardOutput.open()).setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
         try {
             Arguments.checkDecoded(args);
         } catch (IllegalArgumentException undecodable) {
@@ -89,8 +98,14 @@ public final class SkeinCli implements Runnable {
 
     /** The command line, ready to execute; for embedding and tests. */
     public static CommandLine commandLine() {
-        return new CommandLine(new SkeinCli())
-                .setCaseInsensitiveEnumValuesAllowed(true)
+        return commandLine(List.of());
+    }
+
+    /** The same with more subcommands, which are parsed and report their failures in the same way. */
+    public static CommandLine commandLine(List<CommandLine> moreCommands) {
+        CommandLine skein = new CommandLine(new SkeinCli());
+        moreCommands.forEach(skein::addSubcommand);
+        return skein.setCaseInsensitiveEnumValuesAllowed(true)
                 // A message may start with @, and -hello is not a request for help.
                 .setExpandAtFiles(false)
                 .setPosixClusteredShortOptionsAllowed(false)

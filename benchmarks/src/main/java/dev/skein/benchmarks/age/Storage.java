@@ -7,6 +7,7 @@ import static dev.skein.benchmarks.age.Finding.text;
 import dev.skein.benchmarks.age.Finding.Verdict;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.Waiting;
+import dev.skein.benchmarks.system.SkeinTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +88,7 @@ final class Storage {
                 Long.toString(run.plan().segmentBytes()),
                 Long.toString(run.plan().snapshotEntries()));
         ServerProcess process =
-                ServerProcess.startMain(StorageMain.class, run.plan().jvmFlags(), arguments, log);
+                SkeinTarget.startMain(StorageMain.class, run.plan().jvmFlags(), arguments, log);
         try {
             while (!Waiting.within(REPORT_EVERY, () -> !process.isAlive())) {
                 parse(log);

@@ -1,14 +1,13 @@
 package dev.skein.benchmarks.harness;
 
-import dev.skein.benchmarks.system.SkeinTarget;
 import dev.skein.local.process.ClusterException;
+import dev.skein.local.process.JavaCommand;
+import dev.skein.local.process.OwnedProcess;
+import dev.skein.local.process.ReadyLine;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +19,6 @@ public final class ServerProcess {
 
     private static final long STOP_SECONDS = 15;
     private static final Duration START = Duration.ofSeconds(30);
-    private static final int EVIDENCE_LINES = 15;
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
     static {
@@ -32,6 +30,7 @@ public final class ServerProcess {
     private final List<String> command;
     private final Map<String, String> environment;
     private final Path log;
+    private final ReadyLine output;
     private Process process;
 
     private ServerProcess(String name, List<String> command, Map<String, String> environment, Path log)
@@ -40,6 +39,7 @@ public final class ServerProcess {
         this.command = command;
         this.environment = environment;
         this.log = log;
+        this.output = new ReadyLine(log);
         this.process = launch();
     }
 
@@ -49,27 +49,9 @@ public final class ServerProcess {
         return new ServerProcess(name, List.copyOf(command), Map.copyOf(environment), log);
     }
 
-    /** Starts a main class of this class path with the JVM flags of {@code scripts/server}, and more after them. */
-    public static ServerProcess startMain(Class<?> main, List<String> moreJvmFlags, List<String> arguments, Path log)
-            throws IOException {
-        List<String> flags = new ArrayList<>(SkeinTarget.JVM_FLAGS);
-        flags.removeIf(flag -> flag.startsWith("-XX:TieredStopAtLevel"));
-        flags.addAll(moreJvmFlags);
-        return start(
-                main.getSimpleName(),
-                java(flags, SkeinTarget.classPath(), main.getName(), arguments),
-                Map.of("MALLOC_ARENA_MAX", "2"),
-                log);
-    }
-
     /** A Java command line with this process's runtime. */
     public static List<String> java(List<String> jvmFlags, String classPath, String main, List<String> arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(jvmFlags);
-        command.addAll(List.of("-cp", classPath, main));
-        command.addAll(arguments);
-        return command;
+        return new JavaCommand(jvmFlags, main, arguments, classPath).line();
     }
 
     /** Runs a command to its end and answers its exit code. */
@@ -154,8 +136,7 @@ public final class ServerProcess {
     /** @throws ClusterException with the end of its log when it has ended */
     public void checkAlive() throws IOException {
         if (!process.isAlive()) {
-            throw new ClusterException(
-                    name + " ended while starting; the end of " + log + ":\n  " + String.join("\n  ", lastLines()));
+            throw new ClusterException(name + " ended while starting; the end of " + log + ":\n  " + output.evidence());
         }
     }
 
@@ -168,16 +149,7 @@ public final class ServerProcess {
     }
 
     boolean hasLogged(String text) throws IOException {
-        return Files.exists(log) && logText().contains(text);
-    }
-
-    private List<String> lastLines() throws IOException {
-        List<String> lines = logText().lines().toList();
-        return lines.subList(Math.max(0, lines.size() - EVIDENCE_LINES), lines.size());
-    }
-
-    private String logText() throws IOException {
-        return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+        return output.contains(text);
     }
 
     private void awaitExit() throws IOException {
@@ -190,16 +162,8 @@ public final class ServerProcess {
     }
 
     private void signal(String signal) throws IOException {
-        if (!process.isAlive()) {
-            return;
-        }
-        try {
-            new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid()))
-                    .inheritIO()
-                    .start()
-                    .waitFor();
-        } catch (InterruptedException e) {
-            throw interrupted(e);
+        if (process.isAlive()) {
+            OwnedProcess.signal(signal, List.of(OwnedProcess.of(process.pid())));
         }
     }
 

@@ -1,12 +1,12 @@
 package dev.skein.benchmarks.peers;
 
 import dev.skein.benchmarks.harness.Durability;
-import dev.skein.benchmarks.harness.FreePorts;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.harness.TargetPlan;
 import dev.skein.local.process.ClusterException;
+import dev.skein.local.process.Ports;
 import dev.skein.local.process.Progress;
 import java.io.IOException;
 import java.io.Writer;
@@ -59,7 +59,8 @@ public record KafkaTarget(Path jars) implements Target {
 
     @Override
     public RunningTarget start(TargetPlan plan, Progress progress) throws IOException {
-        int[] ports = FreePorts.take(2 * BROKERS);
+        int[] ports =
+                Ports.free(2 * BROKERS).stream().mapToInt(Integer::intValue).toArray();
         List<ServerProcess> brokers = new ArrayList<>();
         String endpoints = IntStream.range(0, BROKERS)
                 .mapToObj(broker -> HOST + ports[2 * broker])

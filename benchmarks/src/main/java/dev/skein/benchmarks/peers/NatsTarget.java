@@ -1,11 +1,11 @@
 package dev.skein.benchmarks.peers;
 
 import dev.skein.benchmarks.harness.Durability;
-import dev.skein.benchmarks.harness.FreePorts;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.harness.TargetPlan;
+import dev.skein.local.process.Ports;
 import dev.skein.local.process.Progress;
 import java.io.File;
 import java.io.IOException;
@@ -50,7 +50,8 @@ public final class NatsTarget implements Target {
 
     @Override
     public RunningTarget start(TargetPlan plan, Progress progress) throws IOException {
-        int[] ports = FreePorts.take(2 * SERVERS);
+        int[] ports =
+                Ports.free(2 * SERVERS).stream().mapToInt(Integer::intValue).toArray();
         List<ServerProcess> servers = new ArrayList<>();
         String endpoints = IntStream.range(0, SERVERS)
                 .mapToObj(server -> "nats://127.0.0.1:" + ports[2 * server])

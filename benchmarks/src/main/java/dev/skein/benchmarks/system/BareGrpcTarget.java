@@ -1,12 +1,12 @@
 package dev.skein.benchmarks.system;
 
 import dev.skein.benchmarks.harness.Durability;
-import dev.skein.benchmarks.harness.FreePorts;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.harness.TargetClient;
 import dev.skein.benchmarks.harness.TargetPlan;
+import dev.skein.local.process.Ports;
 import dev.skein.local.process.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ final class BareGrpcTarget implements Target {
 
     @Override
     public RunningTarget start(TargetPlan plan, Progress progress) throws IOException {
-        int port = FreePorts.take(1)[0];
+        int port = Ports.free(1).get(0);
         Path log = plan.directory().resolve("bare-grpc.log");
         List<String> command = ServerProcess.java(
                 SkeinTarget.JVM_FLAGS, SkeinTarget.classPath(), BareGrpcServerMain.class.getName(), List.of("" + port));

@@ -12,6 +12,7 @@ import dev.skein.local.launch.Layout;
 import dev.skein.local.launch.NamespacePlan;
 import dev.skein.local.launch.NodeLaunch;
 import dev.skein.local.launch.NodeRecord;
+import dev.skein.local.process.JavaCommand;
 import dev.skein.local.process.Progress;
 import java.io.File;
 import java.io.IOException;
@@ -132,9 +133,20 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
                 MAIN,
                 List.of("--config", directory.config(node.id()).toString())));
         Path log = directory.root().resolve("logs").resolve(node.id() + ".log");
-        // JRaft's dump handler takes SIGUSR2, which the JVM wants for suspending threads: the JVM gets another one.
-        Map<String, String> environment = Map.of("_JAVA_SR_SIGNUM", "40", "MALLOC_ARENA_MAX", "2");
-        return ServerProcess.start(node.id(), command, environment, log);
+        return ServerProcess.start(node.id(), command, JavaCommand.environment(), log);
+    }
+
+    /** Starts a main class of this class path with {@link #JVM_FLAGS}, and more after them. */
+    public static ServerProcess startMain(Class<?> main, List<String> moreJvmFlags, List<String> arguments, Path log)
+            throws IOException {
+        List<String> flags = new ArrayList<>(JVM_FLAGS);
+        flags.removeIf(flag -> flag.startsWith("-XX:TieredStopAtLevel"));
+        flags.addAll(moreJvmFlags);
+        return ServerProcess.start(
+                main.getSimpleName(),
+                ServerProcess.java(flags, classPath(), main.getName(), arguments),
+                JavaCommand.environment(),
+                log);
     }
 
     private static List<String> schedulingIfAllowed() {

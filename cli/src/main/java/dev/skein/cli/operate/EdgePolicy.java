@@ -19,28 +19,28 @@ final class EdgePolicy {
             names = "--edge-subscribe",
             paramLabel = "WHO",
             defaultValue = "DEFAULT",
-            description = "Edge clients that may subscribe: ANYONE, USERS or NOBODY.")
+            description = "Gateway clients that may subscribe: ANYONE, USERS or NOBODY.")
     private EdgeClients subscribe = EdgeClients.DEFAULT;
 
     @Option(
             names = "--edge-publish",
             paramLabel = "WHO",
             defaultValue = "DEFAULT",
-            description = "Edge clients that may publish: " + WHO + ".")
+            description = "Gateway clients that may publish: " + WHO + ".")
     private EdgeClients publish = EdgeClients.DEFAULT;
 
     @Option(
             names = "--edge-presence",
             paramLabel = "WHO",
             defaultValue = "DEFAULT",
-            description = "Edge clients that may read presence: " + WHO + ".")
+            description = "Gateway clients that may read presence: " + WHO + ".")
     private EdgeClients presence = EdgeClients.DEFAULT;
 
     @Option(
             names = "--edge-history",
             paramLabel = "WHO",
             defaultValue = "DEFAULT",
-            description = "Edge clients that may read history: " + WHO + ", or OFF.")
+            description = "Gateway clients that may read history: " + WHO + ", or OFF.")
     private EdgeClients history = EdgeClients.DEFAULT;
 
     @Option(

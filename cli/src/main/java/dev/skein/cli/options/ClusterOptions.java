@@ -19,11 +19,15 @@ import picocli.CommandLine.Spec.Target;
 /** Options of every command: which cluster, and how to print. */
 public final class ClusterOptions {
 
+    /** The system property with the endpoints of a running local cluster. */
+    public static final String DEFAULT_ENDPOINTS_PROPERTY = "skein.endpoints";
+
     @Option(
             names = "--endpoints",
             paramLabel = "HOST:PORT,...",
-            defaultValue = "${env:SKEIN_ENDPOINTS:-127.0.0.1:7201}",
-            description = "Client addresses of some nodes. Default: SKEIN_ENDPOINTS, or 127.0.0.1:7201.")
+            defaultValue = "${env:SKEIN_ENDPOINTS:-${sys:" + DEFAULT_ENDPOINTS_PROPERTY + ":-127.0.0.1:7201}}",
+            description = "Client addresses of some nodes. Default: SKEIN_ENDPOINTS, or the running local cluster,"
+                    + " or 127.0.0.1:7201.")
     private String endpoints = "";
 
     @Option(names = "--region", paramLabel = "REGION", description = "The region of this client. Default: the nearest.")

@@ -9,12 +9,11 @@ public final class DamageRefused {
 
     /** A verdict on all damages of a run. */
     public static Verdict check(List<Damage> damages) {
-        Finding finding = new Finding(Promise.DAMAGE_REFUSED, "damaged directories");
+        Finding finding = new Finding(Promise.DAMAGE_REFUSED, "corrupt directories");
         for (Damage damage : damages) {
             finding.looked();
             if (damage.mustRefuse() && damage.refusal().isEmpty()) {
-                finding.broken(
-                        "%s took part with damaged storage (%s: %s)", damage.node(), damage.kind(), damage.what());
+                finding.broken("%s served with corrupt storage (%s: %s)", damage.node(), damage.kind(), damage.what());
             } else if (damage.refusal().filter(String::isBlank).isPresent()) {
                 finding.broken("%s refused its storage without a reason (%s)", damage.node(), damage.kind());
             }

@@ -25,11 +25,11 @@ public final class Isolated {
      * @param floorMillis a 99th percentile that is always good enough
      */
     public static Verdict check(History history, List<String> reasons, List<Trouble> slow, long floorMillis) {
-        Finding finding = new Finding(Promise.ISOLATED, "slow clients, and times they were there");
+        Finding finding = new Finding(Promise.ISOLATED, "slow clients and their episodes");
         for (String reason : reasons) {
             finding.looked();
             if (!reason.endsWith(REASON)) {
-                finding.broken("a slow client was ended with: %s (expected: %s)", reason, REASON);
+                finding.broken("a slow client was disconnected with: %s (expected: %s)", reason, REASON);
             }
         }
         List<Double> calm = new ArrayList<>();

@@ -23,12 +23,12 @@ public final class MembersKnown {
             for (String member : roll.there()) {
                 finding.looked();
                 if (!known.contains(member)) {
-                    finding.broken("%s doesn't know that %s is there", region, member);
+                    finding.broken("%s does not list the member %s", region, member);
                 }
             }
             known.stream()
                     .filter(member -> !roll.there().contains(member))
-                    .forEach(ghost -> finding.broken("%s knows %s, who isn't there", region, ghost));
+                    .forEach(ghost -> finding.broken("%s lists %s, who is not a member", region, ghost));
         });
         return finding.verdict();
     }

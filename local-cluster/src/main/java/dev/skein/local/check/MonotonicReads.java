@@ -17,7 +17,7 @@ final class MonotonicReads implements Checker {
 
     @Override
     public Verdict check(Ledger ledger) {
-        Finding finding = new Finding(Promise.MONOTONIC_READS, "questions for a channel's end");
+        Finding finding = new Finding(Promise.MONOTONIC_READS, "reads of a channel's last serial");
         List<List<Known>> known = lists(ledger);
         List<List<Read>> asked = lists(ledger);
         ledger.history().publishes(publish -> {
@@ -26,7 +26,7 @@ final class MonotonicReads implements Checker {
             }
         });
         ledger.history().reads(read -> {
-            known.get(read.channel()).add(new Known(read.returnedNanos(), read.lastSerial(), "an earlier answer"));
+            known.get(read.channel()).add(new Known(read.returnedNanos(), read.lastSerial(), "an earlier read"));
             asked.get(read.channel()).add(read);
         });
         for (int channel = 0; channel < known.size(); channel++) {

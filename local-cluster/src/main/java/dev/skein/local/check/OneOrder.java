@@ -11,7 +11,7 @@ final class OneOrder implements Checker {
 
     @Override
     public Verdict check(Ledger ledger) {
-        Finding finding = new Finding(Promise.ONE_ORDER, "sightings and receipts");
+        Finding finding = new Finding(Promise.ONE_ORDER, "reads and receipts");
         Places places = new Places(ledger, finding);
         ledger.history().publishes(places::receipt);
         ledger.history().sightings(places::sighting);

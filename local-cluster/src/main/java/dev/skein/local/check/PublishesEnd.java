@@ -12,7 +12,7 @@ final class PublishesEnd implements Checker {
             finding.looked();
             if (publish.outcome() == Outcome.PENDING) {
                 finding.broken(
-                        "message %d of %s to %s was never answered",
+                        "message %d of %s to %s got no response",
                         publish.id(),
                         ledger.history().client(publish.client()),
                         ledger.history().channelName(publish.channel()));

@@ -46,7 +46,7 @@ public final class Quiet {
             finding.looked();
             sessions += node.sessions();
             if (!node.refused().isEmpty()) {
-                finding.broken("%s takes no part: %s", node.node(), node.refused());
+                finding.broken("%s is quarantined: %s", node.node(), node.refused());
             }
             atMost("threads", node.node(), node.threads(), bounds.threads(), finding);
             atMost("open files", node.node(), node.files(), bounds.files(), finding);

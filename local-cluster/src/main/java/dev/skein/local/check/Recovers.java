@@ -72,7 +72,7 @@ public final class Recovers {
 
     /** Judges every line in every trouble. */
     public Verdict check(Bounds bounds) {
-        Finding finding = new Finding(Promise.RECOVERS, "channels watched in troubles");
+        Finding finding = new Finding(Promise.RECOVERS, "channels watched during faults");
         for (Trouble trouble : troubles) {
             lines.forEach((line, nanos) -> {
                 finding.looked();

@@ -15,7 +15,7 @@ final class ResumeExact implements Checker {
 
     @Override
     public Verdict check(Ledger ledger) {
-        Finding finding = new Finding(Promise.RESUME_EXACT, "deliveries to visitors and resumptions");
+        Finding finding = new Finding(Promise.RESUME_EXACT, "deliveries and resumptions");
         Map<Integer, Long> next = new HashMap<>();
         ledger.history().resumptions(resumption -> begin(ledger, resumption, next, finding));
         ledger.history().marks(mark -> told(ledger, mark, finding));

@@ -1,24 +1,20 @@
 package dev.skein.local.command;
 
 import dev.skein.local.process.Progress;
-import java.io.IOException;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ScopeType;
 
-/**
- * The command behind {@code scripts/cluster}, {@code scripts/region}, {@code scripts/zone}, {@code scripts/node} and {@code
- * scripts/router}. Exit codes: 0 ok, 1 failed, 2 usage.
- */
+/** {@code skein cluster}. Exit codes: 0 ok, 1 failed, 2 usage. */
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "A Skein cluster of real processes on this machine.",
+        description = "Runs a cluster of several regions on this machine.",
         subcommands = {
             UpCommand.class,
             StatusCommand.class,
@@ -31,41 +27,26 @@ import picocli.CommandLine.ScopeType;
         })
 public final class ClusterMain implements Callable<Integer> {
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            scope = ScopeType.INHERIT,
-            description = "Directory of configuration, logs and data (default: $SKEIN_DATA, else ${DEFAULT-VALUE}).",
-            defaultValue = "${env:SKEIN_DATA:-.skein/cluster}")
-    private Path data = Path.of(".skein", "cluster");
+    @Mixin
+    DataOption data = new DataOption();
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
-    /** Entry point. */
-    public static void main(String[] args) {
-        System.exit(commandLine().execute(args));
-    }
-
-    static CommandLine commandLine() {
-        CommandLine commandLine = new CommandLine(new ClusterMain());
-        commandLine.setExecutionExceptionHandler((failure, command, result) -> {
-            if (failure instanceof IOException || failure instanceof IllegalArgumentException) {
-                System.err.println(command.getCommandName() + ": " + failure.getMessage());
-                return failure instanceof IllegalArgumentException ? 2 : 1;
-            }
-            throw failure;
-        });
-        return commandLine;
-    }
-
-    Path data() {
-        return data;
+    /** The subcommands that {@code skein} also offers without the word {@code cluster}. */
+    public static List<CommandLine> shortcuts() {
+        return Stream.of(
+                        new OutageCommands.Region(),
+                        new OutageCommands.Zone(),
+                        new OutageCommands.Node(),
+                        new RouterCommand())
+                .map(command -> new CommandLine(command).addMixin("data", new DataOption()))
+                .toList();
     }
 
     @Override
     public Integer call() {
-        throw new ParameterException(spec.commandLine(), "a command is missing");
+        throw new ParameterException(spec.commandLine(), "COMMAND: none given (expected: one of those below)");
     }
 
     static Progress toTerminal() {

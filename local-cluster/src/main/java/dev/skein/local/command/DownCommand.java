@@ -8,30 +8,31 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** Stops a cluster. */
 @Command(
         name = "down",
         mixinStandardHelpOptions = true,
-        description = "Stops every process: politely first, then by force. The data stays unless --wipe is given.")
+        description = "Stops the cluster, with SIGTERM and then SIGKILL. The data stays unless --wipe is given.")
 final class DownCommand implements Callable<Integer> {
 
-    @ParentCommand
-    private ClusterMain cluster = new ClusterMain();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--wipe", description = "Delete the cluster's configuration, logs and data too.")
     private boolean wipe;
 
     @Override
     public Integer call() throws IOException {
-        ClusterDirectory directory = new ClusterDirectory(cluster.data());
+        ClusterDirectory directory = new ClusterDirectory(DataOption.of(spec));
         if (directory.read().isEmpty()) {
             System.err.println("no cluster in " + directory.root());
             return 0;
         }
-        LocalCluster running = LocalCluster.attach(cluster.data(), ClusterMain.toTerminal());
+        LocalCluster running = LocalCluster.attach(DataOption.of(spec), ClusterMain.toTerminal());
         if (running.state().isRunning()) {
             System.err.println("stopping " + running.state().nodes().size() + " nodes");
             running.stop();

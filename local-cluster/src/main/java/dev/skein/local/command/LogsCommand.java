@@ -11,26 +11,30 @@ import java.util.Deque;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** Shows a process's log. */
-@Command(name = "logs", mixinStandardHelpOptions = true, description = "The end of a node's log, or of 'wan'.")
+@Command(
+        name = "logs",
+        mixinStandardHelpOptions = true,
+        description = "Prints the end of a node's log, or of the WAN emulator's.")
 final class LogsCommand implements Callable<Integer> {
 
-    @ParentCommand
-    private ClusterMain cluster = new ClusterMain();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(paramLabel = "NODE", description = "A node, or wan.")
     private String name = "";
 
-    @Option(names = "--lines", paramLabel = "N", description = "How many (default: ${DEFAULT-VALUE}; 0: all).")
+    @Option(names = "--lines", paramLabel = "N", description = "Lines to print; 0 for all. Default: ${DEFAULT-VALUE}.")
     private int lines = 100;
 
     @Override
     public Integer call() throws IOException {
-        LocalCluster running = LocalCluster.attach(cluster.data(), Progress.silent());
+        LocalCluster running = LocalCluster.attach(DataOption.of(spec), Progress.silent());
         if (!name.equals("wan")) {
             PlaceName.node(name).in(running.state());
         }

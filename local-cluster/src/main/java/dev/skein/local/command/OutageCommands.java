@@ -8,11 +8,11 @@ import dev.skein.local.process.ClusterException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** Taking a region, a zone or a node out, and restoring it. */
 abstract class OutageCommands {
@@ -27,15 +27,16 @@ abstract class OutageCommands {
         PARTITION
     }
 
-    @ParentCommand
-    private @Nullable ClusterMain cluster;
+    private static final String NAME = "A region (us), a zone (us/a or us a) or a node (us-a).";
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     abstract Kind kind();
 
-    @Command(mixinStandardHelpOptions = true, description = "Takes it out until it is restored.")
+    @Command(mixinStandardHelpOptions = true, description = "Starts an outage that lasts until it is restored.")
     int outage(
-            @Parameters(paramLabel = "NAME", arity = "1..2", description = "A zone is written us/a or us a.")
-                    List<String> name,
+            @Parameters(paramLabel = "NAME", arity = "1..2", description = NAME) List<String> name,
             @Option(
                             names = "--mode",
                             paramLabel = "MODE",
@@ -50,13 +51,14 @@ abstract class OutageCommands {
             case PAUSE -> running.pause(place);
             case PARTITION -> running.partition(place);
         }
-        System.err.println(place + " is out (" + mode + "); bring it back with: scripts/" + kind().word() + " restore "
-                + place.name());
+        System.err.println(
+                place + " is out (" + mode + "); restore it with: skein " + kind().word() + " restore " + place.name());
         return 0;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Ends its outage or drain, whatever it was.")
-    int restore(@Parameters(paramLabel = "NAME", arity = "1..2") List<String> name) throws IOException {
+    @Command(mixinStandardHelpOptions = true, description = "Ends an outage or a drain.")
+    int restore(@Parameters(paramLabel = "NAME", arity = "1..2", description = NAME) List<String> name)
+            throws IOException {
         PlaceName place = place(name);
         boolean restored = attach().restore(place);
         System.err.println(restored ? place + " is back" : place + " has no outage; nothing to restore");
@@ -65,15 +67,15 @@ abstract class OutageCommands {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Hands its leaderships and sessions to others, without loss.")
-    int drain(@Parameters(paramLabel = "NAME", arity = "1..2") List<String> name) throws IOException {
+            description = "Moves leaderships and sessions to other nodes, without loss.")
+    int drain(@Parameters(paramLabel = "NAME", arity = "1..2", description = NAME) List<String> name)
+            throws IOException {
         attach().drain(place(name));
         return 0;
     }
 
     private LocalCluster attach() throws IOException {
-        ClusterMain parent = cluster == null ? new ClusterMain() : cluster;
-        LocalCluster running = LocalCluster.attach(parent.data(), ClusterMain.toTerminal());
+        LocalCluster running = LocalCluster.attach(DataOption.of(spec), ClusterMain.toTerminal());
         if (!running.state().isRunning()) {
             throw new ClusterException("the cluster in " + running.directory() + " is not running");
         }
@@ -93,12 +95,12 @@ abstract class OutageCommands {
         throw new IllegalArgumentException(Checks.text("mode", word, "one of kill, pause, partition"));
     }
 
-    /** {@code scripts/region}. */
+    /** {@code skein region}. */
     @Command(
             name = "region",
             mixinStandardHelpOptions = true,
             synopsisSubcommandLabel = "COMMAND",
-            description = "Takes a region out, restores or drains it.")
+            description = "Stops, restores or drains a region of the local cluster.")
     static final class Region extends OutageCommands {
         @Override
         Kind kind() {
@@ -106,12 +108,12 @@ abstract class OutageCommands {
         }
     }
 
-    /** {@code scripts/zone}. */
+    /** {@code skein zone}. */
     @Command(
             name = "zone",
             mixinStandardHelpOptions = true,
             synopsisSubcommandLabel = "COMMAND",
-            description = "Takes a zone out, restores or drains it.")
+            description = "Stops, restores or drains a zone of the local cluster.")
     static final class Zone extends OutageCommands {
         @Override
         Kind kind() {
@@ -119,12 +121,12 @@ abstract class OutageCommands {
         }
     }
 
-    /** {@code scripts/node}. */
+    /** {@code skein node}. */
     @Command(
             name = "node",
             mixinStandardHelpOptions = true,
             synopsisSubcommandLabel = "COMMAND",
-            description = "Takes a node out, restores or drains it.")
+            description = "Stops, restores or drains a node of the local cluster.")
     static final class Node extends OutageCommands {
         @Override
         Kind kind() {

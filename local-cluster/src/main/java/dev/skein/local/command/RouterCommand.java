@@ -17,30 +17,31 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** Runs the region router as a process of its own, beside the running cluster. */
 @Command(
         name = "router",
         mixinStandardHelpOptions = true,
-        description = "Runs a region router as its own process until it is interrupted.")
+        description = "Runs a separate region router for the local cluster.")
 final class RouterCommand implements Callable<Integer> {
 
     private static final String MAIN = "dev.skein.router.RouterProcessMain";
 
-    @ParentCommand
-    private ClusterMain cluster = new ClusterMain();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--region", paramLabel = "REGION", description = "Where it stands (the first region).")
+    @Option(names = "--region", paramLabel = "REGION", description = "Its region. Default: the first.")
     private @Nullable String region;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "Where it listens (0: any free one).")
+    @Option(names = "--port", paramLabel = "PORT", description = "Its port. Default: any free port.")
     private int port;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        LocalCluster running = LocalCluster.attach(cluster.data(), Progress.silent());
+        LocalCluster running = LocalCluster.attach(DataOption.of(spec), Progress.silent());
         ClusterState state = running.state();
         String where = region == null ? state.plan().regions().get(0) : region;
         PlaceName.region(where).in(state);

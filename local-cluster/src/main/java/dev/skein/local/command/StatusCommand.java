@@ -9,25 +9,26 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** Shows what runs. */
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description = "Nodes, leaders, outages, and what each namespace would survive. Exit code 1 when nothing runs.")
+        description = "Shows nodes, leaders and outages. Exits with 1 if the cluster is not running.")
 final class StatusCommand implements Callable<Integer> {
 
-    @ParentCommand
-    private ClusterMain cluster = new ClusterMain();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--json", description = "Machine-readable.")
+    @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
     @Override
     public Integer call() throws IOException {
-        LocalCluster running = LocalCluster.attach(cluster.data(), Progress.silent());
+        LocalCluster running = LocalCluster.attach(DataOption.of(spec), Progress.silent());
         ClusterState state = running.state();
         Optional<StatusResponse> status = status(running, state);
         if (json) {

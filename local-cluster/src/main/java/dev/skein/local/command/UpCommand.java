@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** Starts a cluster and waits until it is of use. */
 @Command(
@@ -34,34 +35,45 @@ final class UpCommand implements Callable<Integer> {
     /** The first node's client port is then the one that clients try by default. */
     private static final int STANDARD_PORT = 7_196;
 
-    @ParentCommand
-    private ClusterMain cluster = new ClusterMain();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--regions", split = ",", paramLabel = "NAME", description = "In order of preference (us,eu,ap).")
+    @Option(
+            names = "--regions",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Regions, in order of preference. Default: us,eu,ap.")
     private @Nullable List<String> regions;
 
-    @Option(names = "--zones", paramLabel = "N", description = "Zones a region, one node each (3).")
+    @Option(names = "--zones", paramLabel = "N", description = "Zones per region, with one node each. Default: 3.")
     private @Nullable Integer zones;
 
-    @Option(names = "--wan", paramLabel = "PROFILE", description = "none, close, atlantic or global (none).")
+    @Option(
+            names = "--wan",
+            paramLabel = "PROFILE",
+            description = "Delays between regions: none (default), close, atlantic or global.")
     private @Nullable String wan;
 
-    @Option(names = "--shards", paramLabel = "N", description = "Shards of the namespace 'default' (24).")
+    @Option(names = "--shards", paramLabel = "N", description = "Shards of the namespace 'default'. Default: 24.")
     private @Nullable Integer shards;
 
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
-            description = "First of a block of ports, when the cluster is new (7196 if that block is free, else any).")
+            description = "First port of a new cluster. Default: 7196 if that block is free, or else any.")
     private int basePort;
 
-    @Option(names = "--heap", paramLabel = "MIB", description = "Java heap of a node (160).")
+    @Option(names = "--heap", paramLabel = "MIB", description = "Java heap of each node. Default: 160.")
     private @Nullable Integer heapMegabytes;
 
     @Option(names = "--java-opt", paramLabel = "FLAG", description = "One more JVM flag for every node; repeatable.")
     private @Nullable List<String> javaOptions;
 
-    @Option(names = "--node-main", paramLabel = "CLASS", hidden = true, description = "Stands in for the server.")
+    @Option(
+            names = "--node-main",
+            paramLabel = "CLASS",
+            hidden = true,
+            description = "Replaces the server's main class.")
     private @Nullable String nodeMain;
 
     @Option(
@@ -73,25 +85,24 @@ final class UpCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         long start = System.nanoTime();
-        ClusterPlan plan = plan(new ClusterDirectory(cluster.data()).read().map(ClusterState::plan));
+        ClusterPlan plan = plan(new ClusterDirectory(DataOption.of(spec)).read().map(ClusterState::plan));
         if (nodeMain == null) {
             plan.checkGoals();
         }
-        LocalCluster running = LocalCluster.launch(plan, cluster.data(), ClusterMain.toTerminal());
+        LocalCluster running = LocalCluster.launch(plan, DataOption.of(spec), ClusterMain.toTerminal());
         System.err.println("waiting for a leader of every shard");
         Duration ledAfterReady = running.waitUntilAllLed(Duration.ofSeconds(timeoutSeconds));
         System.out.print(ClusterTable.of(running.state(), Optional.of(running.status(false))));
         System.out.printf(
                 Locale.ROOT,
-                "%nall shards led %.1f s after the start, %.1f s after the last node was ready%n",
+                "%nevery shard had a leader %.1f s after the start, %.1f s after the last node%n",
                 (System.nanoTime() - start) / 1e9,
                 ledAfterReady.toMillis() / 1e3);
         for (String region : running.state().plan().regions()) {
             running.edges(region).stream()
                     .filter(Objects::nonNull)
                     .findFirst()
-                    .ifPresent(edge ->
-                            System.out.println("console as " + region + " sees it: http://" + edge + "/console"));
+                    .ifPresent(edge -> System.out.println("console in " + region + ": http://" + edge + "/console"));
         }
         System.out.println("data, logs and configuration: " + running.directory());
         return 0;

@@ -8,6 +8,7 @@ import dev.skein.local.launch.NamedMutation;
 import dev.skein.local.launch.NodeLaunch;
 import dev.skein.local.launch.NodeRecord;
 import dev.skein.local.process.Progress;
+import dev.skein.local.run.ClusterStartException;
 import dev.skein.local.traffic.Arrivals;
 import dev.skein.local.traffic.Chat;
 import dev.skein.local.traffic.ChatPacer;
@@ -64,15 +65,6 @@ public final class Drill {
     private final Arrivals arrivals = new Arrivals();
     private final List<String> problems = new ArrayList<>();
 
-    /** The cluster did not come up; nothing was tried. */
-    public static final class NotStarted extends IOException {
-        private static final long serialVersionUID = 1;
-
-        NotStarted(IOException cause) {
-            super("the cluster did not start: " + cause.getMessage(), cause);
-        }
-    }
-
     public Drill(DrillPlan plan, Progress progress) {
         this.plan = plan;
         this.progress = progress;
@@ -83,7 +75,7 @@ public final class Drill {
     /**
      * Runs it.
      *
-     * @throws NotStarted when the cluster does not come up
+     * @throws ClusterStartException when the cluster does not come up
      * @throws IOException when a step fails; the cluster is stopped all the same
      */
     public DrillRun run() throws IOException, InterruptedException {
@@ -96,7 +88,7 @@ public final class Drill {
         }
     }
 
-    private LocalCluster startCluster() throws NotStarted {
+    private LocalCluster startCluster() throws ClusterStartException {
         ClusterPlan cluster = ClusterPlan.of(plan.regions(), plan.zones(), plan.wan(), plan.shards())
                 .withName("drill")
                 .withNamespaces(homes.namespaces())
@@ -106,14 +98,14 @@ public final class Drill {
                     ? LocalCluster.launch(cluster, plan.data(), progress)
                     : LocalCluster.start(cluster, plan.data(), progress);
             Duration waited = awaitLed(running);
-            progress.say(String.format(Locale.ROOT, "every shard is led, after %.1f s", waited.toMillis() / 1e3));
+            progress.say(String.format(Locale.ROOT, "every shard has a leader after %.1f s", waited.toMillis() / 1e3));
             return running;
         } catch (IOException e) {
-            throw new NotStarted(e);
+            throw new ClusterStartException(e);
         }
     }
 
-    private List<String> mutation() throws NotStarted {
+    private List<String> mutation() throws ClusterStartException {
         if (plan.mutation().isEmpty()) {
             return List.of();
         }
@@ -121,7 +113,7 @@ public final class Drill {
         try {
             return NamedMutation.serverFlags(Mutation.named(plan.mutation()), plan.data());
         } catch (IOException e) {
-            throw new NotStarted(e);
+            throw new ClusterStartException(e);
         }
     }
 
@@ -153,7 +145,7 @@ public final class Drill {
                     new RoundRunner(plan, cluster, history, homes, fleet, retries, operator, random, progress);
             runner.awaitHome();
             if (!plan.latency().isZero()) {
-                progress.say("sparse messages, for " + plan.latency().toSeconds() + " s");
+                progress.say("measuring idle latency for " + plan.latency().toSeconds() + " s");
                 lag.putAll(new SparseDelivery(plan, fleet, history).measure(homes.sparseChannel()));
             }
             long start = System.nanoTime();
@@ -164,7 +156,7 @@ public final class Drill {
             probes.close();
             live.close();
             long end = System.nanoTime();
-            progress.say("traffic over: " + tally);
+            progress.say("traffic ended: " + tally);
             new Settling(cluster, fleet, operator, plan.patience(), progress).settle(tally, channels);
             progress.say("reading histories and replicas");
             problems.addAll(
@@ -181,7 +173,7 @@ public final class Drill {
                 Thread.sleep(AFTERMATH.toMillis());
             }
         } catch (IOException e) {
-            problems.add("round " + (rounds.size() + 1) + " broke off: " + e.getMessage());
+            problems.add("round " + (rounds.size() + 1) + " was aborted: " + e.getMessage());
             progress.say("  " + problems.get(problems.size() - 1));
         }
     }
@@ -213,7 +205,7 @@ public final class Drill {
         long goal = Math.max(plan.messages(), input);
         pacer.finishAfter(Math.max(goal, pacer.said()));
         if (pacer.said() < goal) {
-            progress.say("the rest of the chat, " + (goal - pacer.said()) + " messages");
+            progress.say("publishing the rest of the chat, " + (goal - pacer.said()) + " messages");
         }
         if (!pacer.awaitEnd(plan.patience())) {
             problems.add("the chat did not end: " + pacer.said() + " messages (expected: " + goal + ")");

@@ -76,7 +76,7 @@ public record DrillPlan(
 
     public DrillPlan {
         Checks.check(rounds >= 1 && rounds <= ROUNDS_MAX, "rounds", rounds, "1 to " + ROUNDS_MAX);
-        Checks.check(rate >= 0 && rate <= RATE_MAX, "rate", rate, "0 to " + RATE_MAX + " messages a second");
+        Checks.check(rate >= 0 && rate <= RATE_MAX, "rate", rate, "0 to " + RATE_MAX + " messages per second");
         Checks.check(messages >= 0 && messages <= MESSAGES_MAX, "messages", messages, "0 to " + MESSAGES_MAX);
         Checks.check(regions.size() >= 3, "regions", regions, "at least three, so that one can be lost");
         Checks.check(new HashSet<>(regions).size() == regions.size(), "regions", regions, "different names");

@@ -90,10 +90,10 @@ final class RoundRunner {
         heal(victim, survivors);
         long end = System.nanoTime();
         cluster.restore(PlaceName.region(victim));
-        progress.say("  " + victim + " is let back");
+        progress.say("  " + victim + " is restored");
         long whole = awaitHome();
         int home = fleet.sendHome(victim, SEND_HOME_TIMEOUT);
-        progress.say("  " + home + " clients of " + victim + " are attached there again");
+        progress.say("  " + home + " clients of " + victim + " have reconnected there");
         String far = survivors.get(survivors.size() - 1);
         List<CutOff> late = committed.subList(half, committed.size());
         say(late.size(), retries.retry(late, far, true, RETRY_TIMEOUT), far);
@@ -107,7 +107,7 @@ final class RoundRunner {
         boolean arrived = retries.awaitCommitted(sent, COMMIT_TIMEOUT);
         retries.heal(victim);
         if (!arrived) {
-            throw new IOException("publishes whose answers are cut off were not delivered within "
+            throw new IOException("publishes whose responses are dropped were not delivered within "
                     + COMMIT_TIMEOUT.toSeconds() + " s");
         }
         for (String endpoint : cluster.endpoints()) {
@@ -139,7 +139,7 @@ final class RoundRunner {
                     wan.cut(new Cut(victim, survivor, false));
                 }
             }
-            progress.say("  " + victim + " is not heard by other regions");
+            progress.say("  " + victim + " cannot send to other regions");
             Thread.sleep(plan.silence().toMillis());
         }
         long start = System.nanoTime();
@@ -172,13 +172,14 @@ final class RoundRunner {
                 long now = System.nanoTime();
                 progress.say(String.format(
                         Locale.ROOT,
-                        "  status shows every shard led elsewhere %.1f s after the loss",
+                        "  every shard has a leader elsewhere %.1f s after the loss",
                         (now - start) / 1e9));
                 return now;
             }
             Thread.sleep(POLL_MILLIS);
         }
-        progress.say("  NOT every shard is led elsewhere after " + plan.outage().toSeconds() + " s");
+        progress.say(
+                "  some shards have NO leader elsewhere after " + plan.outage().toSeconds() + " s");
         return 0;
     }
 
@@ -206,14 +207,14 @@ final class RoundRunner {
             home = new Leaders(cluster.status(true)).allAtHome();
         }
         long now = System.nanoTime();
-        String what = home ? "every shard is led at home" : "NOT every shard is led at home";
+        String what = home ? "every leader is in its home region" : "some leaders are NOT in their home region";
         progress.say(String.format(Locale.ROOT, "  %s, after %.1f s", what, (now - start) / 1e9));
         return now;
     }
 
     private void say(int sent, int answered, String region) {
         progress.say(
-                "  " + answered + " of " + sent + " publishes whose answers were cut off are answered in " + region);
+                "  " + answered + " of " + sent + " publishes whose responses were dropped are retried in " + region);
     }
 
     private static String cause(RuntimeException e) {

@@ -22,11 +22,14 @@ public final class ClusterDirectory {
     /** Within this process; between processes the file lock does it. */
     private static final Object IN_PROCESS = new Object();
 
-    /** Records as they are: their {@code isAlive()} and the like are questions, not properties. */
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
-            .enable(SerializationFeature.INDENT_OUTPUT)
-            .build();
+    /** A holder, because every client command asks for the running cluster, and Jackson is slow to load. */
+    private static final class StateJson {
+        /** Records as they are: their {@code isAlive()} and the like are questions, not properties. */
+        static final ObjectMapper MAPPER = JsonMapper.builder()
+                .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+                .enable(SerializationFeature.INDENT_OUTPUT)
+                .build();
+    }
 
     private final Path root;
 
@@ -72,13 +75,27 @@ public final class ClusterDirectory {
         if (!Files.exists(stateFile())) {
             return Optional.empty();
         }
-        return Optional.of(JSON.readValue(stateFile().toFile(), ClusterState.class));
+        return Optional.of(StateJson.MAPPER.readValue(stateFile().toFile(), ClusterState.class));
+    }
+
+    /** The nodes' client addresses, separated by commas; empty unless the cluster is running. */
+    public Optional<String> runningEndpoints() {
+        try {
+            return read().filter(ClusterState::isRunning).map(ClusterDirectory::endpoints);
+        } catch (IOException unreadable) {
+            // Client commands must work without it. The cluster's own commands report the failure.
+            return Optional.empty();
+        }
+    }
+
+    private static String endpoints(ClusterState state) {
+        return state.nodes().stream().map(NodeRecord::client).collect(Collectors.joining(","));
     }
 
     /** The state of a cluster that must exist. */
     ClusterState require() throws IOException {
         return read().orElseThrow(
-                        () -> new ClusterException("no cluster in " + root + " (start one with: scripts/cluster up)"));
+                        () -> new ClusterException("no cluster in " + root + " (start one with: skein cluster up)"));
     }
 
     /** Changes the state and answers the new one. */
@@ -97,10 +114,9 @@ public final class ClusterDirectory {
     /** Writes a first state, or replaces it. */
     void write(ClusterState state) throws IOException {
         Path next = root.resolve("cluster.json.next");
-        JSON.writeValue(next.toFile(), state);
+        StateJson.MAPPER.writeValue(next.toFile(), state);
         Files.move(next, stateFile(), StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-        String endpoints = state.nodes().stream().map(NodeRecord::client).collect(Collectors.joining(","));
-        Files.writeString(root.resolve("endpoints"), endpoints + "\n");
+        Files.writeString(root.resolve("endpoints"), endpoints(state) + "\n");
     }
 
     private Path stateFile() {

@@ -78,7 +78,7 @@ public final class LocalCluster implements AutoCloseable {
         Optional<ClusterState> old = cluster.directory.read();
         if (old.isPresent() && old.get().isRunning()) {
             throw new ClusterException("a cluster is already running in " + cluster.directory.root()
-                    + " (see: scripts/cluster status; stop it with: scripts/cluster down)");
+                    + " (see: skein cluster status; stop it with: skein cluster down)");
         }
         cluster.prepare(plan, old);
         if (endsWithThisProcess) {

@@ -33,4 +33,9 @@ public final class NamedMutation implements Mutation.Switch {
         // Appends to what every class loader looks through; -cp would replace the class path.
         return List.of("-Xbootclasspath/a:" + mutant, "-D" + PROPERTY + "=" + mutation.word());
     }
+
+    /** Whether a JVM flag is the one that names a defect. */
+    static boolean isSwitch(String flag) {
+        return flag.startsWith("-D" + PROPERTY + "=");
+    }
 }

@@ -67,7 +67,9 @@ public record NodeLaunch(
     }
 
     String classPath(String node) {
-        return classPaths.getOrDefault(node, JavaCommand.OWN_CLASS_PATH);
+        // Other main classes and the switch for mutations are not on a server's class path.
+        boolean plain = mainClass.equals(SERVER) && moreJvmFlags.stream().noneMatch(NamedMutation::isSwitch);
+        return classPaths.getOrDefault(node, plain ? JavaCommand.SERVER_CLASS_PATH : JavaCommand.OWN_CLASS_PATH);
     }
 
     Lodging lodging(String node) {

@@ -103,10 +103,10 @@ final class Outages {
         for (NodeRecord node : nodes) {
             try (AdminCaller admin = new AdminCaller(node.client())) {
                 var answer = admin.drain(undo);
-                progress.say("  " + node.id() + (undo ? " takes part again" : " drains") + ": " + answer.getShardsLed()
-                        + " shards led, " + answer.getSessions() + " sessions");
+                progress.say("  " + node.id() + (undo ? " is no longer drained" : " drains") + ": "
+                        + answer.getShardsLed() + " shards led, " + answer.getSessions() + " sessions");
             } catch (StatusRuntimeException e) {
-                throw new ClusterException(node.id() + " did not answer the drain request: " + e.getStatus());
+                throw new ClusterException(node.id() + " did not respond to the drain request: " + e.getStatus());
             }
         }
         directory.update(now -> now.withNodes(ids(nodes), node -> node.withDraining(!undo)));

@@ -40,7 +40,7 @@ final class StatusPoll {
     }
 
     Duration waitUntilAllLed(Duration timeout) throws IOException {
-        return waitUntil("every shard is led", StatusPoll::leaders, timeout);
+        return waitUntil("every shard has a leader", StatusPoll::leaders, timeout);
     }
 
     Duration waitUntilWhole(Duration timeout) throws IOException {
@@ -57,7 +57,8 @@ final class StatusPoll {
                 return waited;
             }
             if (waited.compareTo(timeout) > 0) {
-                throw new ClusterException("not yet after " + timeout.toSeconds() + " s that " + what + ": " + missing);
+                throw new ClusterException(
+                        "timed out after " + timeout.toSeconds() + " s waiting until " + what + ": " + missing);
             }
             sleep();
         }

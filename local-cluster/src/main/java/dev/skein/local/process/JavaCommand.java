@@ -14,6 +14,9 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
     /** The class path of this process. */
     public static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
+    /** The class path of a node, without the tools, if the launcher has named it. */
+    public static final String SERVER_CLASS_PATH = System.getProperty("skein.server.classpath", OWN_CLASS_PATH);
+
     private static final Path SETSID = Path.of("/usr/bin/setsid");
     private static final Path NAMESPACES = Path.of("/run/netns");
 
@@ -60,10 +63,13 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
         return process.waitFor();
     }
 
-    private List<String> line() {
+    /** The whole command line. */
+    public List<String> line() {
         List<String> line = new ArrayList<>();
         line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        line.addAll(classPath.equals(OWN_CLASS_PATH) ? archiveFlags() : List.of());
+        line.addAll(runtimeFlags());
+        line.addAll(
+                classPath.equals(OWN_CLASS_PATH) || classPath.equals(SERVER_CLASS_PATH) ? archiveFlags() : List.of());
         line.addAll(jvmFlags);
         line.add("-cp");
         line.add(classPath);
@@ -72,7 +78,14 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
         return line;
     }
 
-    /** Classes as the JVM keeps them in memory, if the script that started this process has such an archive. It fits this process's class path only. */
+    /** From Java 24 on, the JVM warns of native code and of sun.misc.Unsafe unless they are allowed. */
+    private static List<String> runtimeFlags() {
+        return Runtime.version().feature() < 24
+                ? List.of()
+                : List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+    }
+
+    /** The launcher's class data archive, if it has one. It fits the class paths of this installation only. */
     private static List<String> archiveFlags() {
         String archive = System.getProperty("skein.classes");
         return archive == null
@@ -80,7 +93,8 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
                 : List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:disable", "-Xlog:all=error:stderr");
     }
 
-    private static Map<String, String> environment() {
+    /** The variables that every node needs. */
+    public static Map<String, String> environment() {
         // JRaft's dump handler takes SIGUSR2, which the JVM wants for suspending threads: the JVM gets another one.
         return Map.of("_JAVA_SR_SIGNUM", "40", "MALLOC_ARENA_MAX", "2");
     }

@@ -23,7 +23,7 @@ public record OwnedProcess(long pid, long startTime) {
 
     private static final int STAT_START_TIME = 19;
 
-    static OwnedProcess of(long pid) {
+    public static OwnedProcess of(long pid) {
         return new OwnedProcess(pid, startTimeOf(pid).orElse(-1));
     }
 

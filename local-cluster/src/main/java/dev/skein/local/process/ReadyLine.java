@@ -26,6 +26,11 @@ public final class ReadyLine {
         return lines().stream().filter(line -> line.startsWith("ready ")).findFirst();
     }
 
+    /** Whether the process has logged this text. */
+    public boolean contains(String text) throws IOException {
+        return lines().stream().anyMatch(line -> line.contains(text));
+    }
+
     /** The last lines, for an error message. */
     public String evidence() throws IOException {
         List<String> lines = lines();

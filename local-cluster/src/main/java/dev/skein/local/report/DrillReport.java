@@ -50,7 +50,7 @@ public final class DrillReport {
                     + ")");
         }
         if (gaps.reattach().p99() > bounds.reattachMillis()) {
-            broken.add("re-attach p99 of the lost region's clients: "
+            broken.add("reconnect p99 of the lost region's clients: "
                     + Math.round(gaps.reattach().p99()) + " ms (expected: at most " + bounds.reattachMillis() + ")");
         }
         if (gaps.strayed() > 0) {
@@ -62,7 +62,7 @@ public final class DrillReport {
                             count + " publishes ended as " + error + " (expected: none, since nothing was lost)"));
         }
         int checked = gaps.survivingPublish().count() + gaps.reattach().count();
-        return new Verdict(Promise.BOUNDED_OUTAGE, checked, "gaps and re-attachments", broken.size(), broken);
+        return new Verdict(Promise.BOUNDED_OUTAGE, checked, "pauses and reconnects", broken.size(), broken);
     }
 
     public List<Verdict> verdicts() {

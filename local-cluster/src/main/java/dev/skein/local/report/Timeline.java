@@ -121,8 +121,8 @@ public final class Timeline {
                 WIDTH, panels + 40 + bars.size() * BAR);
         put("<rect width='100%%' height='100%%' fill='white'/>");
         put("<text x='%d' y='24' font-size='16' font-weight='bold'>%s</text>", LEFT, escape(title));
-        curveLegend(LEFT, RECEIPTS, "receipts a second, clients of the region");
-        curveLegend(LEFT + 300, DELIVERIES, "deliveries a second, its full subscriber");
+        curveLegend(LEFT, RECEIPTS, "acknowledgements per second, clients of the region");
+        curveLegend(LEFT + 300, DELIVERIES, "deliveries per second, its subscriber");
         legend.forEach(line -> svg.append(line).append('\n'));
         for (int row = 0; row < regions.size(); row++) {
             panel(row, TOP + row * (PANEL + SPACE));

@@ -26,14 +26,14 @@ public final class TimelinePicture {
                         plan.mode().word(),
                         plan.wan(),
                         plan.rounds(),
-                        report.isClean() ? "every promise kept" : "A PROMISE BROKE"),
+                        report.isClean() ? "all guarantees held" : "A GUARANTEE WAS VIOLATED"),
                 plan.regions(),
                 report.run().history(),
                 report.run().startNanos(),
                 report.run().endNanos());
         timeline.legend(600, LOST, "region lost");
-        timeline.legend(710, SILENT, "until receipts come again");
-        timeline.legend(920, BACK, "coming back");
+        timeline.legend(710, SILENT, "until publishing resumes");
+        timeline.legend(920, BACK, "restoring");
         for (String region : plan.regions()) {
             shade(report, region, timeline);
             timeline.caption(region, caption(report.gaps(), region));
@@ -54,7 +54,7 @@ public final class TimelinePicture {
     }
 
     private static String caption(Gaps gaps, String region) {
-        return "longest standstill on channels led in the lost region: publishing "
+        return "longest pause on channels led in the lost region: publishing "
                 + text(gaps.publish().get(region)) + ", delivery "
                 + text(gaps.delivery().get(region));
     }

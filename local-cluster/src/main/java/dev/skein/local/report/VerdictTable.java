@@ -28,14 +28,14 @@ public final class VerdictTable {
         Gaps gaps = report.gaps();
         line("");
         line(
-                "longest standstill in an outage, on channels led in the lost region (ms)    p50     p99     max  samples");
+                "longest pause during an outage, on channels led in the lost region (ms)     p50     p99     max  samples");
         spreads("publishing from", gaps.publish());
         spreads("delivery to", gaps.delivery());
         spread("publishing from surviving regions", gaps.survivingPublish());
         spread("publishing from the lost region's clients", gaps.lostPublish());
         spread("publishing on channels led elsewhere", gaps.elsewhere());
-        spread("publishing while the region comes back", gaps.comingBack());
-        spread("clients of the lost region attached again after", gaps.reattach());
+        spread("publishing while the region is restored", gaps.comingBack());
+        spread("clients of the lost region reconnected after", gaps.reattach());
         report.run()
                 .followerLagMillis()
                 .forEach((region, samples) ->
@@ -56,7 +56,7 @@ public final class VerdictTable {
         DrillPlan plan = report.run().plan();
         line("");
         line(
-                "%d acknowledged, %d delivered; %d open outcomes resolved by a retry; %d round%s of %s, wan %s, seed %d",
+                "%d acknowledged, %d delivered; %d unknown outcomes resolved by a retry; %d round%s of %s, wan %s, seed %d",
                 report.acknowledged(),
                 report.deliveries(),
                 report.unknownResolved(),
@@ -68,7 +68,7 @@ public final class VerdictTable {
         Map<String, Object> json = report.toJson();
         line(
                 "%s: lost %s, duplicated %s, reordered %s, gaps %s",
-                report.isClean() ? "EVERY PROMISE WAS KEPT" : "A PROMISE BROKE",
+                report.isClean() ? "ALL GUARANTEES HELD" : "A GUARANTEE WAS VIOLATED",
                 json.get("lost"),
                 json.get("duplicated"),
                 json.get("reordered"),

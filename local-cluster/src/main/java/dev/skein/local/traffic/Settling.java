@@ -49,7 +49,7 @@ public final class Settling {
     public Optional<String> settle(Tally tally, List<String> channels) throws IOException, InterruptedException {
         await(() -> tally.unanswered() == 0
                 ? Optional.empty()
-                : Optional.of(tally.unanswered() + " publishes are not answered"));
+                : Optional.of(tally.unanswered() + " publishes have no response"));
         Map<String, Long> ends = ends(channels);
         await(() -> behind(ends));
         return await(this::replicaBehind);

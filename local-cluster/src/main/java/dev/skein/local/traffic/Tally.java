@@ -38,6 +38,6 @@ public final class Tally {
     @Override
     public String toString() {
         return published.sum() + " published, " + acknowledged.sum() + " acknowledged, " + unanswered() + " waiting, "
-                + failed.sum() + " failed, " + unknown.sum() + " open, " + delivered.sum() + " delivered";
+                + failed.sum() + " failed, " + unknown.sum() + " unknown, " + delivered.sum() + " delivered";
     }
 }

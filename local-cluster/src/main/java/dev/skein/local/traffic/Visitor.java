@@ -78,8 +78,8 @@ public final class Visitor implements AutoCloseable {
         } catch (InterruptedException stopping) {
             LOG.debug("the visitor of {} goes", channel);
         } catch (RuntimeException defect) {
-            LOG.error("the visitor of {} broke off", channel, defect);
-            problem = Optional.of("the visitor of " + channel + " broke off: " + defect);
+            LOG.error("the visitor of {} failed", channel, defect);
+            problem = Optional.of("the visitor of " + channel + " failed: " + defect);
         }
     }
 

@@ -12,6 +12,7 @@ import dev.skein.local.launch.LocalCluster;
 import dev.skein.local.launch.NodeLaunch;
 import dev.skein.local.launch.NodeRecord;
 import dev.skein.local.process.Progress;
+import dev.skein.local.run.ClusterStartException;
 import dev.skein.local.traffic.Arrivals;
 import dev.skein.local.traffic.Chat;
 import dev.skein.local.traffic.ChatPacer;
@@ -107,15 +108,6 @@ final class Conductor {
     private final List<Trouble> troubles = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
 
-    /** The cluster did not come up; nothing was tried. */
-    static final class NotStarted extends IOException {
-        private static final long serialVersionUID = 1;
-
-        NotStarted(IOException cause) {
-            super("the cluster did not start: " + cause.getMessage(), cause);
-        }
-    }
-
     Conductor(FaultPlan plan, Progress progress) {
         this.plan = plan;
         this.progress = progress;
@@ -133,11 +125,11 @@ final class Conductor {
         }
     }
 
-    private Rig rig() throws NotStarted {
+    private Rig rig() throws ClusterStartException {
         try {
             return Rig.of(plan.needs(), plan.data(), wanted().nodes());
         } catch (IOException e) {
-            throw new NotStarted(e);
+            throw new ClusterStartException(e);
         }
     }
 
@@ -147,7 +139,7 @@ final class Conductor {
                 .withNamespaces(homes.namespaces());
     }
 
-    private LocalCluster startCluster(Rig rig) throws NotStarted {
+    private LocalCluster startCluster(Rig rig) throws ClusterStartException {
         NodeLaunch launch = NodeLaunch.small().withNodeSettings(BUSY).withMoreJvmFlags(flags());
         try {
             ClusterPlan lodged = rig.applied(wanted().withLaunch(launch.withClassPaths(classPaths())));
@@ -160,7 +152,7 @@ final class Conductor {
                 throw e;
             }
         } catch (IOException e) {
-            throw new NotStarted(e);
+            throw new ClusterStartException(e);
         }
     }
 
@@ -172,11 +164,11 @@ final class Conductor {
         return wanted().nodes().stream().collect(Collectors.toMap(node -> node, node -> classPath));
     }
 
-    private List<String> flags() throws NotStarted {
+    private List<String> flags() throws ClusterStartException {
         return Stream.concat(Stream.of(SickDisk.JVM_FLAG), mutation().stream()).toList();
     }
 
-    private List<String> mutation() throws NotStarted {
+    private List<String> mutation() throws ClusterStartException {
         if (plan.mutant().isEmpty()) {
             return List.of();
         }
@@ -184,7 +176,7 @@ final class Conductor {
         try {
             return plan.mutant().get().serverFlags(plan.data());
         } catch (IOException e) {
-            throw new NotStarted(e);
+            throw new ClusterStartException(e);
         }
     }
 
@@ -239,12 +231,12 @@ final class Conductor {
             questions.close();
             pacer.finishAfter(pacer.said());
             if (!pacer.awaitEnd(plan.patience())) {
-                problems.add("the chat did not go on for " + plan.patience().toSeconds() + " s");
+                problems.add("the chat made no progress for " + plan.patience().toSeconds() + " s");
             }
             probes.close();
             live.close();
             long end = System.nanoTime();
-            progress.say("traffic over: " + tally);
+            progress.say("traffic ended: " + tally);
             MembersKnown.Roll roll = members.settle(plan.regions(), plan.patience());
             Optional<String> behind =
                     new Settling(cluster, fleet, operator, plan.patience(), progress).settle(tally, channels);
@@ -315,7 +307,7 @@ final class Conductor {
         try {
             troubles.add(round.run());
         } catch (IOException e) {
-            problems.add("round " + number + " broke off: " + e.getMessage());
+            problems.add("round " + number + " was aborted: " + e.getMessage());
         }
         rounds.add(planned);
         episodes.addAll(round.episodes());
@@ -403,7 +395,7 @@ final class Conductor {
         status.getNamespacesList().forEach(namespace -> known.add(namespace.getName()));
         homes.namespaces().stream()
                 .filter(namespace -> !known.contains(namespace.name()))
-                .forEach(namespace -> disquiet.add("nobody knows of " + namespace.name()));
+                .forEach(namespace -> disquiet.add("no node knows " + namespace.name()));
         status.getNamespacesList().stream()
                 .filter(namespace -> namespace.getShardsLed() < namespace.getShards())
                 .forEach(namespace -> disquiet.add(namespace.getName() + " has " + namespace.getShardsLed() + " of "

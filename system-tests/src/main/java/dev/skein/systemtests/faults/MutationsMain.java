@@ -3,6 +3,7 @@ package dev.skein.systemtests.faults;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.core.FileTree;
 import dev.skein.local.process.Progress;
+import dev.skein.local.run.Runs;
 import dev.skein.systemtests.faults.plan.Mutant;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,8 +26,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         usageHelpWidth = 110,
         description = {
-            "Checks the checkers: servers with one deliberate defect at a time, in the scenario in which it shows, and the"
-                    + " checker that has to report it.",
+            "Tests the checkers: runs nodes with one deliberate defect at a time, and expects a certain"
+                    + " checker to report it.",
             "",
             "Exit codes: 0 every mutation was caught by its checker, 1 one survived, 2 usage.",
             ""
@@ -34,15 +35,14 @@ import picocli.CommandLine.Option;
 public final class MutationsMain implements Callable<Integer> {
 
     private static final int SURVIVED = 1;
-    private static final int USAGE = 2;
 
-    @Option(names = "--list", description = "Names the mutations, and stops.")
+    @Option(names = "--list", description = "List the mutations and exit.")
     private boolean list;
 
-    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "These, by word or by M-a to M-r (all).")
+    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Mutations by name, or M-a to M-r (all).")
     private List<String> only = List.of();
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of everything random (${DEFAULT-VALUE}).")
+    @Option(names = "--seed", paramLabel = "N", description = "Seed of all random choices (${DEFAULT-VALUE}).")
     private long seed = 1;
 
     @Option(
@@ -54,7 +54,10 @@ public final class MutationsMain implements Callable<Integer> {
     @Option(names = "--json", paramLabel = "FILE", description = "The table as JSON.")
     private @Nullable Path json;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Where the clusters live (default: .skein/mutations).")
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Directory of the clusters (default: .skein/mutations).")
     private Path data = Path.of(".skein", "mutations");
 
     /** Entry point. */
@@ -63,15 +66,7 @@ public final class MutationsMain implements Callable<Integer> {
     }
 
     public static CommandLine commandLine() {
-        CommandLine commandLine = new CommandLine(new MutationsMain());
-        commandLine.setExecutionExceptionHandler((failure, command, result) -> {
-            if (failure instanceof IOException || failure instanceof IllegalArgumentException) {
-                System.err.println("mutations: " + failure.getMessage());
-                return failure instanceof IOException ? SURVIVED : USAGE;
-            }
-            throw failure;
-        });
-        return commandLine;
+        return Runs.commandLine(new MutationsMain());
     }
 
     @Override
@@ -83,7 +78,7 @@ public final class MutationsMain implements Callable<Integer> {
                     System.out.println(line(mutant) + "  " + mutant.checker().rule()));
             return 0;
         }
-        FaultsMain.quieten();
+        Runs.quietClients();
         List<MutantRun> runs = new ArrayList<>();
         for (Mutant mutant : chosen) {
             runs.add(run(mutant));
@@ -100,7 +95,7 @@ public final class MutationsMain implements Callable<Integer> {
 
     /** The directory of one that survived is left for looking at. */
     private MutantRun run(Mutant mutant) throws IOException, InterruptedException {
-        Progress progress = FaultsMain.timed();
+        Progress progress = Progress.timed();
         progress.say(mutant.letter() + " " + mutant.word());
         Path directory = data.resolve(mutant.word());
         FileTree.delete(directory);
@@ -121,14 +116,14 @@ public final class MutationsMain implements Callable<Integer> {
         for (MutantRun run : runs) {
             text.append(String.format(
                     Locale.ROOT,
-                    "%s  %-8s by %-4s after %5.1f s; broken: %s%n",
+                    "%s  %-8s by %-4s after %5.1f s; violated: %s%n",
                     line(run.mutant()),
                     run.isCaught() ? "caught" : "SURVIVED",
                     run.mutant().checker().rule(),
                     run.millis() / 1e3,
                     run.rules()));
             if (!run.isCaught()) {
-                text.append(String.format(Locale.ROOT, "      again: %s%n", run.again()));
+                text.append(String.format(Locale.ROOT, "      to repeat: %s%n", run.again()));
             }
         }
         long caught = runs.stream().filter(MutantRun::isCaught).count();

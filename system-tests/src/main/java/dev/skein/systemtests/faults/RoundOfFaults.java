@@ -57,7 +57,7 @@ final class RoundOfFaults {
             }
         }
         if (made.get() == 0) {
-            problems.add("round " + planned.number() + ": none of its faults could be made");
+            problems.add("round " + planned.number() + ": none of its faults could be injected");
         }
         heal();
         long healed = System.nanoTime();
@@ -103,7 +103,7 @@ final class RoundOfFaults {
             fault.end();
         } catch (IOException | RuntimeException failed) {
             problems.add("round " + this.planned.number() + ": "
-                    + planned.kind().word() + " was not made right again: " + failed.getMessage());
+                    + planned.kind().word() + " was not undone: " + failed.getMessage());
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }
@@ -129,7 +129,7 @@ final class RoundOfFaults {
             ground.progress()
                     .say(String.format(
                             Locale.ROOT,
-                            "  healed; every shard is led %.1f s later, and every goal met after %.1f s",
+                            "  repaired; every shard has a leader after %.1f s, and every goal is met after %.1f s",
                             led,
                             whole));
         } catch (IOException notWhole) {

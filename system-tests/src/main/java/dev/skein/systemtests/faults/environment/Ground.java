@@ -67,7 +67,7 @@ public record Ground(
                 return pick(List.copyOf(leading), random);
             }
         } catch (IOException unanswered) {
-            progress.say("  nobody says who leads: " + unanswered.getMessage());
+            progress.say("  no node reports the leaders: " + unanswered.getMessage());
         }
         return pick(nodes(), random);
     }

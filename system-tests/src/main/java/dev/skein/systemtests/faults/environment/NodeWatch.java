@@ -45,7 +45,7 @@ public final class NodeWatch implements AutoCloseable {
                 cluster.statusOf(node.id(), true).ifPresent(status -> note(node.id(), status));
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("a look at the nodes broke off", e);
+            LOG.debug("polling the nodes failed", e);
         }
     }
 

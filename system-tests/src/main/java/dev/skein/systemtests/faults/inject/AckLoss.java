@@ -37,7 +37,7 @@ final class AckLoss implements Fault {
         try {
             sent = retries.publishUnheard(from, ground.homes().retryChannels());
         } catch (StatusRuntimeException unreachable) {
-            throw new ClusterException("nobody in " + from + " takes a publish: " + unreachable.getStatus());
+            throw new ClusterException("no node in " + from + " accepts a publish: " + unreachable.getStatus());
         }
         return "ack-loss of " + sent.size() + " publishes in " + from + ", retried in " + to;
     }

@@ -85,7 +85,7 @@ public record Scenario(
             scenario("kill-node", "kill -9 of one node, a leader or any", KILL_LEADER, KILL_NODE),
             scenario("kill-region", "kill -9 of a region", KILL_REGION),
             scenario("kill-all", "kill -9 of everything at once", KILL_ALL),
-            scenario("restart", "polite restarts, of one node and of all in turn", RESTART_NODE, ROLLING_RESTART),
+            scenario("restart", "graceful restarts, of one node and of all in turn", RESTART_NODE, ROLLING_RESTART),
             scenario(
                     "pause",
                     "SIGSTOP of a leader, a node, a region or everything",
@@ -93,7 +93,7 @@ public record Scenario(
                     PAUSE_REGION,
                     PAUSE_NODE,
                     PAUSE_ALL),
-            scenario("stutter", "a leader that stands still for moments again and again", STUTTERING_LEADER),
+            scenario("stutter", "a leader that pauses briefly and repeatedly", STUTTERING_LEADER),
             scenario(
                     "partition",
                     "symmetric partitions of a node, a region, all regions",
@@ -102,7 +102,7 @@ public record Scenario(
                     CUT_ALL_REGIONS),
             scenario(
                     "one-way",
-                    "a region or a leader that is deaf or mute",
+                    "a region or a leader that cannot receive, or cannot send",
                     DEAF_LEADER,
                     MUTE_LEADER,
                     DEAF_REGION,
@@ -140,16 +140,16 @@ public record Scenario(
                     LIGHT,
                     true,
                     Set.of()),
-            scenario("ack-loss", "lost answers, retried in another region", ACK_LOSS),
+            scenario("ack-loss", "lost responses, retried in another region", ACK_LOSS),
             new Scenario(
                     "late-retries",
-                    "lost answers, retried after snapshots and a kill -9 of everything",
+                    "lost responses, retried after snapshots and a kill -9 of everything",
                     List.of(ACK_LOSS, SNAPSHOTS, KILL_ALL),
                     LIGHT,
                     true,
                     Set.of()),
             scenario("zombies", "two clients with one producer's identity", ZOMBIE_PRODUCERS),
-            scenario("reconnects", "clients that reconnect in crowds", RECONNECT_STORM),
+            scenario("reconnects", "clients that reconnect all at once", RECONNECT_STORM),
             scenario("slow-consumers", "subscribers that stop reading", SLOW_CONSUMERS),
             scenario("bit-rot", "bits flip in the log of a node that runs, or of all", BIT_ROT, ROT_EVERYWHERE),
             scenario(
@@ -177,8 +177,9 @@ public record Scenario(
                     SWAPPED,
                     MISSING_IDENTITY,
                     WIPED),
-            scenario("amnesia", "an emptied disk where one region is behind and the only whole one is down", AMNESIA),
-            scenario("disk-stall", "a leader's disk stands still; publishing goes on within 3 s", DISK_STALL),
+            scenario(
+                    "amnesia", "an emptied disk where one region is behind and the only complete one is down", AMNESIA),
+            scenario("disk-stall", "a leader's disk stalls; publishing resumes within 3 s", DISK_STALL),
             scenario("disk-full", "a leader's disk is nearly full, or full all of a sudden", DISK_FULL, NO_SPACE),
             scenario("io-error", "syncs of a leader's disk fail", IO_ERROR),
             scenario("quiet", "nobody publishes for over a minute, then a leader restarts", FaultKind.QUIET_SPELL),

@@ -24,7 +24,7 @@ public final class FaultPicture {
         Timeline timeline = new Timeline(
                 "Skein under faults: " + run.plan().scenarioNames() + ", wan "
                         + run.plan().wan() + ", seed " + run.plan().seed() + ": "
-                        + (report.isClean() ? "every promise kept" : "A PROMISE BROKE"),
+                        + (report.isClean() ? "all guarantees held" : "A GUARANTEE WAS VIOLATED"),
                 run.plan().regions(),
                 run.history(),
                 run.startNanos(),
@@ -35,7 +35,7 @@ public final class FaultPicture {
                         region -> timeline.band(region, trouble.beginNanos(), trouble.healedNanos(), "#f4b8b0", 0.35)));
         run.plan()
                 .regions()
-                .forEach(region -> timeline.caption(region, "shaded: from a round's first fault to its healing"));
+                .forEach(region -> timeline.caption(region, "shaded: from a round's first fault to its repair"));
         run.episodes()
                 .forEach(episode -> timeline.bar(
                         episode.text(),

@@ -28,20 +28,20 @@ public final class FaultTable {
 
     private void rounds(FaultReport report) {
         line("");
-        line("%-78s %8s %14s", "round", "seconds", "standstill ms");
+        line("%-78s %8s %14s", "round", "seconds", "pause ms");
         for (Trouble trouble : report.run().troubles()) {
             line(
                     "%-78s %8.1f %14d%s",
                     trouble.name(),
                     (trouble.healedNanos() - trouble.beginNanos()) / 1e9,
                     report.longestMillis(trouble),
-                    trouble.survivable() ? "" : "  (need not go on)");
+                    trouble.survivable() ? "" : "  (unavailability allowed)");
         }
         report.run().powerBacks().forEach(back -> back.lines().forEach(each -> line("%s", each)));
         for (Damage damage : report.run().damages()) {
             line(
-                    "damage: %s, %s: %s",
-                    damage.node(), damage.what(), damage.refusal().orElse("taken, and served"));
+                    "corruption: %s, %s: %s",
+                    damage.node(), damage.what(), damage.refusal().orElse("accepted and served"));
         }
     }
 
@@ -50,8 +50,8 @@ public final class FaultTable {
         line("");
         line("faults: %s", report.faults());
         line(
-                "%d rounds, %.0f %% of them with faults at the same time; longest standstill %d ms, %d ms where"
-                        + " publishing has to go on",
+                "%d rounds, %.0f %% of them with overlapping faults; longest pause %d ms, %d ms where"
+                        + " availability is required",
                 run.rounds().size(),
                 report.overlapping() * 100,
                 report.longestMillis(),
@@ -59,10 +59,10 @@ public final class FaultTable {
         line(
                 "%d published, %d acknowledged, %d operations checked in %d s",
                 run.history().publishCount(), report.acknowledged(), report.operations(), run.seconds());
-        line("again: %s", report.replay());
+        line("to repeat: %s", report.replay());
         line(
                 "%s: lost %d, duplicated %d, reordered %d",
-                report.isClean() ? "EVERY PROMISE WAS KEPT" : "A PROMISE BROKE",
+                report.isClean() ? "ALL GUARANTEES HELD" : "A GUARANTEE WAS VIOLATED",
                 report.violations(Promise.ACKED_NOT_LOST),
                 report.violations(Promise.AT_MOST_ONCE),
                 report.violations(

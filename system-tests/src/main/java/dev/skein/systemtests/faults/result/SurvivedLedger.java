@@ -88,8 +88,8 @@ public final class SurvivedLedger {
         }
         int all = faults.values().stream().mapToInt(Integer::intValue).sum();
         return "# What has been survived\n\n"
-                + "Runs of `scripts/faults` in which every promise was kept; `--ledger docs/fault-ledger.md` adds one. The longest gap"
-                + " is between two\nreceipts, or deliveries, on a channel in a round that publishing has to survive.\n\n"
+                + "Runs of `scripts/faults` in which all guarantees held; `--ledger FILE` adds one. The longest gap is"
+                + " between two\nreceipts, or deliveries, on a channel in a round that publishing has to survive.\n\n"
                 + "| | |\n|---|---|\n"
                 + "| runs | " + rows.size() + " |\n"
                 + "| minutes of traffic | " + seconds / 60 + " |\n"

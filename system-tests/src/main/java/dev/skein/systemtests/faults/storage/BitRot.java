@@ -53,7 +53,7 @@ public final class BitRot implements Fault {
         }
         return kind.word() + " on "
                 + (rots.isEmpty()
-                        ? String.join(", ", nodes) + ": nothing there to hurt"
+                        ? String.join(", ", nodes) + ": no file to corrupt"
                         : String.join(
                                 ", ",
                                 rots.stream()
@@ -83,9 +83,10 @@ public final class BitRot implements Fault {
             FileTree.delete(data(rot.node));
             ground.processes().start(List.of(rot.node));
         } else if (rot.flip.isRepaired()) {
-            ground.progress().say("  " + rot.node + " mended it");
+            ground.progress().say("  " + rot.node + " repaired it");
         } else {
-            throw new IOException(rot.node + " did not mend " + rot.flip.text() + " within " + PATIENCE_MILLIS + " ms");
+            throw new IOException(
+                    rot.node + " did not repair " + rot.flip.text() + " within " + PATIENCE_MILLIS + " ms");
         }
     }
 

@@ -67,7 +67,7 @@ public final class Blackout implements Fault {
         }
         while (filling.unanswered() > 0) {
             if (!Pause.upTo(POLL_MILLIS, deadline)) {
-                throw new ClusterException(filling.unanswered() + " messages are not answered");
+                throw new ClusterException(filling.unanswered() + " messages have no response");
             }
         }
     }

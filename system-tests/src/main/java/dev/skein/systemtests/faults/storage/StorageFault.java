@@ -94,7 +94,7 @@ public final class StorageFault implements Fault {
         }
         Optional<String> what = damage();
         if (what.isEmpty()) {
-            ground.progress().say("  " + kind.word() + ": nothing there to hurt on " + nodes.get(0));
+            ground.progress().say("  " + kind.word() + ": no file to corrupt on " + nodes.get(0));
             return;
         }
         isDamaged = true;
@@ -106,7 +106,7 @@ public final class StorageFault implements Fault {
         if (refusal.isEmpty()) {
             ground.progress()
                     .say("  " + String.join(", ", nodes)
-                            + (isRepaired() ? " repaired it and serves" : " took it and serves"));
+                            + (isRepaired() ? " repaired it and serves" : " accepted it and serves"));
         } else {
             ground.processes().kill(nodes);
             repair();

@@ -1,0 +1,201 @@
+package dev.skein.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.local.process.Ports;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive's files and its launcher, as a user meets them. */
+class ArchiveIT {
+
+    private static final String READY = "Skein is ready";
+    private static final long MEBIBYTE = 1 << 20;
+
+    @TempDir
+    static Path root;
+
+    private static Installation installation;
+
+    @BeforeAll
+    static void install() throws IOException {
+        installation = Installation.unpack(root);
+    }
+
+    @Test
+    void helpAndCompletionHaveEveryCommand() throws IOException {
+        String help = installation.run(0, "skein --help");
+        List<String> completed = List.of(complete("skein ''").split("\\s+"));
+        for (String command : "dev server cluster region zone node router drill publish certificates".split(" ", -1)) {
+            assertTrue(help.contains("\n  " + command + " "), command + " in:\n" + help);
+            assertTrue(completed.contains(command), command + " in " + completed);
+        }
+        assertEquals("--wipe", complete("skein cluster down --wi").strip());
+    }
+
+    @Test
+    void aServersClassPathHoldsOnlyTheServer() throws IOException {
+        String classPath = installation
+                .run(0, "SKEIN_JAVA_OPTS=-XshowSettings:properties skein server --version")
+                .replaceFirst("(?s).*java.class.path = (.*?)java.class.version.*", "$1");
+        assertTrue(classPath.contains("skein-server"), classPath);
+        String tools = "junit|jmh|archunit|jqwik|jazzer|kafka|jnats|-tests|benchmarks|local-cluster|skein-cli|tools/";
+        assertFalse(Pattern.compile(tools).matcher(classPath).find(), classPath);
+    }
+
+    @Test
+    void theHeapFollowsTheMemory() throws IOException {
+        assertEquals(400 * MEBIBYTE, serverHeap("-XX:MaxRAM=1000m"));
+        assertEquals(8192 * MEBIBYTE, serverHeap("-XX:MaxRAM=64g"));
+        assertEquals(256 * MEBIBYTE, serverHeap("-Xmx256m -XX:+UseG1GC"));
+    }
+
+    @Test
+    void theNoticeNamesExactlyTheBundledLibraries() throws IOException {
+        List<String> named = Pattern.compile("(\\S+-)\\*")
+                .matcher(Files.readString(installation.home().resolve("NOTICE")))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+        List<String> jars = Installation.names(installation.home().resolve("lib")).stream()
+                .filter(name -> name.endsWith(".jar") && !name.startsWith("skein-"))
+                .toList();
+        jars.forEach(jar -> assertTrue(named.stream().anyMatch(jar::startsWith), jar + " is not in NOTICE"));
+        named.forEach(name -> assertTrue(jars.stream().anyMatch(jar -> jar.startsWith(name)), name + "* is gone"));
+        assertTrue(Files.readString(installation.home().resolve("LICENSE")).contains("Apache License"));
+    }
+
+    @Test
+    void theServiceAcceptsTheExampleConfigurationAfterTheStepsInItsComments() throws IOException {
+        String checked = installation.run(
+                0,
+                """
+                set -e
+                local_paths() { sed "s|/etc/skein|$PWD/etc|g; s|/opt/skein|'$INSTALLATION'|g" "$INSTALLATION/$1"; }
+                mkdir etc
+                local_paths conf/node.yaml > etc/node.yaml
+                eval "$(grep -o 'skein certificates .*' etc/node.yaml)"
+                echo root.0123456789abcdef0123456789abcdef > etc/root.key
+                chmod 600 etc/root.key
+                eval "$(local_paths share/skein.service | sed -n 's/^ExecStart=//p') --check-config"
+                """);
+        assertTrue(checked.contains(": good;"), checked);
+        assertFalse(checked.contains("warning"), checked);
+    }
+
+    @Test
+    void namesAMissingOrOldRuntime() throws IOException {
+        assertTrue(installation.run(1, "JAVA_HOME=/nowhere skein --help").contains("JAVA_HOME: /nowhere (expected:"));
+        String old = installation.run(
+                1,
+                """
+                mkdir -p old/bin && touch old/bin/java && chmod +x old/bin/java
+                echo 'JAVA_VERSION="1.8.0_402"' > old/release
+                JAVA_HOME=$PWD/old skein --help
+                """);
+        assertTrue(old.contains("version 1.8.0_402 (expected: Java 17 or later"), old);
+    }
+
+    @Test
+    void devServesTheConsoleAndDeletesItsTemporaryData() throws Exception {
+        int port = freePort();
+        try (Shell dev = installation.start("exec skein dev --port " + port)) {
+            dev.awaitOutput(READY);
+            HttpRequest console = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port + 2) + "/console"))
+                    .build();
+            assertEquals(
+                    200,
+                    HttpClient.newHttpClient()
+                            .send(console, BodyHandlers.discarding())
+                            .statusCode());
+            assertFalse(Installation.names(installation.temporary()).isEmpty());
+            dev.close();
+            assertEquals(0, dev.waitForExit());
+            assertTrue(dev.output().startsWith(READY) && dev.output().endsWith("to stop.\n"), dev.output());
+        }
+        assertEquals(List.of(), Installation.names(installation.temporary()));
+    }
+
+    @Test
+    void devKeepsDataAndChecksCredentialsWhenAskedTo() throws IOException {
+        int port = freePort();
+        String secret = "a-secret-of-at-least-32-characters";
+        String dev = "exec skein dev --data \"it's \\$data\" --port " + port;
+        String endpoints = " --endpoints 127.0.0.1:" + port;
+        try (Shell first = installation.start(dev)) {
+            first.awaitOutput(READY);
+            installation.run(0, "skein publish room kept" + endpoints);
+        }
+        try (Shell second = installation.start(dev + " --token-secret " + secret)) {
+            second.awaitOutput(READY);
+            installation.run(1, "skein history room" + endpoints);
+            String history = installation.run(0, "SKEIN_API_KEY=" + secret + " skein history room" + endpoints);
+            assertTrue(history.contains("kept"), history);
+        }
+        assertTrue(Files.isDirectory(installation.work().resolve("it's $data")));
+    }
+
+    @Test
+    void devNamesATakenPort() throws IOException {
+        int port = freePort();
+        try (ServerSocket taken = new ServerSocket(port + 2, 1, InetAddress.getByName("127.0.0.1"))) {
+            String refused = installation.run(3, "skein dev --port " + port);
+            assertTrue(refused.startsWith("skein dev: port " + taken.getLocalPort() + " is in use"), refused);
+        }
+    }
+
+    @Test
+    void commandsLoadTheirClassesFromTheArchives() throws IOException {
+        String loaded = installation.run(
+                0,
+                """
+                set -e
+                unset SKEIN_CACHE
+                skein --create-class-archives
+                export SKEIN_JAVA_OPTS=-Xlog:class+load
+                { skein dev --help; skein --version; } | grep -E 'dev.skein.*Main '
+                """);
+        assertTrue(loaded.contains("DevMain source: shared objects file"), loaded);
+        assertTrue(loaded.contains("SkeinMain source: shared objects file"), loaded);
+    }
+
+    private static String complete(String words) throws IOException {
+        return installation.run(
+                0,
+                """
+                source "$INSTALLATION/share/skein-completion.bash"
+                COMP_WORDS=(%s) && COMP_CWORD=$((${#COMP_WORDS[@]} - 1)) && COMP_LINE="${COMP_WORDS[*]}"
+                _complete_skein 2> /dev/null
+                echo "${COMPREPLY[@]}"
+                """
+                        .formatted(words));
+    }
+
+    private static long serverHeap(String options) throws IOException {
+        String flags =
+                installation.run(0, "SKEIN_JAVA_OPTS='" + options + " -XX:+PrintFlagsFinal -version' skein server");
+        Matcher heap = Pattern.compile(" MaxHeapSize += (\\d+)").matcher(flags);
+        assertTrue(heap.find(), flags);
+        return Long.parseLong(heap.group(1));
+    }
+
+    /** The client port of four free ports. */
+    private static int freePort() throws IOException {
+        return Ports.free(4).get(1);
+    }
+}

@@ -1,0 +1,62 @@
+package dev.skein.dist;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A fenced {@code sh} or {@code bash} block of a Markdown page, with the {@code <!-- test: WORD TEXT -->} comments
+ * directly before it. {@code docs/testing.md} explains the words.
+ *
+ * @param line of the opening fence, from 1
+ */
+record CommandBlock(int line, String script, Map<String, String> markers) {
+
+    private static final Pattern MARKER = Pattern.compile("<!-- test: (\\S+) ?(.*?) -->");
+    private static final Set<String> WORDS = Set.of("skip", "background", "interrupt", "expect");
+    private static final Set<String> SHELLS = Set.of("```sh", "```bash");
+
+    /** @throws IllegalArgumentException for a marker that is unknown or stands before no block */
+    static List<CommandBlock> parse(List<String> page) {
+        List<CommandBlock> blocks = new ArrayList<>();
+        Map<String, String> markers = new HashMap<>();
+        int next = 0;
+        while (next < page.size()) {
+            String line = page.get(next++).strip();
+            Matcher marker = MARKER.matcher(line);
+            if (marker.matches()) {
+                check(WORDS.contains(marker.group(1)), next, "skip, background, interrupt or expect");
+                markers.put(marker.group(1), marker.group(2));
+                continue;
+            }
+            check(markers.isEmpty() || SHELLS.contains(line), next, "an sh or bash block after a marker");
+            if (line.startsWith("```")) {
+                List<String> body = page.stream()
+                        .skip(next)
+                        .takeWhile(text -> !text.strip().equals("```"))
+                        .toList();
+                if (SHELLS.contains(line)) {
+                    blocks.add(new CommandBlock(next, String.join("\n", body), Map.copyOf(markers)));
+                }
+                markers.clear();
+                next += body.size() + 1;
+            }
+        }
+        return blocks;
+    }
+
+    Optional<String> marker(String word) {
+        return Optional.ofNullable(markers.get(word));
+    }
+
+    private static void check(boolean holds, int line, String expected) {
+        if (!holds) {
+            throw new IllegalArgumentException("line: " + line + " (expected: " + expected + ")");
+        }
+    }
+}

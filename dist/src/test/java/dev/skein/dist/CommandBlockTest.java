@@ -1,0 +1,41 @@
+package dev.skein.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class CommandBlockTest {
+
+    @Test
+    void findsShellBlocksWithTheirMarkers() {
+        String page =
+                """
+                ```java
+                ignored();
+                ```
+                <!-- test: interrupt -->
+                <!-- test: expect two words -->
+                ```sh
+                one
+                two
+                ```
+                ```bash
+                three
+                ```
+                """;
+        assertEquals(
+                List.of(
+                        new CommandBlock(6, "one\ntwo", Map.of("interrupt", "", "expect", "two words")),
+                        new CommandBlock(10, "three", Map.of())),
+                CommandBlock.parse(page.lines().toList()));
+    }
+
+    @Test
+    void refusesUnknownAndStrayMarkers() {
+        assertThrows(IllegalArgumentException.class, () -> CommandBlock.parse(List.of("<!-- test: skipp -->")));
+        assertThrows(IllegalArgumentException.class, () -> CommandBlock.parse(List.of("<!-- test: skip -->", "")));
+    }
+}
