@@ -36,6 +36,9 @@ public final class Limits {
     /** Bytes of one publish; it must fit into one entry. Reached: BATCH_TOO_LARGE. */
     public static final int PUBLISH_BYTES_MAX = 768 << 10;
 
+    /** Longest time for which a node retries a publish, in milliseconds. Longer timeouts are cut to it. */
+    public static final long PUBLISH_TIMEOUT_MS_MAX = 60_000;
+
     /** Message id, in bytes: it stands in an index key. Reached: INVALID_ARGUMENT. */
     public static final int MESSAGE_ID_BYTES_MAX = 64;
 

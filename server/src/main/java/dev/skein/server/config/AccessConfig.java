@@ -1,12 +1,12 @@
 package dev.skein.server.config;
 
-import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Capability;
 import dev.skein.proto.admin.v1.Permission;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -27,8 +27,6 @@ public record AccessConfig(
         Optional<List<Capability>> guests,
         ConnectionQuota connection) {
 
-    private static final long RATE_MAX = 1_000_000_000;
-
     /** A credential is compared with every entry of a list. */
     private static final int ENTRIES_MAX = 32;
 
@@ -44,78 +42,71 @@ public record AccessConfig(
         public static final ConnectionQuota NONE = new ConnectionQuota(0, 0, 0);
     }
 
-    static Optional<AccessConfig> read(Section node) {
-        return node.optionalSection("access").map(AccessConfig::readPresent);
+    static boolean isSecret(String text) {
+        return !text.isBlank() && text.length() <= Secret.LENGTH_MAX;
     }
 
-    /** Reads {@code KEY} or {@code KEYFile}. */
-    static Optional<Secret> secret(Section section, String key) {
-        return section.optionalSecret(
-                        key,
-                        text -> !text.isBlank() && text.length() <= Secret.LENGTH_MAX,
-                        "1 to " + Secret.LENGTH_MAX + " characters")
-                .<Secret>map(Secret.Inline::new)
-                .or(() -> section.optionalPath(key + "File", "a file with one line")
-                        .map(Secret.InFile::new));
+    /** Reads a secret or its file. In place of the secret, a variable named after its owner is printed. */
+    static Optional<Secret> secret(Section section, Option<String> inline, Option<Path> file, String owner) {
+        Optional<Secret> secret = section.secret(inline, AccessConfig::isSecret).map(Secret.Inline::new);
+        if (secret.isPresent()) {
+            String variable = ("SKEIN_" + owner + "_" + inline.key).replaceAll("[\\W_]+", "_");
+            section.print(inline, "\"${" + variable.toUpperCase(Locale.ROOT) + "}\"");
+        }
+        return secret.or(() -> section.find(file).map(Secret.InFile::new));
     }
 
-    private static AccessConfig readPresent(Section section) {
-        AccessConfig access = new AccessConfig(
-                section.optionalPath("rootKey", "a file"),
+    static AccessConfig read(Section section) {
+        return new AccessConfig(
+                section.find(Options.ROOT_KEY),
                 issuers(section),
                 apiKeys(section),
-                section.optionalSection("guests").map(AccessConfig::guests),
+                section.optionalSection(Options.GUESTS).map(AccessConfig::guests),
                 new ConnectionQuota(
-                        section.number("connectionMessagesPerSecond", 0, 0, RATE_MAX),
-                        section.size("connectionBytesPerSecond", 0, 0, 1L << 40),
-                        (int) section.number("connectionStreams", 0, 0, Limits.SESSIONS_MAX)));
-        section.refuseUnknownKeys();
-        return access;
+                        section.get(Options.MESSAGE_RATE),
+                        section.get(Options.BYTE_RATE),
+                        section.integer(Options.STREAMS)));
     }
 
     private static List<IssuerConfig> issuers(Section access) {
         List<IssuerConfig> issuers = new ArrayList<>();
-        access.optionalSection("tokens").ifPresent(one -> issuers.add(IssuerConfig.read(access.name("tokens"), one)));
-        List<Section> entries = entries(access, "issuers");
-        for (int i = 0; i < entries.size(); i++) {
-            issuers.add(IssuerConfig.read(access.name("issuers") + "[" + i + "]", entries.get(i)));
-        }
+        access.optionalSection(Options.TOKENS).ifPresent(one -> issuers.add(IssuerConfig.read(one)));
+        entries(access, Options.ISSUERS).forEach(entry -> issuers.add(IssuerConfig.read(entry)));
         return List.copyOf(issuers);
     }
 
     private static List<ApiKeyConfig> apiKeys(Section access) {
         List<ApiKeyConfig> keys = new ArrayList<>();
         Set<String> names = new HashSet<>();
-        for (Section entry : entries(access, "apiKeys")) {
-            ApiKeyConfig key = ApiKeyConfig.read(access.name("apiKeys") + "[" + keys.size() + "]", keys.size(), entry);
+        for (Section entry : entries(access, Options.API_KEYS)) {
+            ApiKeyConfig key = ApiKeyConfig.read(keys.size(), entry);
             if (!names.add(key.name())) {
-                access.problems().add(entry.name("name"), key.name(), "a name that no other key has");
+                entry.refuse(Options.API_KEY_NAME, key.name(), "a name that no other key has");
             }
             keys.add(key);
         }
         return List.copyOf(keys);
     }
 
-    private static List<Section> entries(Section access, String key) {
-        if (access.isText(key)) {
+    private static List<Section> entries(Section access, Option<?> option) {
+        if (access.isText(option)) {
             // The text may be the secret itself.
-            access.problems().add(access.name(key), "a text", "a list of mappings");
+            access.refuse(option, "a text", "a list of mappings");
             return List.of();
         }
-        List<Section> entries = access.sections(key);
+        List<Section> entries = access.sections(option);
         if (entries.size() > ENTRIES_MAX) {
-            access.problems().add(access.name(key), entries.size() + " entries", "at most " + ENTRIES_MAX);
+            access.refuse(option, entries.size() + " entries", "at most " + ENTRIES_MAX);
             return List.of();
         }
         return entries;
     }
 
     private static List<Capability> guests(Section section) {
-        List<Capability> allow = CapabilityRules.read(section);
+        List<Capability> allow = CapabilityRules.read(section, Options.GUEST_ALLOW, List.of());
         if (allow.stream().anyMatch(each -> each.getPermissionsList().contains(Permission.PERMISSION_ADMIN))) {
-            section.problems().add(section.name("allow"), "admin", "publish, subscribe, history or presence");
+            section.refuse(Options.GUEST_ALLOW, "admin", "publish, subscribe, history or presence");
         }
-        section.refuseUnknownKeys();
         return allow;
     }
 }

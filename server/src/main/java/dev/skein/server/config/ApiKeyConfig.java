@@ -13,17 +13,17 @@ import java.util.List;
  */
 public record ApiKeyConfig(String name, Secret key, List<Capability> allow, boolean clientPort) {
 
-    static ApiKeyConfig read(String path, int index, Section section) {
-        if (section.has("key") == section.has("keyFile")) {
-            section.problems().add(path, section.has("key") ? "key and keyFile" : "no key", "either key or keyFile");
+    static ApiKeyConfig read(int index, Section section) {
+        boolean inline = section.has(Options.API_KEY);
+        if (inline == section.has(Options.API_KEY_FILE)) {
+            section.problems().add(section.name(), inline ? "key and keyFile" : "no key", "either key or keyFile");
         }
-        ApiKeyConfig key = new ApiKeyConfig(
-                section.optionalText("name", text -> text.matches("[\\w.-]{1,64}"), "1 to 64 letters, digits and ._-")
-                        .orElse("api-" + (index + 1)),
-                AccessConfig.secret(section, "key").orElse(new Secret.Inline("")),
-                section.has("allow") ? CapabilityRules.read(section) : CapabilityRules.EVERYTHING,
-                section.flag("clientPort", false));
-        section.refuseUnknownKeys();
-        return key;
+        String name = section.get(Options.API_KEY_NAME, "api-" + (index + 1));
+        return new ApiKeyConfig(
+                name,
+                AccessConfig.secret(section, Options.API_KEY, Options.API_KEY_FILE, name)
+                        .orElse(new Secret.Inline("")),
+                CapabilityRules.read(section, Options.KEY_ALLOW, CapabilityRules.EVERYTHING),
+                section.get(Options.KEY_CLIENT_PORT));
     }
 }

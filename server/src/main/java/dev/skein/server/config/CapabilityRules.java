@@ -11,15 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Capabilities written as {@code PERMISSION,...=PATTERN}, the form of {@code skein keys create --allow}. */
 public final class CapabilityRules {
 
-    private static final String EXPECTED = "PERMISSION,...=PATTERN in quotes, such as \"subscribe,history=chat:*\";"
+    static final String EXPECTED = "PERMISSION,...=PATTERN in quotes, such as \"subscribe,history=chat:*\";"
             + " the permissions are publish, subscribe, history, presence and admin";
-    private static final Pattern ANY = Pattern.compile(".*", Pattern.DOTALL);
 
     /** Every permission on every channel. */
     public static final List<Capability> EVERYTHING =
@@ -76,19 +74,22 @@ public final class CapabilityRules {
         return Optional.empty();
     }
 
-    /** Reads a section's {@code allow}, a list of rules; empty when it is missing. */
-    static List<Capability> read(Section section) {
-        String name = section.name("allow");
-        List<String> rules = section.isText("allow")
-                ? section.optionalText("allow", rule -> true, EXPECTED).stream().toList()
-                : section.texts("allow", ANY, EXPECTED);
+    /** Reads one rule or a list of rules. */
+    static List<Capability> read(Section section, Option<String> option, List<Capability> byDefault) {
+        List<String> rules =
+                section.isText(option) ? section.find(option).stream().toList() : section.texts(option);
         if (rules.size() > Limits.CAPABILITIES_MAX) {
-            section.problems().add(name, rules.size() + " rules", "at most " + Limits.CAPABILITIES_MAX);
+            section.refuse(option, rules.size() + " rules", "at most " + Limits.CAPABILITIES_MAX);
             return List.of();
         }
-        List<Capability> capabilities = new ArrayList<>();
-        rules.forEach(
-                rule -> section.problems().attempt(() -> parse(name, rule)).ifPresent(capabilities::add));
+        List<Capability> capabilities = new ArrayList<>(section.has(option) ? List.of() : byDefault);
+        rules.forEach(rule -> section.problems()
+                .attempt(() -> parse(section.name(option), rule))
+                .ifPresent(capabilities::add));
+        section.print(
+                option,
+                ConfigPrinter.quoteAll(
+                        capabilities.stream().map(CapabilityRules::format).toList()));
         return List.copyOf(capabilities);
     }
 }

@@ -1,12 +1,11 @@
 package dev.skein.server.config;
 
-import dev.skein.core.Limits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -32,8 +31,6 @@ public record ClaimRules(
             new ClaimRules(Profile.CENTRIFUGO, Optional.empty(), Optional.empty(), Set.of(), Optional.empty(), "sub");
 
     private static final Set<String> STRICT_CLAIMS = Set.of("sub", "aud", "iat", "exp");
-    private static final Pattern CLAIM = Pattern.compile("sub|aud|iat|exp", Pattern.CASE_INSENSITIVE);
-    private static final Duration LIFETIME_DEFAULT = Duration.ofHours(24);
 
     /** How claims are interpreted, and the defaults of the other rules. */
     public enum Profile {
@@ -54,37 +51,29 @@ public record ClaimRules(
     }
 
     static ClaimRules read(Section section) {
-        Profile profile = section.word("profile", Profile.class, Profile.STRICT);
+        Profile profile = section.get(Options.PROFILE);
         Set<String> required = required(section, profile);
-        if (required.contains("aud") && !section.has("audience")) {
-            section.problems()
-                    .add(
-                            section.name("audience"),
-                            "missing",
-                            "the value that the aud claim must contain; for tokens without aud, set requiredClaims or"
-                                    + " profile: centrifugo");
+        section.print(Options.REQUIRED_CLAIMS, new TreeSet<>(required).toString());
+        if (required.contains("aud") && !section.has(Options.AUDIENCE)) {
+            String remedy = "; for tokens without aud, set requiredClaims or profile: centrifugo";
+            section.refuse(Options.AUDIENCE, "missing", Options.AUDIENCE.type.expected() + remedy);
         }
-        boolean limited = section.has("lifetimeMax") || (profile == Profile.STRICT && required.contains("exp"));
-        Duration lifetimeMax = section.duration(
-                "lifetimeMax",
-                LIFETIME_DEFAULT,
-                Duration.ofSeconds(1),
-                Duration.ofMillis(Limits.TOKEN_LIFETIME_MS_MAX));
+        boolean limited = section.has(Options.LIFETIME_MAX) || (profile == Profile.STRICT && required.contains("exp"));
+        Optional<Duration> lifetime = limited ? Optional.of(section.get(Options.LIFETIME_MAX)) : Optional.empty();
         return new ClaimRules(
                 profile,
-                section.optionalText("audience", text -> !text.isBlank(), "the value that the aud claim must contain"),
-                section.optionalText("issuer", text -> !text.isBlank(), "the value of the iss claim"),
+                section.find(Options.AUDIENCE),
+                section.find(Options.ISSUER),
                 required,
-                limited ? Optional.of(lifetimeMax) : Optional.empty(),
-                section.optionalText("userClaim", text -> !text.isBlank(), "the name of a claim")
-                        .orElse("sub"));
+                lifetime,
+                section.get(Options.USER_CLAIM));
     }
 
     private static Set<String> required(Section section, Profile profile) {
-        if (!section.has("requiredClaims")) {
+        if (!section.has(Options.REQUIRED_CLAIMS)) {
             return profile == Profile.STRICT ? STRICT_CLAIMS : Set.of();
         }
-        List<String> claims = section.texts("requiredClaims", CLAIM, "sub, aud, iat or exp");
+        List<String> claims = section.texts(Options.REQUIRED_CLAIMS);
         return claims.stream().map(claim -> claim.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
     }
 }

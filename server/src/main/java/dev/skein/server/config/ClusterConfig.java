@@ -1,5 +1,6 @@
 package dev.skein.server.config;
 
+import dev.skein.core.ChannelName;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import java.util.HashMap;
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 
 /**
  * The part that is the same on every node. {@link #hash()} is compared when a node joins.
@@ -22,7 +23,6 @@ import java.util.regex.Pattern;
 public record ClusterConfig(
         String name, List<String> regions, Timing timing, List<NodeEntry> nodes, List<NamespaceConfig> namespaces) {
 
-    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
     private static final int REGIONS_MAX = 16;
     private static final int NODES_MAX = 256;
 
@@ -33,21 +33,31 @@ public record ClusterConfig(
     }
 
     static ClusterConfig read(Section section) {
-        String name = section.text(
-                "name", NAME.asMatchPredicate(), "1 to 32 lower-case letters, digits or '-', starting with a letter");
-        List<String> regions = section.texts("regions", NodeEntry.PLACE, NodeEntry.PLACE_EXPECTED);
+        String name = section.get(Options.NAME);
+        List<String> regions = section.texts(Options.REGIONS);
         Timing timing = Timing.read(section);
-        List<NodeEntry> nodes =
-                section.sections("nodes").stream().map(NodeEntry::read).toList();
-        List<NamespaceConfig> namespaces = section.sections("namespaces").stream()
-                .map(namespace -> NamespaceConfig.read(namespace, regions))
-                .toList();
-        boolean noneNamed = !section.has("namespaces") && !regions.isEmpty();
+        List<Section> nodes = section.sections(Options.NODES);
+        List<Section> namespaces = namespaces(section);
+        Function<Section, NamespaceConfig> namespace = each -> NamespaceConfig.read(each, regions);
         ClusterConfig cluster = new ClusterConfig(
-                name, regions, timing, nodes, noneNamed ? List.of(NamespaceConfig.standard(regions)) : namespaces);
-        section.refuseUnknownKeys();
-        cluster.check(section);
+                name,
+                regions,
+                timing,
+                nodes.stream().map(NodeEntry::read).toList(),
+                namespaces.stream().map(namespace).toList());
+        cluster.checkCounts(section);
+        cluster.checkRegions(section);
+        cluster.checkNodes(nodes);
+        cluster.checkNamespaces(namespaces);
         return cluster;
+    }
+
+    private static List<Section> namespaces(Section section) {
+        Option<String> list = Options.NAMESPACES;
+        section.print(list, "[]");
+        return section.has(list)
+                ? section.sections(list)
+                : section.sectionsOf(list, Options.NAMESPACE, ChannelName.DEFAULT_NAMESPACE);
     }
 
     /** The founding member of that id. */
@@ -65,24 +75,15 @@ public record ClusterConfig(
         return name + "-" + hash().substring(0, 12);
     }
 
-    private void check(Section section) {
-        checkCounts(section);
-        checkRegions(section);
-        checkNodes(section);
-        checkNamespaces(section);
-    }
-
     private void checkCounts(Section section) {
-        Problems problems = section.problems();
         if (regions.isEmpty() || regions.size() > REGIONS_MAX) {
-            problems.add(section.name("regions"), regions.size() + " regions", "1 to " + REGIONS_MAX + " regions");
+            section.refuse(Options.REGIONS, regions.size() + " regions", "1 to " + REGIONS_MAX + " regions");
         }
         if (nodes.isEmpty() || nodes.size() > NODES_MAX) {
-            problems.add(section.name("nodes"), nodes.size() + " nodes", "1 to " + NODES_MAX + " founding nodes");
+            section.refuse(Options.NODES, nodes.size() + " nodes", "1 to " + NODES_MAX + " founding nodes");
         }
         if (namespaces.size() > Limits.NAMESPACES_MAX) {
-            problems.add(
-                    section.name("namespaces"), namespaces.size(), "at most " + Limits.NAMESPACES_MAX + " namespaces");
+            section.refuse(Options.NAMESPACES, namespaces.size(), "at most " + Limits.NAMESPACES_MAX + " namespaces");
         }
     }
 
@@ -90,49 +91,46 @@ public record ClusterConfig(
         Set<String> seen = new HashSet<>();
         for (int i = 0; i < regions.size(); i++) {
             if (!seen.add(regions.get(i))) {
-                section.problems().add(section.name("regions[" + i + "]"), regions.get(i), "each region once");
+                String name = section.name(Options.REGIONS) + "[" + i + "]";
+                section.problems().add(name, regions.get(i), "each region once");
             }
         }
     }
 
-    private void checkNodes(Section section) {
+    private void checkNodes(List<Section> sections) {
         Map<NodeId, String> ids = new HashMap<>();
         Map<String, String> addresses = new HashMap<>();
         for (int i = 0; i < nodes.size(); i++) {
             NodeEntry node = nodes.get(i);
-            String path = section.name("nodes[" + i + "]");
+            Section section = sections.get(i);
             if (node.id() != NodeEntry.NO_ID) {
-                refuseSecond(section, ids, node.id(), path + ".id");
+                refuseSecond(section, ids, node.id(), Options.FOUNDER_ID);
             }
             if (!node.region().isEmpty() && !regions.contains(node.region())) {
-                section.problems().add(path + ".region", node.region(), "one of " + String.join(", ", regions));
+                section.refuse(Options.FOUNDER_REGION, node.region(), "one of " + String.join(", ", regions));
             }
-            refuseSecond(section, addresses, node.peer(), path + ".peer");
-            refuseSecond(section, addresses, node.client(), path + ".client");
+            refuseSecond(section, addresses, node.peer(), Options.FOUNDER_PEER);
+            refuseSecond(section, addresses, node.client(), Options.FOUNDER_CLIENT);
         }
     }
 
-    private void checkNamespaces(Section section) {
+    private void checkNamespaces(List<Section> sections) {
         Map<String, String> names = new HashMap<>();
         long regionsWithNodes = nodes.stream().map(NodeEntry::region).distinct().count();
         for (int i = 0; i < namespaces.size(); i++) {
             NamespaceConfig namespace = namespaces.get(i);
-            String path = section.name("namespaces[" + i + "]");
-            refuseSecond(section, names, namespace.name(), path + ".name");
+            refuseSecond(sections.get(i), names, namespace.name(), Options.NAMESPACE);
             if (namespace.survivalGoal() == NamespaceConfig.Goal.REGION && regionsWithNodes < 3) {
-                section.problems()
-                        .add(path + ".survivalGoal", "region", "nodes in at least 3 regions, have " + regionsWithNodes);
+                String expected = "nodes in at least 3 regions, have " + regionsWithNodes;
+                sections.get(i).refuse(Options.SURVIVAL_GOAL, "region", expected);
             }
         }
     }
 
-    private static <K> void refuseSecond(Section section, Map<K, String> seen, K value, String name) {
-        if (value.toString().isEmpty()) {
-            return;
-        }
-        String first = seen.putIfAbsent(value, name);
+    private static <K> void refuseSecond(Section section, Map<K, String> seen, K value, Option<?> option) {
+        String first = value.toString().isEmpty() ? null : seen.putIfAbsent(value, section.name(option));
         if (first != null) {
-            section.problems().add(name, value, "each once, also at " + first);
+            section.refuse(option, value, "each once, also at " + first);
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.Set;
  * Hash of a cluster's meaning. The canonical form is one line a fact, defaults filled in, durations in milliseconds, sizes in
  * bytes; nodes and namespaces are sorted by name, because their order means nothing, regions are not, because theirs does.
  *
- * <p>The form of the first release is frozen, with its {@link ClusterDefaults}. A later option adds a line only when
+ * <p>The form of the first release is frozen, with the defaults in {@link Options}. A later option adds a line only when
  * the file sets it to something other than its default, so that an unchanged file keeps its hash.
  */
 final class ClusterHash {

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * The gateway for browsers and phones. On an address that isn't loopback its port is encrypted, or stands behind a proxy that encrypts.
@@ -18,8 +17,6 @@ import java.util.regex.Pattern;
  */
 public record EdgeConfig(String listen, List<String> origins, Optional<Tls> tls, boolean proxied) {
 
-    private static final Pattern ORIGIN = Pattern.compile("\\*|[a-z]+://[^/\\s]+", Pattern.CASE_INSENSITIVE);
-
     /**
      * TLS 1.3.
      *
@@ -29,46 +26,30 @@ public record EdgeConfig(String listen, List<String> origins, Optional<Tls> tls,
     public record Tls(CredentialFiles files, Duration reload) {
 
         private static Tls read(Section section) {
-            Tls tls = new Tls(
-                    new CredentialFiles(
-                            section.path("certificate", "a PEM file"), section.path("key", "a PEM file"), null),
-                    section.duration(
-                            "reload", TransportConfig.RELOAD_DEFAULT, Duration.ofMillis(100), Duration.ofDays(1)));
-            section.refuseUnknownKeys();
-            return tls;
+            return new Tls(
+                    new CredentialFiles(section.get(Options.EDGE_CERTIFICATE), section.get(Options.EDGE_KEY), null),
+                    section.get(Options.EDGE_RELOAD));
         }
     }
 
-    static Optional<EdgeConfig> read(Section node) {
-        return node.optionalSection("edge").map(EdgeConfig::readPresent);
-    }
-
-    private static EdgeConfig readPresent(Section section) {
-        Optional<Tls> tls = section.optionalSection("tls").map(Tls::read);
+    static EdgeConfig read(Section section) {
+        Optional<Tls> tls = section.optionalSection(Options.EDGE_TLS).map(Tls::read);
         Transport transport =
-                section.word("transport", Transport.class, tls.isPresent() ? Transport.TLS : Transport.PLAINTEXT);
-        if (tls.isPresent() != (transport == Transport.TLS)) {
-            section.problems()
-                    .add(
-                            section.name("tls"),
-                            tls.isPresent() ? "present" : "missing",
-                            tls.isPresent()
-                                    ? "missing, because " + section.name("transport") + " is "
-                                            + transport.name().toLowerCase(Locale.ROOT)
-                                    : "certificate and key, PEM files");
+                section.get(Options.EDGE_TRANSPORT, tls.isPresent() ? Transport.TLS : Transport.PLAINTEXT);
+        if (tls.isPresent() && transport != Transport.TLS) {
+            String cause = section.name(Options.EDGE_TRANSPORT) + " is "
+                    + transport.name().toLowerCase(Locale.ROOT);
+            section.refuse(Options.EDGE_TLS, "present", "missing, because " + cause);
+        } else if (tls.isEmpty() && transport == Transport.TLS) {
+            section.refuse(Options.EDGE_TLS, "missing", "certificate and key, PEM files");
         }
         boolean anywhere = transport != Transport.PLAINTEXT;
-        EdgeConfig edge = new EdgeConfig(
-                section.text(
-                        "listen",
-                        text -> Address.isValid(text) && (anywhere || Loopback.isLoopback(Address.host(text))),
-                        Address.EXPECTED + " on loopback; elsewhere with node.edge.tls, or with node.edge.transport:"
-                                + " proxied behind a proxy that encrypts"),
-                section.texts("origins", ORIGIN, "an origin such as https://chat.example.com, or *"),
-                tls,
-                transport == Transport.PROXIED);
-        section.refuseUnknownKeys();
-        return edge;
+        Option<String> listen = Options.LISTEN.restricted(
+                text -> Address.isValid(text) && (anywhere || Loopback.isLoopback(Address.host(text))),
+                Address.EXPECTED + " on loopback; elsewhere with node.edge.tls, or with node.edge.transport:"
+                        + " proxied behind a proxy that encrypts");
+        return new EdgeConfig(
+                section.get(listen.required()), section.texts(Options.ORIGINS), tls, transport == Transport.PROXIED);
     }
 
     /** Whether others than processes of this machine may reach the port. */
@@ -76,14 +57,8 @@ public record EdgeConfig(String listen, List<String> origins, Optional<Tls> tls,
         return proxied || !Loopback.isLoopback(Address.host(listen));
     }
 
-    /** How connections are protected: {@code tls}, {@code plaintext} or {@code proxied}. */
-    String transport() {
-        Transport transport = tls.isPresent() ? Transport.TLS : proxied ? Transport.PROXIED : Transport.PLAINTEXT;
-        return transport.name().toLowerCase(Locale.ROOT);
-    }
-
     /** How connections are protected. */
-    private enum Transport {
+    enum Transport {
         TLS,
         /** Not at all. */
         PLAINTEXT,

@@ -22,19 +22,18 @@ final class EdgeRuleWords {
 
     static EdgeOptions read(Section section) {
         EdgeOptions.Builder options = EdgeOptions.newBuilder();
-        for (FieldDescriptor field : FIELDS) {
-            String key = field.getJsonName();
-            if (field.getJavaType() == FieldDescriptor.JavaType.ENUM) {
-                List<String> words = words(field);
-                int chosen = words.indexOf(section.word(key, words, words.get(0)));
-                if (chosen > 0) {
-                    options.setField(field, field.getEnumType().findValueByNumber(chosen + 1));
-                }
-            } else if (section.flag(key, false)) {
-                options.setField(field, true);
+        for (Option<?> option : Options.EDGE_RULES.children) {
+            FieldDescriptor field = field(option.key);
+            Object value = section.get(option);
+            if (!value.equals(option.fallback)) {
+                options.setField(
+                        field,
+                        value instanceof String word
+                                ? field.getEnumType()
+                                        .findValueByNumber(words(field).indexOf(word) + 1)
+                                : value);
             }
         }
-        section.refuseUnknownKeys();
         String problem = EdgeRules.problem(options.build());
         if (problem != null) {
             // It begins with "edge.", as the section's name ends.
@@ -57,8 +56,15 @@ final class EdgeRuleWords {
         return values;
     }
 
+    static FieldDescriptor field(String key) {
+        return FIELDS.stream()
+                .filter(field -> field.getJsonName().equals(key))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** In the order of their numbers, from 1 on; the first is the default. */
-    private static List<String> words(FieldDescriptor field) {
+    static List<String> words(FieldDescriptor field) {
         List<EnumValueDescriptor> values = field.getEnumType().getValues();
         String unspecified = values.get(0).getName();
         int prefix = unspecified.length() - "UNSPECIFIED".length();

@@ -3,10 +3,9 @@ package dev.skein.server.config;
 import dev.skein.proto.admin.v1.Capability;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * One issuer of tokens: {@code node.access.tokens}, or an entry of {@code node.access.issuers}.
@@ -21,9 +20,6 @@ import java.util.Optional;
 public record IssuerConfig(
         String name, KeySource keys, ClaimRules claims, List<Capability> allow, Accepts accepts, boolean clientPort) {
 
-    private static final List<String> SOURCES = List.of("jwks", "jwksUrl", "publicKey", "secret", "secretFile");
-    private static final Duration REFRESH_DEFAULT = Duration.ofMinutes(5);
-
     /** Types of token. A subscription token has a {@code channel} claim. */
     public enum Accepts {
         ALL,
@@ -36,55 +32,54 @@ public record IssuerConfig(
         return new IssuerConfig(name, keys, claims, List.of(), Accepts.ALL, !claims.isCentrifugo());
     }
 
-    static IssuerConfig read(String name, Section section) {
-        KeySource keys = keys(name, section);
+    static IssuerConfig read(Section section) {
+        KeySource keys = keys(section);
         ClaimRules claims = ClaimRules.read(section);
-        IssuerConfig issuer = new IssuerConfig(
-                name,
+        return new IssuerConfig(
+                section.name(),
                 keys,
                 claims,
-                CapabilityRules.read(section),
-                section.word("accepts", Accepts.class, Accepts.ALL),
+                CapabilityRules.read(section, Options.TOKEN_ALLOW, List.of()),
+                section.get(Options.ACCEPTS),
                 // Centrifugo's permissions are a namespace's gateway options, which the client port does not apply.
-                section.flag("clientPort", !claims.isCentrifugo()));
-        section.refuseUnknownKeys();
-        return issuer;
+                section.get(Options.TOKEN_CLIENT_PORT, !claims.isCentrifugo()));
     }
 
-    private static KeySource keys(String name, Section section) {
-        List<String> given = SOURCES.stream().filter(section::has).toList();
-        String sources = "exactly one of " + String.join(", ", SOURCES);
+    private static KeySource keys(Section section) {
+        List<Option<?>> all =
+                List.of(Options.JWKS, Options.JWKS_URL, Options.PUBLIC_KEY, Options.SECRET, Options.SECRET_FILE);
+        List<String> given =
+                all.stream().filter(section::has).map(each -> each.key).toList();
+        String sources = "exactly one of " + all.stream().map(each -> each.key).collect(Collectors.joining(", "));
         if (given.isEmpty()) {
-            section.problems().add(section.name("jwks"), "missing", sources);
+            section.refuse(Options.JWKS, "missing", sources);
         } else if (given.size() > 1) {
-            section.problems().add(name, String.join(" and ", given), sources + "; list several under issuers");
+            section.problems()
+                    .add(section.name(), String.join(" and ", given), sources + "; list several under issuers");
         }
-        for (String key : List.of("jwksTrust", "jwksRefresh")) {
-            if (section.has(key) && !given.contains("jwksUrl")) {
-                section.problems().add(section.name(key), "present", "only beside jwksUrl");
+        for (Option<?> option : List.of(Options.JWKS_TRUST, Options.JWKS_REFRESH)) {
+            if (section.has(option) && !section.has(Options.JWKS_URL)) {
+                section.refuse(option, "present", "only beside jwksUrl");
             }
         }
+        String owner = section.name().replace("node.access.", "");
         return jwksUrl(section)
-                .or(() -> section.optionalPath("publicKey", "a PEM file").map(KeySource.PublicKeyFile::new))
-                .or(() -> AccessConfig.secret(section, "secret").map(KeySource.SharedSecret::new))
-                .orElseGet(() -> jwksFile(section));
-    }
-
-    private static KeySource jwksFile(Section section) {
-        return new KeySource.JwksFile(section.optionalPath("jwks", "a file with a JWK set; for a URL, use jwksUrl")
-                .orElse(Path.of("")));
+                .or(() -> section.find(Options.PUBLIC_KEY).map(KeySource.PublicKeyFile::new))
+                .or(() -> AccessConfig.secret(section, Options.SECRET, Options.SECRET_FILE, owner)
+                        .map(KeySource.SharedSecret::new))
+                .orElseGet(() -> new KeySource.JwksFile(section.get(Options.JWKS)));
     }
 
     /** The URL is never shown in a message, because a wrong one may hold a password. */
     private static Optional<KeySource> jwksUrl(Section section) {
-        return section.optionalSecret("jwksUrl", IssuerConfig::isHttps, "an https:// URL without user name or password")
-                .map(url -> new KeySource.JwksUrl(
-                        URI.create(url.strip()),
-                        section.optionalPath("jwksTrust", "a PEM file"),
-                        section.duration("jwksRefresh", REFRESH_DEFAULT, Duration.ofSeconds(1), Duration.ofDays(1))));
+        return section.secret(Options.JWKS_URL, IssuerConfig::isHttps).map(url -> {
+            section.print(Options.JWKS_URL, ConfigPrinter.quote(url.strip()));
+            return new KeySource.JwksUrl(
+                    URI.create(url.strip()), section.find(Options.JWKS_TRUST), section.get(Options.JWKS_REFRESH));
+        });
     }
 
-    private static boolean isHttps(String text) {
+    static boolean isHttps(String text) {
         try {
             URI url = new URI(text.strip());
             return "https".equalsIgnoreCase(url.getScheme()) && url.getHost() != null && url.getUserInfo() == null;

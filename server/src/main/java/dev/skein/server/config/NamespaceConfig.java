@@ -1,17 +1,13 @@
 package dev.skein.server.config;
 
-import dev.skein.core.ChannelName;
-import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.FsyncMode;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.admin.v1.SurvivalGoal;
-import dev.skein.server.messaging.publish.PublishCheck;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * A namespace that is created when the cluster first starts. Later changes are made at run time; the file is not asked again.
@@ -68,42 +64,25 @@ public record NamespaceConfig(
         INTERVAL
     }
 
-    private static final Pattern NAME = Pattern.compile("(?!control$)[a-z][a-z0-9_-]{0,63}");
-    private static final Duration TEN_YEARS = Duration.ofDays(3_650);
-
-    /** So long a publish may be tried, again and again under its messages' ids. */
-    private static final Duration DEDUP_WINDOW_MIN = Duration.ofMillis(PublishCheck.TIMEOUT_MILLIS_MAX);
-
     static NamespaceConfig read(Section section, List<String> regions) {
-        Goal goal = section.word("survivalGoal", Goal.class, regions.size() >= 3 ? Goal.REGION : Goal.ZONE);
-        Section retention = section.has("retention") ? section.section("retention") : section;
-        boolean kept = retention != section;
-        NamespaceConfig namespace = new NamespaceConfig(
-                section.text(
-                        "name",
-                        NAME.asMatchPredicate(),
-                        "1 to 64 lower-case letters, digits, '-' or '_', starting with a letter, not control"),
-                (int) section.number("shards", ClusterDefaults.SHARDS, 1, Limits.SHARDS_MAX),
+        Goal goal = section.get(Options.SURVIVAL_GOAL, regions.size() >= 3 ? Goal.REGION : Goal.ZONE);
+        Section retention = section.section(Options.RETENTION);
+        return new NamespaceConfig(
+                section.get(Options.NAMESPACE),
+                section.integer(Options.SHARDS),
                 goal,
                 homeRegion(section, regions),
                 voters(section, goal),
-                section.word("fsync", Fsync.class, Fsync.ALWAYS),
-                kept ? retention.duration("age", Duration.ZERO, Duration.ZERO, TEN_YEARS) : Duration.ZERO,
-                kept ? retention.size("bytes", 0, 0, 1L << 50) : 0,
-                kept ? retention.number("messages", 0, 0, Long.MAX_VALUE) : 0,
-                kept
-                        ? retention.duration("forgetChannelsAfter", Duration.ZERO, Duration.ZERO, TEN_YEARS)
-                        : Duration.ZERO,
-                section.duration("dedupWindow", ClusterDefaults.DEDUP_WINDOW, DEDUP_WINDOW_MIN, Duration.ofDays(7)),
-                section.size("messageSizeMax", ClusterDefaults.MESSAGE_BYTES, 1, Limits.MESSAGE_BYTES_CEILING),
-                section.optionalSection("presence").map(PresenceConfig::read).orElse(PresenceConfig.OFF),
-                section.optionalSection("edge").map(EdgeRuleWords::read).orElse(EdgeOptions.getDefaultInstance()),
-                section.word("payload", Payload.class, Payload.ANY));
-        if (kept) {
-            retention.refuseUnknownKeys();
-        }
-        section.refuseUnknownKeys();
-        return namespace;
+                section.get(Options.FSYNC),
+                retention.get(Options.AGE),
+                retention.get(Options.BYTES),
+                retention.get(Options.MESSAGES),
+                retention.get(Options.FORGET_CHANNELS),
+                section.get(Options.DEDUP_WINDOW),
+                section.get(Options.MESSAGE_SIZE),
+                PresenceConfig.read(section),
+                EdgeRuleWords.read(section.section(Options.EDGE_RULES)),
+                section.get(Options.PAYLOAD));
     }
 
     /** The same as the control group's command wants it. */
@@ -134,41 +113,17 @@ public record NamespaceConfig(
                 : spec.setPresence(presence.toProto()).build();
     }
 
-    /** The namespace of channels that name none, with nothing but defaults. */
-    static NamespaceConfig standard(List<String> regions) {
-        return new NamespaceConfig(
-                ChannelName.DEFAULT_NAMESPACE,
-                ClusterDefaults.SHARDS,
-                regions.size() >= 3 ? Goal.REGION : Goal.ZONE,
-                regions.get(0),
-                0,
-                Fsync.ALWAYS,
-                Duration.ZERO,
-                0,
-                0,
-                Duration.ZERO,
-                ClusterDefaults.DEDUP_WINDOW,
-                ClusterDefaults.MESSAGE_BYTES,
-                PresenceConfig.OFF,
-                EdgeOptions.getDefaultInstance(),
-                Payload.ANY);
-    }
-
     private static String homeRegion(Section section, List<String> regions) {
-        String first = regions.isEmpty() ? "" : regions.get(0);
-        return section.optionalText(
-                        "homeRegion",
-                        region -> regions.isEmpty() || regions.contains(region),
-                        "one of " + String.join(", ", regions))
-                .orElse(first);
+        Option<String> option = Options.HOME_REGION.restricted(
+                region -> regions.isEmpty() || regions.contains(region), "one of " + String.join(", ", regions));
+        return section.get(option, regions.isEmpty() ? "" : regions.get(0));
     }
 
     private static int voters(Section section, Goal goal) {
-        int voters = (int) section.number("voters", 0, 0, 5);
+        int voters = section.integer(Options.VOTERS);
         boolean fits = voters == 0 || voters == 3 || (voters == 5 && goal == Goal.REGION);
         if (!fits) {
-            section.problems()
-                    .add(section.name("voters"), voters, goal == Goal.REGION ? "3 or 5" : "3 for survival goal ZONE");
+            section.refuse(Options.VOTERS, voters, goal == Goal.REGION ? "3 or 5" : "3 for survival goal ZONE");
         }
         return voters;
     }

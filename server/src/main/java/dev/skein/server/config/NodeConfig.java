@@ -1,19 +1,14 @@
 package dev.skein.server.config;
 
-import dev.skein.core.FeatureLevel;
-import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.core.text.Durations;
-import dev.skein.replication.CatchUpRate;
 import dev.skein.replication.DiskRules;
 import dev.skein.replication.ScrubConfig;
-import dev.skein.replication.control.ReplicaBudget;
 import dev.skein.server.elastic.ShedRules;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * This node's own part.
@@ -57,93 +52,77 @@ public record NodeConfig(
         int featureLevelMax,
         int replicasMax) {
 
-    static final long SNAPSHOT_ENTRIES_DEFAULT = 50_000;
-    static final long SNAPSHOT_BYTES_DEFAULT = 256L << 20;
-    static final long LOG_SEGMENT_BYTES_DEFAULT = 64L << 20;
-    /** The other half is for replication. */
-    static final int EVENT_LOOP_THREADS_DEFAULT =
-            Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-
     static NodeConfig read(Section section, ClusterConfig cluster) {
-        String id = section.text("id", NodeEntry.NODE_ID, NodeEntry.NODE_ID_EXPECTED);
+        String id = section.get(Options.ID);
         Optional<NodeEntry> founder = id.isEmpty() ? Optional.empty() : cluster.node(new NodeId(id));
         NodeEntry self = founder.map(entry -> sameAs(section, entry)).orElseGet(() -> joining(section, id, cluster));
-        NodeConfig node = new NodeConfig(
+        return new NodeConfig(
                 self,
                 founder.isPresent(),
                 TransportConfig.read(section, self, cluster),
-                AccessConfig.read(section),
-                EdgeConfig.read(section),
-                section.path("dataDirectory", "a directory"),
-                section.optionalText("metrics", Address::isValid, Address.EXPECTED),
-                section.number("snapshotEntries", SNAPSHOT_ENTRIES_DEFAULT, 10, 100_000_000),
-                section.size("snapshotBytes", SNAPSHOT_BYTES_DEFAULT, 1 << 10, 1L << 40),
-                section.size("logSegmentBytes", LOG_SEGMENT_BYTES_DEFAULT, 4 << 20, 1L << 30),
+                section.optionalSection(Options.ACCESS).map(AccessConfig::read),
+                section.optionalSection(Options.EDGE).map(EdgeConfig::read),
+                section.get(Options.DATA_DIRECTORY),
+                section.find(Options.METRICS),
+                section.get(Options.SNAPSHOT_ENTRIES),
+                section.get(Options.SNAPSHOT_BYTES),
+                section.get(Options.LOG_SEGMENT_BYTES),
                 disk(section),
-                scrub(section),
-                section.size("catchUpBytesPerSecond", CatchUpRate.BYTES_PER_SECOND_DEFAULT, 64 << 10, 1L << 40),
-                (int) section.number("eventLoopThreads", EVENT_LOOP_THREADS_DEFAULT, 1, 64),
-                (int) section.number("sessionsMax", Limits.SESSIONS_MAX, 1, Limits.SESSIONS_MAX),
-                section.optionalSection("shedding").map(NodeConfig::shedding).orElse(ShedRules.DEFAULT),
-                (int) section.number(
-                        "featureLevelMax", FeatureLevel.SUPPORTED, FeatureLevel.INITIAL, FeatureLevel.SUPPORTED),
-                (int) section.number("replicasMax", ReplicaBudget.REPLICAS_DEFAULT, 1, 100_000));
-        section.refuseUnknownKeys();
-        return node;
-    }
-
-    private static ScrubConfig scrub(Section section) {
-        ScrubConfig standard = ScrubConfig.standard();
-        return new ScrubConfig(
-                section.size("scrubBytesPerSecond", standard.bytesPerSecond(), 0, 1L << 40),
-                section.duration("scrubPause", standard.pause(), Duration.ofMillis(100), Duration.ofDays(30)));
+                new ScrubConfig(section.get(Options.SCRUB_RATE), section.get(Options.SCRUB_PAUSE)),
+                section.get(Options.CATCH_UP_RATE),
+                section.integer(Options.EVENT_LOOP_THREADS),
+                section.integer(Options.SESSIONS_MAX),
+                shedding(section.section(Options.SHEDDING)),
+                section.integer(Options.FEATURE_LEVEL_MAX),
+                section.integer(Options.REPLICAS_MAX));
     }
 
     private static ShedRules shedding(Section section) {
-        ShedRules standard = ShedRules.DEFAULT;
-        ShedRules rules = new ShedRules(
-                (int) section.number("takesPerSecond", standard.takesPerSecond(), 1, Limits.SESSIONS_MAX),
-                (int) section.number("tolerancePercent", standard.tolerancePercent(), 1, 100),
-                section.duration("settled", standard.settled(), Duration.ofMillis(100), Duration.ofHours(24)));
-        section.refuseUnknownKeys();
-        return rules;
+        return new ShedRules(
+                section.integer(Options.TAKES_PER_SECOND),
+                section.integer(Options.TOLERANCE),
+                section.get(Options.SETTLED));
     }
 
     private static DiskRules disk(Section section) {
-        DiskRules standard = DiskRules.STANDARD;
-        Duration stall =
-                section.duration("diskStall", standard.stallAfter(), Duration.ofMillis(100), Duration.ofSeconds(10));
-        Duration end = section.duration("diskStallEnd", standard.stallEnd(), Duration.ZERO, Duration.ofHours(24));
-        long free = section.size("diskFreeMin", standard.freeBytesMin(), 1 << 20, 1L << 40);
+        Duration stall = section.get(Options.DISK_STALL);
+        Duration end = section.get(Options.DISK_STALL_END);
+        long free = section.get(Options.DISK_FREE_MIN);
         if (!end.isZero() && end.compareTo(stall) <= 0) {
-            section.problems().add(section.name("diskStallEnd"), Durations.format(end), "more than diskStall, or 0s");
-            return standard;
+            section.refuse(Options.DISK_STALL_END, Durations.format(end), "more than diskStall, or 0s");
+            return DiskRules.STANDARD;
         }
         return new DiskRules(stall, end, free);
     }
 
     /** A founding member may repeat its place and addresses, but not contradict them. */
     private static NodeEntry sameAs(Section section, NodeEntry founder) {
-        same(section, "region", founder.region());
-        same(section, "zone", founder.zone());
-        same(section, "peer", founder.peer());
-        same(section, "client", founder.client());
+        same(section, Options.REGION, founder.region());
+        same(section, Options.ZONE, founder.zone());
+        same(section, Options.PEER, founder.peer());
+        same(section, Options.CLIENT, founder.client());
         return founder;
     }
 
-    private static void same(Section section, String key, String value) {
-        section.optionalText(key, value::equals, value + ", as in cluster.nodes");
+    private static void same(Section section, Option<String> option, String value) {
+        section.get(option.restricted(value::equals, value + ", as in cluster.nodes"), value);
     }
 
     private static NodeEntry joining(Section section, String id, ClusterConfig cluster) {
         String why = id.isEmpty() ? "" : ", because " + id + " is not in cluster.nodes";
         List<String> regions = cluster.regions();
-        Predicate<String> place = NodeEntry.PLACE.asMatchPredicate();
+        String region = "one of " + String.join(", ", regions) + why;
         return new NodeEntry(
                 id.isEmpty() ? NodeEntry.NO_ID : new NodeId(id),
-                section.text("region", regions::contains, "one of " + String.join(", ", regions) + why),
-                section.text("zone", place, NodeEntry.PLACE_EXPECTED + why),
-                section.text("peer", Address::isReachable, Address.REACHABLE + why),
-                section.text("client", Address::isReachable, Address.REACHABLE + why));
+                section.get(Options.REGION.restricted(regions::contains, region).required()),
+                section.get(Options.ZONE
+                        .restricted(NodeEntry.PLACE, NodeEntry.PLACE_EXPECTED + why)
+                        .required()),
+                section.get(Options.PEER
+                        .restricted(Address::isReachable, Address.REACHABLE + why)
+                        .required()),
+                section.get(Options.CLIENT
+                        .restricted(Address::isReachable, Address.REACHABLE + why)
+                        .required()));
     }
 }

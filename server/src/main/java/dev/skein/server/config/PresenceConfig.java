@@ -1,6 +1,5 @@
 package dev.skein.server.config;
 
-import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Presence;
 import java.time.Duration;
 
@@ -23,20 +22,15 @@ record PresenceConfig(boolean enabled, Duration lease, int membersMax, JoinLeave
     }
 
     static final PresenceConfig OFF =
-            new PresenceConfig(false, ClusterDefaults.PRESENCE_LEASE, ClusterDefaults.PRESENCE_MEMBERS, JoinLeave.NONE);
+            new PresenceConfig(false, Options.LEASE.fallback, Options.MEMBERS_MAX.fallback.intValue(), JoinLeave.NONE);
 
-    static PresenceConfig read(Section section) {
-        PresenceConfig presence = new PresenceConfig(
-                section.flag("enabled", true),
-                section.duration(
-                        "lease",
-                        OFF.lease,
-                        Duration.ofMillis(Limits.PRESENCE_LEASE_MS_MIN),
-                        Duration.ofMillis(Limits.PRESENCE_LEASE_MS_MAX)),
-                (int) section.number("membersMax", OFF.membersMax, 1, Limits.MEMBERS_CEILING),
-                section.word("joinLeave", JoinLeave.class, OFF.joinLeave));
-        section.refuseUnknownKeys();
-        return presence;
+    static PresenceConfig read(Section namespace) {
+        Section section = namespace.section(Options.PRESENCE);
+        return new PresenceConfig(
+                section.get(Options.ENABLED, namespace.has(Options.PRESENCE)),
+                section.get(Options.LEASE),
+                section.integer(Options.MEMBERS_MAX),
+                section.get(Options.JOIN_LEAVE));
     }
 
     Presence toProto() {

@@ -1,29 +1,22 @@
 package dev.skein.server.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.skein.core.Checks;
-import dev.skein.core.text.Durations;
 import dev.skein.core.text.Printable;
-import dev.skein.core.text.Sizes;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * A mapping of the YAML file that knows its own path. A wrong value adds a problem and reads as a harmless stand-in (empty text,
  * the default), so that reading goes on and finds the rest; {@link Problems#refuseIfAny()} then keeps stand-ins from being used.
+ * The values in effect, defaults included, are recorded for {@link ConfigPrinter}.
  */
 final class Section {
 
@@ -31,7 +24,9 @@ final class Section {
     private final JsonNode node;
     private final Problems problems;
     private final Variables variables;
-    private final Set<String> known = new LinkedHashSet<>();
+    private final Map<String, Option<?>> known = new LinkedHashMap<>();
+    private final List<Section> subsections = new ArrayList<>();
+    private final Map<String, Object> effective = new HashMap<>();
 
     private Section(String path, JsonNode node, Problems problems, Variables variables) {
         this.path = path;
@@ -50,7 +45,16 @@ final class Section {
         return new Section("", node, problems, variables);
     }
 
+    /** Full name of this section. */
+    String name() {
+        return path;
+    }
+
     /** Full name of one of this section's keys. */
+    String name(Option<?> option) {
+        return name(option.key);
+    }
+
     String name(String key) {
         return path.isEmpty() ? key : path + "." + key;
     }
@@ -59,200 +63,170 @@ final class Section {
         return problems;
     }
 
-    boolean has(String key) {
-        return !at(key).isMissingNode();
+    void refuse(Option<?> option, Object value, String expected) {
+        problems.add(name(option), value, expected);
     }
 
-    boolean isText(String key) {
-        return at(key).isTextual();
+    /** By key: a value as YAML, such a map for a mapping, or a list of such maps. */
+    Map<String, Object> effective() {
+        return effective;
     }
 
-    /** A required mapping; an empty one stands in when it is missing. */
-    Section section(String key) {
-        JsonNode value = at(key);
-        if (value.isMissingNode()) {
-            problems.add(name(key), "missing", "a mapping");
-        }
-        return new Section(name(key), value, problems, variables);
+    /** Sets what is printed for an option whose value the reader derives. */
+    void print(Option<?> option, String yaml) {
+        effective.put(option.key, yaml);
+    }
+
+    boolean has(Option<?> option) {
+        return !at(option).isMissingNode();
+    }
+
+    boolean isText(Option<?> option) {
+        return at(option).isTextual();
+    }
+
+    /** A mapping; an empty one stands in when it is missing. */
+    Section section(Option<?> option) {
+        requirePresent(option);
+        return child(option, at(option));
+    }
+
+    /** An empty mapping in place of whatever the file has for the option. */
+    Section defaults(Option<?> option) {
+        return child(option, MissingNode.getInstance());
     }
 
     /** An optional mapping. */
-    Optional<Section> optionalSection(String key) {
-        return has(key) ? Optional.of(section(key)) : Optional.empty();
+    Optional<Section> optionalSection(Option<?> option) {
+        return has(option) ? Optional.of(section(option)) : Optional.empty();
     }
 
     /** A list of mappings; empty when missing. */
-    List<Section> sections(String key) {
-        List<Section> sections = new ArrayList<>();
-        List<JsonNode> items = items(key, "a list of mappings");
-        for (int i = 0; i < items.size(); i++) {
-            sections.add(new Section(name(key) + "[" + i + "]", items.get(i), problems, variables));
-        }
-        return sections;
+    List<Section> sections(Option<?> option) {
+        return children(option, items(option, "a list of mappings"));
+    }
+
+    /** A list of one mapping with one key, in place of a missing list. */
+    List<Section> sectionsOf(Option<?> option, Option<String> key, String value) {
+        return children(option, List.of(JsonNodeFactory.instance.objectNode().put(key.key, value)));
     }
 
     /** A list of texts; empty when missing. */
-    List<String> texts(String key, Pattern valid, String expected) {
+    List<String> texts(Option<String> option) {
         List<String> texts = new ArrayList<>();
-        List<JsonNode> items = items(key, "a list of texts");
+        List<JsonNode> items = items(option, "a list of texts");
         for (int i = 0; i < items.size(); i++) {
-            String name = name(key) + "[" + i + "]";
-            scalar(name, items.get(i), expected, text -> require(valid.asMatchPredicate(), name, text, expected))
-                    .ifPresent(texts::add);
+            parse(name(option) + "[" + i + "]", items.get(i), option.type).ifPresent(texts::add);
         }
+        print(option, ConfigPrinter.quoteAll(texts));
         return texts;
     }
 
-    /** A required text; empty stands in. */
-    String text(String key, Predicate<String> valid, String expected) {
-        if (!has(key)) {
-            problems.add(name(key), "missing", expected);
-            return "";
-        }
-        return optionalText(key, valid, expected).orElse("");
+    /** The value, or else the table's default or a stand-in. */
+    <T> T get(Option<T> option) {
+        requirePresent(option);
+        return get(option, option.fallback);
     }
 
-    /** An optional text. */
-    Optional<String> optionalText(String key, Predicate<String> valid, String expected) {
-        return scalar(name(key), at(key), expected, text -> require(valid, name(key), text, expected));
+    /** The value, or else a default that depends on other keys. */
+    <T> T get(Option<T> option, T byDefault) {
+        T value = find(option).orElse(byDefault);
+        print(option, option.type.printer().apply(value));
+        return value;
     }
 
-    /** An optional text that no message shows. Variables are expanded; spaces are kept. */
-    Optional<String> optionalSecret(String key, Predicate<String> valid, String expected) {
-        JsonNode value = at(key);
+    int integer(Option<Long> option) {
+        return Math.toIntExact(get(option));
+    }
+
+    /** The value of an option without a default. Empty if it is missing or wrong. */
+    <T> Optional<T> find(Option<T> option) {
+        Optional<T> found = parse(name(option), at(option), option.type);
+        found.ifPresent(value -> print(option, option.type.printer().apply(value)));
+        return found;
+    }
+
+    /** An optional text that no message shows and that is not recorded. Variables are expanded; spaces are kept. */
+    Optional<String> secret(Option<String> option, Predicate<String> valid) {
+        JsonNode value = at(option);
         if (value.isMissingNode()) {
             return Optional.empty();
         }
         return problems.attempt(() -> {
-            String text = value.isTextual() ? variables.expand(name(key), value.textValue()) : "";
-            Checks.check(value.isTextual() && valid.test(text), name(key), "not shown", expected);
+            String text = value.isTextual() ? variables.expand(name(option), value.textValue()) : "";
+            Checks.check(value.isTextual() && valid.test(text), name(option), "not shown", option.type.expected());
             return text;
         });
     }
 
-    /** A required file or directory, as an absolute path; the working directory stands in. */
-    Path path(String key, String expected) {
-        if (!has(key)) {
-            problems.add(name(key), "missing", expected);
-        }
-        return optionalPath(key, expected).orElse(Path.of("").toAbsolutePath());
-    }
-
-    /** An optional file or directory, as an absolute path. */
-    Optional<Path> optionalPath(String key, String expected) {
-        JsonNode value = at(key);
-        return isScalar(name(key), value, expected)
-                ? problems.attempt(() -> ConfigPaths.resolve(name(key), value.textValue(), variables, expected))
-                : Optional.empty();
-    }
-
-    /** A duration. Where zero is allowed and the default, it means "no limit" and may be written as a word. */
-    Duration duration(String key, Duration byDefault, Duration min, Duration max) {
-        String name = name(key);
-        return scalar(name, at(key), Durations.EXPECTED, text -> {
-                    Duration value =
-                            byDefault.isZero() ? Durations.parseLimit(name, text) : Durations.parse(name, text);
-                    String range = Durations.format(min) + " to " + Durations.format(max);
-                    Checks.check(value.compareTo(min) >= 0 && value.compareTo(max) <= 0, name, text, range);
-                    return value;
-                })
-                .orElse(byDefault);
-    }
-
-    /** A size, with "no limit" as for a duration. A rate may end in {@code /s}. */
-    long size(String key, long byDefault, long min, long max) {
-        String name = name(key);
-        return scalar(name, at(key), Sizes.EXPECTED, text -> {
-                    String size = key.endsWith("PerSecond") ? text.replaceFirst("/s$", "") : text;
-                    long value = byDefault == 0 ? Sizes.parseLimit(name, size) : Sizes.parse(name, size);
-                    if (size.matches("0[0-9_]+")) {
-                        value = Scalars.number(name, size, min, max);
-                    }
-                    Checks.check(
-                            value >= min && value <= max, name, text, Sizes.format(min) + " to " + Sizes.format(max));
-                    return value;
-                })
-                .orElse(byDefault);
-    }
-
-    long number(String key, long byDefault, long min, long max) {
-        String expected = "a whole number, " + min + " to " + max;
-        return scalar(name(key), at(key), expected, text -> Scalars.number(name(key), text, min, max))
-                .orElse(byDefault);
-    }
-
-    /** true or false. */
-    boolean flag(String key, boolean byDefault) {
-        return scalar(name(key), at(key), "true or false", text -> Scalars.flag(name(key), text))
-                .orElse(byDefault);
-    }
-
-    /** One of an enum's words, in any case. */
-    <E extends Enum<E>> E word(String key, Class<E> words, E byDefault) {
-        List<String> names = Arrays.stream(words.getEnumConstants())
-                .map(word -> word.name().toLowerCase(Locale.ROOT))
-                .toList();
-        return words.getEnumConstants()[names.indexOf(word(key, names, names.get(byDefault.ordinal())))];
-    }
-
-    /** One of some lower-case words, in any case. */
-    String word(String key, List<String> words, String byDefault) {
-        String expected = "one of " + String.join(", ", words);
-        return optionalText(key, text -> words.contains(text.toLowerCase(Locale.ROOT)), expected)
-                .map(text -> text.toLowerCase(Locale.ROOT))
-                .orElse(byDefault);
-    }
-
-    /** Reports every key that nothing asked for, and every key with two spellings. Call when everything was read. */
+    /** Reports every key that nothing asked for, and every key with two spellings, here and in subsections. */
     void refuseUnknownKeys() {
+        subsections.stream().filter(each -> !each.known.isEmpty()).forEach(Section::refuseUnknownKeys);
         Map<String, String> spellings = new HashMap<>();
         node.fieldNames().forEachRemaining(written -> {
-            Optional<String> key = known.stream()
-                    .filter(name -> KeyNames.matches(written, name))
+            Optional<String> key = known.values().stream()
+                    .filter(option -> option.matches(written))
+                    .map(option -> option.key)
                     .findFirst();
             if (key.isEmpty()) {
-                problems.add(name(Printable.excerpt(written)), "unknown key", "one of " + String.join(", ", known));
+                String expected = "one of " + String.join(", ", known.keySet());
+                problems.add(name(Printable.excerpt(written)), "unknown key", expected);
             } else if (spellings.putIfAbsent(key.get(), written) != null) {
                 problems.add(name(written), "duplicate key", "once; it is also set as " + spellings.get(key.get()));
             }
         });
     }
 
-    /** Expands, strips and parses a scalar. Empty if it is missing or wrong. */
-    private <T> Optional<T> scalar(String name, JsonNode value, String expected, Function<String, T> parser) {
-        return isScalar(name, value, expected)
-                ? problems.attempt(() ->
-                        parser.apply(variables.expand(name, value.textValue()).strip()))
-                : Optional.empty();
+    private Section child(Option<?> option, JsonNode value) {
+        Section child = new Section(name(option), value, problems, variables);
+        effective.put(option.key, child.effective);
+        subsections.add(child);
+        return child;
     }
 
-    private boolean isScalar(String name, JsonNode value, String expected) {
-        if (!value.isTextual() && !value.isMissingNode()) {
-            problems.add(name, show(value), expected);
+    private List<Section> children(Option<?> option, List<JsonNode> items) {
+        List<Section> children = new ArrayList<>();
+        for (JsonNode item : items) {
+            children.add(new Section(name(option) + "[" + children.size() + "]", item, problems, variables));
         }
-        return value.isTextual();
+        if (!children.isEmpty()) {
+            effective.put(option.key, children.stream().map(Section::effective).toList());
+        }
+        subsections.addAll(children);
+        return children;
     }
 
-    private static String require(Predicate<String> valid, String name, String text, String expected) {
-        Checks.check(valid.test(text), name, Printable.excerpt(text), expected);
-        return text;
+    private void requirePresent(Option<?> option) {
+        if (option.required && !has(option)) {
+            refuse(option, "missing", option.type.expected());
+        }
     }
 
-    private List<JsonNode> items(String key, String expected) {
-        JsonNode value = at(key);
+    private <T> Optional<T> parse(String name, JsonNode value, ValueType<T> type) {
+        if (value.isTextual()) {
+            return problems.attempt(() -> type.parser().parse(name, value.textValue(), variables));
+        }
+        if (!value.isMissingNode()) {
+            problems.add(name, show(value), type.expected());
+        }
+        return Optional.empty();
+    }
+
+    private List<JsonNode> items(Option<?> option, String expected) {
+        JsonNode value = at(option);
         List<JsonNode> items = new ArrayList<>();
         if (value.isArray()) {
             value.forEach(items::add);
         } else if (!value.isMissingNode()) {
-            problems.add(name(key), show(value), expected);
+            refuse(option, show(value), expected);
         }
         return items;
     }
 
-    private JsonNode at(String key) {
-        known.add(key);
+    private JsonNode at(Option<?> option) {
+        known.putIfAbsent(option.key, option);
         return node.properties().stream()
-                .filter(entry -> KeyNames.matches(entry.getKey(), key))
+                .filter(entry -> option.matches(entry.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(MissingNode.getInstance());

@@ -11,8 +11,9 @@ import java.util.Map;
  *
  * @param cluster the same on every node
  * @param node this node's own
+ * @param effective the values of both as {@link ConfigPrinter} writes them, by key and without secrets
  */
-public record SkeinConfig(ClusterConfig cluster, NodeConfig node) {
+public record SkeinConfig(ClusterConfig cluster, NodeConfig node, Map<String, ?> effective) {
 
     /**
      * Reads a file.
@@ -41,10 +42,10 @@ public record SkeinConfig(ClusterConfig cluster, NodeConfig node) {
     static SkeinConfig parse(String yaml, String source, Map<String, String> environment) {
         Problems problems = new Problems();
         Section root = Section.root(YamlTree.parse(yaml, source), problems, new Variables(environment));
-        ClusterConfig cluster = ClusterConfig.read(root.section("cluster"));
-        NodeConfig node = NodeConfig.read(root.section("node"), cluster);
+        ClusterConfig cluster = ClusterConfig.read(root.section(Options.CLUSTER));
+        NodeConfig node = NodeConfig.read(root.section(Options.NODE), cluster);
         root.refuseUnknownKeys();
         problems.refuseIfAny();
-        return new SkeinConfig(cluster, node);
+        return new SkeinConfig(cluster, node, root.effective());
     }
 }

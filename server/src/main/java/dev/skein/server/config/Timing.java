@@ -1,7 +1,6 @@
 package dev.skein.server.config;
 
 import java.time.Duration;
-import java.util.Locale;
 
 /**
  * How patient Raft is, chosen by the distance between voters. The same on every node: groups with different election timeouts
@@ -39,40 +38,28 @@ public record Timing(Election zone, Election region, int heartbeatDivisor) {
         }
     }
 
-    private static final Duration MIN = Duration.ofMillis(50);
-    private static final Duration MAX = Duration.ofSeconds(60);
-
     /** Reads the key {@code timing}: a preset's name, or a mapping that starts from a preset. */
     static Timing read(Section cluster) {
-        if (!cluster.has("timing") || cluster.isText("timing")) {
-            return cluster.word("timing", Preset.class, Preset.LAN).timing;
-        }
-        Section section = cluster.section("timing");
-        Timing base = section.word("preset", Preset.class, Preset.LAN).timing;
-        Timing timing = new Timing(election(section, "zone", base.zone), election(section, "region", base.region), (int)
-                section.number("heartbeatDivisor", base.heartbeatDivisor, 2, 20));
-        section.refuseUnknownKeys();
-        return timing;
+        boolean mapping = cluster.has(Options.TIMING) && !cluster.isText(Options.TIMING);
+        Preset named = mapping ? Options.PRESET.fallback : cluster.get(Options.TIMING);
+        Section section = mapping ? cluster.section(Options.TIMING) : cluster.defaults(Options.TIMING);
+        Timing base = section.get(Options.PRESET, named).timing;
+        // The values below say all that the preset does.
+        section.effective().clear();
+        return new Timing(
+                new Election(
+                        section.get(Options.ZONE_TIMEOUT, base.zone.timeout),
+                        section.get(Options.ZONE_SPREAD, base.zone.spread)),
+                new Election(
+                        section.get(Options.REGION_TIMEOUT, base.region.timeout),
+                        section.get(Options.REGION_SPREAD, base.region.spread)),
+                section.get(Options.HEARTBEAT_DIVISOR, (long) base.heartbeatDivisor)
+                        .intValue());
     }
 
     /** Time between heartbeats of groups over several regions. */
     public Duration regionHeartbeat() {
         return region.timeout().dividedBy(heartbeatDivisor);
-    }
-
-    /** Names of all presets, for texts. */
-    static String presets() {
-        StringBuilder names = new StringBuilder();
-        for (Preset preset : Preset.values()) {
-            names.append(names.isEmpty() ? "" : ", ").append(preset.name().toLowerCase(Locale.ROOT));
-        }
-        return names.toString();
-    }
-
-    private static Election election(Section section, String prefix, Election base) {
-        return new Election(
-                section.duration(prefix + "ElectionTimeout", base.timeout, MIN, MAX),
-                section.duration(prefix + "ElectionSpread", base.spread, Duration.ofMillis(10), MAX));
     }
 
     private static Election election(int timeoutMillis, int spreadMillis) {

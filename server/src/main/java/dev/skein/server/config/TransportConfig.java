@@ -1,10 +1,8 @@
 package dev.skein.server.config;
 
-import dev.skein.core.Checks;
 import dev.skein.core.tls.CredentialFiles;
 import dev.skein.core.tls.Loopback;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -51,31 +49,27 @@ public sealed interface TransportConfig {
      * @param cluster the other nodes' addresses
      */
     static TransportConfig read(Section node, NodeEntry self, ClusterConfig cluster) {
-        boolean plaintext = node.word("transport", Kind.class, Kind.TLS) == Kind.PLAINTEXT;
-        Optional<Section> tls = node.optionalSection("tls");
+        boolean plaintext = node.get(Options.TRANSPORT) == Kind.PLAINTEXT;
+        Optional<Section> tls = node.optionalSection(Options.TLS);
         if (plaintext) {
             refuseOffLoopback(node, self, cluster);
-            tls.ifPresent(present ->
-                    node.problems().add(node.name("tls"), "present", "missing, because node.transport is plaintext"));
+            tls.ifPresent(
+                    present -> node.refuse(Options.TLS, "present", "missing, because node.transport is plaintext"));
             return new Plaintext();
         }
         if (tls.isEmpty()) {
-            node.problems().add(node.name("tls"), "missing", MISSING);
+            node.refuse(Options.TLS, "missing", MISSING);
             return new Plaintext();
         }
         return tls(tls.get());
     }
 
     private static Tls tls(Section section) {
-        Tls tls = new Tls(
+        return new Tls(
                 new CredentialFiles(
-                        section.path("certificate", "a PEM file"),
-                        section.path("key", "a PEM file"),
-                        section.path("trust", "a PEM file")),
-                section.word("clientCertificates", ClientCertificates.class, ClientCertificates.OPTIONAL),
-                section.duration("reload", RELOAD_DEFAULT, Duration.ofMillis(100), Duration.ofDays(1)));
-        section.refuseUnknownKeys();
-        return tls;
+                        section.get(Options.CERTIFICATE), section.get(Options.KEY), section.get(Options.TRUST)),
+                section.get(Options.CLIENT_CERTIFICATES),
+                section.get(Options.RELOAD));
     }
 
     private static void refuseOffLoopback(Section node, NodeEntry self, ClusterConfig cluster) {
@@ -83,10 +77,9 @@ public sealed interface TransportConfig {
                 .flatMap(entry -> Stream.of(entry.peer(), entry.client()))
                 .filter(address -> !address.isEmpty() && !Loopback.isLoopback(Address.host(address)))
                 .findFirst()
-                .ifPresent(address -> node.problems()
-                        .add(Checks.text(
-                                node.name("transport"),
-                                Kind.PLAINTEXT.name().toLowerCase(Locale.ROOT),
-                                "tls with node.tls, because " + address + " is not a loopback address")));
+                .ifPresent(address -> node.refuse(
+                        Options.TRANSPORT,
+                        "plaintext",
+                        "tls with node.tls, because " + address + " is not a loopback address"));
     }
 }

@@ -114,6 +114,11 @@ class ClusterHashTest {
                 hash(bare.replace("\nnode:", "\n  " + line + "\nnode:")).substring(0, 12));
     }
 
+    @Test
+    void aConfigurationThatSetsEveryKeyKeepsItsReleasedHash() {
+        assertEquals("f3249b4da5e4eacbd199a8bbfb8b297652b0a96532575e29b546ce934c42c3de", hash(ConfigText.RICH));
+    }
+
     private static String hash(String text) {
         return SkeinConfig.parse(text, "test.yaml").cluster().hash();
     }

@@ -22,6 +22,6 @@ final class ConfigFuzzTest {
         Problems problems = new Problems();
         problems.attempt(() -> variables.expand("key", text));
         problems.attempt(() -> variables.expandPath("key", text));
-        problems.attempt(() -> Scalars.number("key", text, 0, 100));
+        problems.attempt(() -> ValueType.number(0, 100).parser().parse("key", text, variables));
     }
 }

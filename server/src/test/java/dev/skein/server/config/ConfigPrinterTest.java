@@ -3,6 +3,7 @@ package dev.skein.server.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ConfigPrinterTest {
@@ -33,6 +34,16 @@ class ConfigPrinterTest {
         SkeinConfig config = SkeinConfig.parse(text, "test.yaml");
 
         assertEquals(config, SkeinConfig.parse(ConfigPrinter.print(config), "printed.yaml"));
+    }
+
+    @Test
+    void printsEveryKeyAndNoSecret() {
+        SkeinConfig config = SkeinConfig.parse(ConfigText.RICH, "rich.yaml");
+        String printed = ConfigPrinter.print(config);
+
+        assertTrue(!printed.contains("hunter") && !config.toString().contains("hunter"), printed);
+        Map<String, String> secrets = Map.of("SKEIN_ISSUERS_0_SECRET", "hunter2", "SKEIN_API_1_KEY", "hunter3");
+        assertEquals(config, SkeinConfig.parse(printed, "printed.yaml", secrets));
     }
 
     @Test

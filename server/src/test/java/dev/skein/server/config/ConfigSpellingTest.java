@@ -170,7 +170,7 @@ class ConfigSpellingTest {
         Problems problems = new Problems();
         Section section = Section.root(YamlTree.parse("key: hunter2", "t"), problems, new Variables(Map.of()));
 
-        assertTrue(section.optionalSecret("key", text -> false, "a longer one").isEmpty());
+        assertTrue(section.secret(Options.API_KEY, text -> false).isEmpty());
         assertFalse(assertThrows(ConfigException.class, problems::refuseIfAny)
                 .toString()
                 .contains("hunter2"));

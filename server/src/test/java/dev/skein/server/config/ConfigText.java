@@ -28,6 +28,85 @@ final class ConfigText {
               dataDirectory: data/us-a
             """;
 
+    /** Sets every key, apart from those that exclude each other. */
+    static final String RICH =
+            """
+            cluster:
+              name: rich
+              regions: [eu, us, ap]
+              timing:
+                preset: atlantic
+                zoneElectionTimeout: 400ms
+                zoneElectionJitter: 120ms
+                regionElectionTimeout: 1s
+                regionElectionSpread: 300ms
+                heartbeatDivisor: 4
+              nodes:
+                - {id: us-a, region: us, zone: a, peer: "us.example:7101", client: "us.example:7201"}
+                - {id: eu-a, region: eu, zone: b, peer: "eu.example:7101", client: "eu.example:7201"}
+                - {id: ap-a, region: ap, zone: c, peer: "[::1]:7101", client: "[::1]:7201"}
+              namespaces:
+                - {name: plain}
+                - name: chat
+                  shards: 7
+                  survivalGoal: region
+                  homeRegion: ap
+                  voters: 5
+                  fsync: interval
+                  retention: {age: 7d, bytes: 64MiB, messages: 1000, forgetChannelsAfter: 30d}
+                  dedupWindow: 2m
+                  messageSizeMax: 64KiB
+                  payload: json_object
+                  presence: {enabled: true, lease: 20s, membersMax: 99, joinLeave: all}
+                  edge: {subscribe: users, publish: subscribed_users, presence: subscribers, history: nobody,
+                         positioning: always, recovery: never, delta: never, payload: json, userLimited: true}
+            node:
+              id: us-b
+              region: us
+              zone: b
+              peer: "us-b.example:7101"
+              client: "us-b.example:7201"
+              transport: tls
+              tls: {certificate: /etc/n.pem, key: /etc/n.key, ca: /etc/ca.pem, clientCertificates: required, reload: 1m}
+              access:
+                rootKey: /etc/root.key
+                connectionMessagesPerSecond: 100
+                connectionBytesPerSecond: 1MiB/s
+                connectionStreams: 3
+                tokens: {jwks: /etc/jwks.json, audience: skein, issuer: login, lifetimeMax: 2h, userClaim: uid}
+                issuers:
+                  - {secret: hunter2, profile: centrifugo, allow: ["subscribe=chat:*"], accepts: connection}
+                  - {secretFile: /etc/secret, requiredClaims: [sub, EXP], clientPort: false}
+                  - {jwks: /etc/other.json, audience: skein, issuer: other}
+                  - {publicKey: /etc/public.pem, audience: skein}
+                  - {jwksUrl: "https://login.example/keys", jwksTrust: /etc/ca.pem, jwksRefresh: 1m, audience: skein}
+                apiKeys:
+                  - {key: hunter3}
+                  - {name: shop, keyFile: /etc/shop.key, allow: "publish=orders:*", clientPort: true}
+                guests: {allow: ["subscribe=news:*"]}
+              edge:
+                listen: "0.0.0.0:7300"
+                transport: tls
+                tls: {certificate: /etc/web.pem, key: /etc/web.key, reload: 2m}
+                origins: ["https://*.example.com"]
+              dataDirectory: /var/lib/skein
+              metrics: "127.0.0.1:7301"
+              snapshotEntries: 1000
+              snapshotBytes: 1GiB
+              logSegmentBytes: 8MiB
+              diskStall: 2s
+              diskStallEnd: 1m
+              diskFreeMin: 1GB
+              scrubBytesPerSecond: 1MiB
+              scrubPause: 1h
+              catchUpBytesPerSecond: 8MiB
+              eventLoopThreads: 3
+              sessionsMax: 1000
+              replicasMax: 100
+              featureLevelMax: 2
+              shedding: {takesPerSecond: 50, tolerancePercent: 20, settled: 1m}
+            """;
+
     private ConfigText() {}
 
     /** The good text with one part replaced, which must be there. */

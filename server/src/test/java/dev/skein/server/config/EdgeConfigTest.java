@@ -50,7 +50,7 @@ class EdgeConfigTest {
                 .edge()
                 .orElseThrow();
         assertTrue(edge.isReachable());
-        assertEquals("proxied", edge.transport());
+        assertTrue(edge.proxied());
     }
 
     @ParameterizedTest

@@ -1,0 +1,393 @@
+package dev.skein.server.config;
+
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+
+import dev.skein.core.FeatureLevel;
+import dev.skein.core.Limits;
+import dev.skein.proto.admin.v1.EdgeOptions;
+import dev.skein.replication.CatchUpRate;
+import dev.skein.replication.DiskRules;
+import dev.skein.replication.ScrubConfig;
+import dev.skein.replication.control.ReplicaBudget;
+import dev.skein.server.config.NamespaceConfig.Fsync;
+import dev.skein.server.config.NamespaceConfig.Goal;
+import dev.skein.server.config.NamespaceConfig.Payload;
+import dev.skein.server.config.PresenceConfig.JoinLeave;
+import dev.skein.server.config.Timing.Preset;
+import dev.skein.server.config.TransportConfig.ClientCertificates;
+import dev.skein.server.elastic.ShedRules;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * The option table: every key of the configuration file, in the order in which it is printed.
+ *
+ * <p>The defaults below {@code cluster:} and the {@link Timing} presets are part of the {@link ClusterHash}, which is
+ * part of the cluster id in every data directory, so they never change. They are literals on purpose: the defaults of
+ * the admin API may change without locking a node out.
+ */
+final class Options {
+
+    private static final ValueType<String> NODE_NAME =
+            name("[a-z][a-z0-9-]{0,62}", "1 to 63 lower-case letters, digits or '-', starting with a letter");
+    private static final ValueType<String> PLACE = ValueType.text(NodeEntry.PLACE, NodeEntry.PLACE_EXPECTED);
+    private static final ValueType<String> ADDRESS = ValueType.text(Address::isReachable, Address.REACHABLE);
+    private static final ValueType<String> CLUSTER_NAME =
+            name("[a-z][a-z0-9-]{0,31}", "1 to 32 lower-case letters, digits or '-', starting with a letter");
+    private static final ValueType<String> NAMESPACE_NAME = name(
+            "(?!control$)[a-z][a-z0-9_-]{0,63}",
+            "1 to 64 lower-case letters, digits, '-' or '_', starting with a letter, not control");
+    private static final long TIB = 1L << 40;
+    private static final String PEM = "a PEM file";
+    private static final ValueType<String> LISTEN_ADDRESS = ValueType.text(Address::isValid, Address.EXPECTED);
+    private static final ValueType<String> ORIGIN = ValueType.text(
+            Pattern.compile("(?i)\\*|[a-z]+://[^/\\s]+").asMatchPredicate(),
+            "an origin such as https://chat.example.com, or *");
+    private static final ValueType<String> SECRET_TEXT =
+            ValueType.text(AccessConfig::isSecret, "1 to " + Secret.LENGTH_MAX + " characters");
+    private static final ValueType<String> URL =
+            ValueType.text(IssuerConfig::isHttps, "an https:// URL without user name or password");
+    private static final ValueType<String> CLAIM =
+            ValueType.text(text -> text.matches("(?i)sub|aud|iat|exp"), "sub, aud, iat or exp");
+    private static final ValueType<String> KEY_NAME =
+            ValueType.text(text -> text.matches("[\\w.-]{1,64}"), "1 to 64 letters, digits and ._-");
+
+    // spotless:off
+    static final Option<String> CLUSTER = Option.group("cluster").required()
+            .help("Must be the same on every node. A node with a different cluster part cannot join.");
+    static final Option<String> NAME = CLUSTER.text("name", CLUSTER_NAME.unquoted()).required()
+            .help("Name of the cluster.");
+    static final Option<String> REGIONS = CLUSTER.text("regions", PLACE).list().required()
+            .help("In order of preference: the first is the default home region.");
+
+    static final Option<Preset> TIMING = CLUSTER.word("timing", Preset.LAN)
+            .help("Raft timeouts: a preset (lan, close, atlantic, global) or these values.");
+    static final Option<Preset> PRESET = TIMING.word("preset", Preset.LAN).details("Sets the defaults of the others.");
+    static final Option<Duration> ZONE_TIMEOUT = election("zoneElectionTimeout", 50)
+            .help("Election timeout for voters in one region. Higher: slower failover. Lower: needless elections.");
+    static final Option<Duration> ZONE_SPREAD = election("zoneElectionSpread", 10).alias("zoneElectionJitter")
+            .help("Random jitter added to it. Higher: slower failover. Lower: candidates collide.");
+    static final Option<Duration> REGION_TIMEOUT = election("regionElectionTimeout", 50)
+            .help("The same across regions; at least the heartbeat interval + the largest round trip + 200ms.")
+            .help("Higher: slower failover. Lower: needless elections.");
+    static final Option<Duration> REGION_SPREAD = election("regionElectionSpread", 10).alias("regionElectionJitter")
+            .help("Random jitter added to it; about 2 times the largest round trip.");
+    static final Option<Long> HEARTBEAT_DIVISOR = TIMING.number("heartbeatDivisor", 2, 2, 20).byDefault("the preset's")
+            .help("Heartbeats per election timeout. Higher: more idle load. Lower: less tolerance of packet loss.");
+
+    static final Option<String> NODES = CLUSTER.mapping("nodes").list().required()
+            .help("Founding members: they form the cluster and its control group when it first starts.");
+    static final Option<String> FOUNDER_ID = NODES.text("id", NODE_NAME).required().details("Unique in the cluster.");
+    static final Option<String> FOUNDER_REGION = NODES.text("region", PLACE).required()
+            .details("One of `cluster.regions`.");
+    static final Option<String> FOUNDER_ZONE = NODES.text("zone", PLACE).required()
+            .details("Failure domain in the region.");
+    static final Option<String> FOUNDER_PEER = NODES.text("peer", ADDRESS).required()
+            .details("Where other nodes reach it.");
+    static final Option<String> FOUNDER_CLIENT = NODES.text("client", ADDRESS).required()
+            .details("Where clients reach it.");
+
+    static final Option<String> NAMESPACES = CLUSTER.mapping("namespaces").list().byDefault("`[{name: default}]`")
+            .help("Created when the cluster first starts; changed later at run time only.");
+    static final Option<String> NAMESPACE = NAMESPACES.text("name", NAMESPACE_NAME).required()
+            .details("The part of a channel's name before the colon.");
+    static final Option<Long> SHARDS = NAMESPACES.number("shards", 24, 1, Limits.SHARDS_MAX)
+            .help("Raft groups, fixed for ever. Higher: spreads load wider, costs idle load and memory.");
+    static final Option<Goal> SURVIVAL_GOAL = NAMESPACES.word("survivalGoal", Goal.ZONE)
+            .byDefault("`region` with three or more regions, otherwise `zone`")
+            .help("region or zone: what acknowledged messages outlive. Region costs a round trip between regions.");
+    static final Option<String> HOME_REGION = NAMESPACES.text("homeRegion", PLACE).values("one of `cluster.regions`")
+            .byDefault("the first")
+            .help("Where leaders prefer to be: publishing is fastest there.");
+    static final Option<Long> VOTERS = NAMESPACES.number("voters", 0, 0, 5).values("0, 3, or 5 with the goal `region`")
+            .help("3 or 5; 0: what goal and nodes suggest. More: survives more, costs disk and traffic.");
+    static final Option<Fsync> FSYNC = NAMESPACES.word("fsync", Fsync.ALWAYS)
+            .help("always: on disk before the acknowledgement.")
+            .help("interval: faster, lost if a quorum loses power at once.");
+
+    static final Option<String> RETENTION = NAMESPACES.mapping("retention")
+            .help("How long messages are kept, per channel; 0 means without limit. Higher costs disk.");
+    static final Option<Duration> AGE = RETENTION.duration("age", ZERO, ZERO, ofDays(3_650))
+            .comment("In log time.").details("Messages older than this, in log time, are removed.");
+    static final Option<Long> BYTES = RETENTION.size("bytes", 0, 0, 1L << 50)
+            .comment("Of message bodies.").details("A channel keeps at least this many bytes of its newest messages.");
+    static final Option<Long> MESSAGES = RETENTION.number("messages", 0, 0, Long.MAX_VALUE)
+            .comment("Messages.").details("A channel keeps at least this many of its newest messages.");
+    static final Option<Duration> FORGET_CHANNELS = RETENTION.duration("forgetChannelsAfter", ZERO, ZERO, ofDays(3_650))
+            .help("Empty channels idle for this long are deleted; new channels then start above serial 1.")
+            .details("Set `age` too, because only it empties a channel. Do not forget channels that serve as locks.");
+
+    /** The minimum covers the longest time for which a publish is retried. */
+    static final Option<Duration> DEDUP_WINDOW =
+            NAMESPACES.duration("dedupWindow", ofMinutes(10), ofMillis(Limits.PUBLISH_TIMEOUT_MS_MAX), ofDays(7))
+            .help("How long message ids are remembered. Higher: later retries are caught, costs memory and disk.");
+
+    static final Option<Long> MESSAGE_SIZE =
+            NAMESPACES.size("messageSizeMax", 256 << 10, 1, Limits.MESSAGE_BYTES_CEILING)
+            .help("Largest message. Higher: others wait longer behind it.");
+    static final Option<Payload> PAYLOAD = NAMESPACES.word("payload", Payload.ANY)
+            .help("any, json or json_object: what every publisher must send. Choose json where browsers subscribe.")
+            .details("A payload that is not JSON disconnects a JSON client. Needs feature level 3.");
+
+    static final Option<String> PRESENCE = NAMESPACES.mapping("presence").help("Whether channels track their members.");
+    static final Option<Boolean> ENABLED = PRESENCE.value("enabled", false, ValueType.FLAG)
+            .byDefault("`true` if the `presence` mapping is present")
+            .help("Joins and leaves are written to the log.");
+    static final Option<Duration> LEASE = PRESENCE.duration("lease", ofSeconds(15),
+                    ofMillis(Limits.PRESENCE_LEASE_MS_MIN), ofMillis(Limits.PRESENCE_LEASE_MS_MAX))
+            .help("How long members of a failed node stay listed. Lower: short outages remove them.");
+    static final Option<Long> MEMBERS_MAX = PRESENCE.number("membersMax", 50_000, 1, Limits.MEMBERS_CEILING)
+            .comment("In one channel. Higher: costs memory.").details("Members of a channel. Higher: more memory.");
+    static final Option<JoinLeave> JOIN_LEAVE = PRESENCE.word("joinLeave", JoinLeave.NONE)
+            .help("none, asked or all: subscribers that get join and leave events. Costly in large channels.");
+
+    /** The keys are the fields of {@link EdgeOptions}. */
+    static final Option<String> EDGE_RULES = NAMESPACES.mapping("edge")
+            .help("What gateway clients may do, if their credentials also allow it.");
+
+    static {
+        String clients = "anyone, users, subscribers, subscribed_users, nobody";
+        edge("subscribe", "anyone, users, nobody").details("Who may subscribe without a subscription token.");
+        edge("publish", clients).details("Who may publish.");
+        edge("presence", clients).details("Who may see members, joins and leaves.");
+        edge("history", clients + ", off")
+                .details("Who may read history. `off` also applies to the server API, and turns recovery off.");
+        edge("positioning", "asked, always, never")
+                .details("Whether subscriptions get positions. `never` needs recovery `never` or history `off`.");
+        edge("recovery", "asked, always, never")
+                .details("Whether a subscription resumes after a reconnection. `never` also refuses `/poll`.")
+                .details("A subscriber that recovers can read all retained messages, whatever `history` says.");
+        edge("differences", "asked, never").alias("delta").details("Whether clients can get delta compression.");
+        edge("payload", "any, json, json_object").details("What gateway clients may publish.");
+        EDGE_RULES.value("userLimited", false, ValueType.FLAG).details("Whether `name#u1,u2` is for those users only.");
+    }
+
+    static final Option<String> NODE = Option.group("node").required().help("Settings of this node.");
+    static final Option<String> ID = NODE.text("id", NODE_NAME).required()
+            .help("Unique in the cluster, stable over restarts.");
+    static final Option<String> REGION = place("region", PLACE)
+            .comment("A founding member's place and addresses come from the cluster part.")
+            .details("One of `cluster.regions`.");
+    static final Option<String> ZONE = place("zone", PLACE).help("Failure domain in the region.");
+    static final Option<String> PEER = place("peer", ADDRESS).help("Where other nodes reach it.");
+    static final Option<String> CLIENT = place("client", ADDRESS).help("Where clients reach it.");
+
+    static final Option<TransportConfig.Kind> TRANSPORT = NODE.word("transport", TransportConfig.Kind.TLS)
+            .help("tls or plaintext, the latter on loopback addresses only.");
+    static final Option<String> TLS = NODE.mapping("tls")
+            .comment("The node's certificate and key, and the CA certificates; scripts/certificates creates a set.")
+            .details("The node's certificate and key, and the CA certificates. `skein certificates` creates a set.");
+    static final Option<Path> CERTIFICATE = TLS.path("certificate", PEM).required()
+            .comment("PEM: names this node, skein://CLUSTER/node/REGION/NODE.")
+            .details("The certificate and its chain. It names the node as `skein://CLUSTER/node/REGION/NODE`.");
+    static final Option<Path> KEY = TLS.path("key", PEM).required().help("PEM: its private key, not encrypted.");
+    static final Option<Path> TRUST = TLS.path("trust", PEM).required().alias("ca")
+            .help("PEM: the trusted CA certificates.");
+    static final Option<ClientCertificates> CLIENT_CERTIFICATES =
+            TLS.word("clientCertificates", ClientCertificates.OPTIONAL)
+            .help("optional or required: whether clients must have a certificate from one of these CAs.");
+    static final Option<Duration> RELOAD =
+            TLS.duration("reload", TransportConfig.RELOAD_DEFAULT, ofMillis(100), ofDays(1))
+            .help("How often the files are checked for changes; no restart is needed.");
+
+    static final Option<String> ACCESS = NODE.mapping("access")
+            .help("Authentication. Whatever no credential allows is denied.")
+            .unset("{}   Authentication by API keys and tokens. Unset: anyone may do anything.");
+    static final Option<Path> ROOT_KEY = ACCESS.path("rootKey", "a file")
+            .help("File with root.SECRET, a key with every permission on this node.")
+            .details("The secret has 32 to 256 characters. The file is read at start.");
+    static final Option<Long> MESSAGE_RATE = ACCESS.number("connectionMessagesPerSecond", 0, 0, 1_000_000_000)
+            .comment("Per connection; 0: no limit.")
+            .details("Published messages and reads per connection; 0: no limit.");
+    static final Option<Long> BYTE_RATE = ACCESS.size("connectionBytesPerSecond", 0, 0, 1L << 40)
+            .comment("Per connection; 0B: no limit.").details("Published bytes per connection; 0B: no limit.");
+    static final Option<Long> STREAMS = ACCESS.number("connectionStreams", 0, 0, Limits.SESSIONS_MAX)
+            .help("Concurrent sessions per connection; 0: no limit.");
+
+    static final Option<String> TOKENS = ACCESS.mapping("tokens").details("One issuer of signed tokens.");
+    static final Option<Path> JWKS = TOKENS.path("jwks", "a file with a JWK set; for a URL, use jwksUrl")
+            .help("JWK set that verifies tokens; reloaded every second.");
+    static final Option<Path> PUBLIC_KEY = TOKENS.path("publicKey", "a PEM file")
+            .help("PEM key that verifies tokens; reloaded every second.")
+            .details("An RSA, EC or Ed25519 public key, or a certificate.");
+    static final Option<String> SECRET = secret(TOKENS, "secret")
+            .details("A shared HMAC secret. Under 32 bytes, the node logs a warning.");
+    static final Option<Path> SECRET_FILE = secretFile(TOKENS, "secretFile")
+            .details("The same secret from a file, which is reloaded every second.");
+    static final Option<String> JWKS_URL = TOKENS.text("jwksUrl", URL)
+            .help("JWK set that verifies tokens.")
+            .details("While fetches fail, the last good set stays in use. It is kept in memory only.");
+    static final Option<Path> JWKS_TRUST = TOKENS.path("jwksTrust", "a PEM file").byDefault("Java's trust store")
+            .help("Trusted CAs for that URL.");
+    static final Option<Duration> JWKS_REFRESH = TOKENS.duration("jwksRefresh", ofMinutes(5), ofSeconds(1), ofDays(1))
+            .help("Time between fetches. Higher: a withdrawn key is accepted for longer. Lower: more requests.");
+    static final Option<ClaimRules.Profile> PROFILE = TOKENS.word("profile", ClaimRules.Profile.STRICT)
+            .help("strict, or centrifugo: accept what Centrifugo accepts.");
+    static final Option<String> AUDIENCE = TOKENS.text("audience", filled("the value that the aud claim must contain"))
+            .help("A value that aud must contain.")
+            .details("Required if `requiredClaims` has `aud`.");
+    static final Option<String> ISSUER = TOKENS.text("issuer", filled("the value of the iss claim"))
+            .help("The required value of iss.");
+    static final Option<String> REQUIRED_CLAIMS = TOKENS.text("requiredClaims", CLAIM).list()
+            .byDefault("all four; with the profile `centrifugo`, none")
+            .help("Claims that every token must have.");
+    static final Option<Duration> LIFETIME_MAX =
+            TOKENS.duration("lifetimeMax", ofDays(1), ofSeconds(1), ofMillis(Limits.TOKEN_LIFETIME_MS_MAX))
+            .help("From iat to exp. Higher: fewer refreshes. Lower: stolen tokens expire sooner.")
+            .details("The default applies only if the profile is `strict` and `exp` is required.");
+    static final Option<String> USER_CLAIM = TOKENS.value("userClaim", "sub", filled("the name of a claim"))
+            .help("The claim that names the user.");
+    static final Option<String> TOKEN_ALLOW = rules(TOKENS).help("Capabilities of tokens without a caps claim.");
+    static final Option<IssuerConfig.Accepts> ACCEPTS = TOKENS.word("accepts", IssuerConfig.Accepts.ALL)
+            .help("Token types: all, connection or subscription.");
+    static final Option<Boolean> TOKEN_CLIENT_PORT = TOKENS.value("clientPort", true, ValueType.FLAG)
+            .byDefault("`true`; with the profile `centrifugo`, `false`")
+            .help("false: only the gateway accepts these tokens.");
+
+    static final Option<String> ISSUERS = ACCESS.mapping("issuers").list()
+            .details("More issuers, tried in order. The first that accepts a token decides what it allows.");
+
+    static final Option<String> API_KEYS = ACCESS.mapping("apiKeys").list()
+            .details("API keys of your choice. Each has either `key` or `keyFile`.");
+    static final Option<String> API_KEY_NAME = API_KEYS.text("name", KEY_NAME).byDefault("`api-1`, `api-2` and so on")
+            .details("Names it in messages.");
+    static final Option<String> API_KEY = secret(API_KEYS, "key").details("What callers send.");
+    static final Option<Path> API_KEY_FILE = secretFile(API_KEYS, "keyFile")
+            .details("The same key from a file, which is reloaded every second.");
+    static final Option<String> KEY_ALLOW = rules(API_KEYS).byDefault("every permission").help("Its capabilities.");
+    static final Option<Boolean> KEY_CLIENT_PORT = API_KEYS.value("clientPort", false, ValueType.FLAG)
+            .help("false: only the server API and the gateway accept it.");
+
+    static final Option<String> GUESTS = ACCESS.mapping("guests").details("Admits gateway clients without a token.");
+    static final Option<String> GUEST_ALLOW = rules(GUESTS)
+            .help("Capabilities of gateway clients without a token.")
+            .details("`admin` is not allowed.");
+
+    static {
+        ISSUERS.children.addAll(TOKENS.children);
+    }
+
+    static final Option<String> EDGE = NODE.mapping("edge")
+            .help("The gateway for browsers and phones.")
+            .unset("{}   The gateway for browsers and phones; unset: none.");
+    static final Option<String> LISTEN = EDGE.text("listen", LISTEN_ADDRESS).required().help("Where it listens.");
+    static final Option<EdgeConfig.Transport> EDGE_TRANSPORT = EDGE.word("transport", EdgeConfig.Transport.PLAINTEXT)
+            .byDefault("`tls` if `node.edge.tls` is set, otherwise `plaintext`")
+            .help("tls: by the port itself; proxied: by a proxy before it; plaintext: on loopback only.");
+    static final Option<String> EDGE_TLS = EDGE.mapping("tls").details("TLS 1.3, independent of `node.tls`.");
+    static final Option<Path> EDGE_CERTIFICATE = EDGE_TLS.path("certificate", PEM).required()
+            .comment("PEM: what clients see, and who signed it.").details("The certificate chain that clients see.");
+    static final Option<Path> EDGE_KEY = EDGE_TLS.add(KEY);
+    static final Option<Duration> EDGE_RELOAD = EDGE_TLS.add(RELOAD);
+    static final Option<String> ORIGINS = EDGE.text("origins", ORIGIN).list().byDefault("`[]`")
+            .help("Allowed browser origins; other clients are not checked.")
+            .details("A `*` matches any characters. Pages of other origins get 403.");
+
+    static final Option<Path> DATA_DIRECTORY = NODE.path("dataDirectory", "a directory").required()
+            .help("Everything it stores. Belongs to this node of this cluster only.");
+    static final Option<String> METRICS = NODE.text("metrics", LISTEN_ADDRESS)
+            .help("Where /metrics, /health and /ready are served.")
+            .details("The port speaks plain HTTP without authentication.")
+            .unset("\"127.0.0.1:7301\"   Where /metrics, /health and /ready are served; unset: nowhere.");
+    static final Option<Long> SNAPSHOT_ENTRIES = NODE.number("snapshotEntries", 50_000, 10, 100_000_000)
+            .help("Entries after which a shard takes a snapshot. Higher: longer restarts. Lower: more disk work.");
+    static final Option<Long> SNAPSHOT_BYTES = NODE.size("snapshotBytes", 256L << 20, 1 << 10, TIB)
+            .comment("The same by bytes.")
+            .details("Applied bytes after which a shard takes a snapshot. Higher and lower: as for entries.");
+    static final Option<Long> LOG_SEGMENT_BYTES = NODE.size("logSegmentBytes", 64L << 20, 4 << 20, 1L << 30)
+            .help("Size of the log's files. Higher: space is freed later. Lower: more files.");
+    static final Option<Duration> DISK_STALL =
+            NODE.duration("diskStall", DiskRules.STANDARD.stallAfter(), ofMillis(100), ofSeconds(10))
+            .help("After a write or fsync this slow, the node gives up its leaderships. Higher: longer stalls.")
+            .details("Set it above the longest pause that the device is known to make, cloud volumes included.");
+    static final Option<Duration> DISK_STALL_END =
+            NODE.duration("diskStallEnd", DiskRules.STANDARD.stallEnd(), Duration.ZERO, ofDays(1))
+            .alias("diskStallExit").help("After a write or fsync this slow, the process exits; 0s: never.")
+            .details("Must be more than `diskStall`. The exit code is 5. Lower: exits on passing stalls.");
+    static final Option<Long> DISK_FREE_MIN = NODE.size("diskFreeMin", DiskRules.STANDARD.freeBytesMin(), 1 << 20, TIB)
+            .help("With less free space, the node transfers its leaderships or refuses publishes.")
+            .help("At a quarter of it, it stops writing.")
+            .details("`skein_disk_reserve_bytes` comes on top. The node resumes at 1.5 times this value.");
+    static final Option<Long> SCRUB_RATE =
+            NODE.size("scrubBytesPerSecond", ScrubConfig.standard().bytesPerSecond(), 0, TIB)
+            .help("Read rate of the background check for corruption, minus what clients write; 0B: off.")
+            .details("At least an eighth remains. Higher: corruption is found sooner, with more disk load.");
+    static final Option<Duration> SCRUB_PAUSE =
+            NODE.duration("scrubPause", ScrubConfig.standard().pause(), ofMillis(100), ofDays(30))
+            .comment("Pause between two passes of that check.")
+            .details("Pause between two checks for corruption. Higher: it is found later. Lower: more disk load.");
+    static final Option<Long> CATCH_UP_RATE =
+            NODE.size("catchUpBytesPerSecond", CatchUpRate.BYTES_PER_SECOND_DEFAULT, 64 << 10, TIB)
+            .help("How fast new replicas copy history, all shards together. Higher: done sooner. Lower: less load.");
+    static final Option<Long> EVENT_LOOP_THREADS =
+            NODE.number("eventLoopThreads", Math.max(1, Runtime.getRuntime().availableProcessors() / 2), 1, 64)
+            .byDefault("half the cores, which leaves the others to replication")
+            .help("Threads for gRPC connections; the gateway has as many again. At most one for each core is useful.");
+    static final Option<Long> SESSIONS_MAX = NODE.number("sessionsMax", Limits.SESSIONS_MAX, 1, Limits.SESSIONS_MAX)
+            .help("Client sessions; more are redirected. Higher: more memory.")
+            .details("Counts gRPC and the gateway. At 90 % the node accepts no moved sessions; at 95 % it sheds some.");
+    static final Option<Long> REPLICAS_MAX = NODE.number("replicasMax", ReplicaBudget.REPLICAS_DEFAULT, 1, 100_000)
+            .help("Shard replicas that may be placed on this node. Higher: more memory, heartbeats and start-up time.");
+    static final Option<Long> FEATURE_LEVEL_MAX =
+            NODE.number("featureLevelMax", FeatureLevel.SUPPORTED, FeatureLevel.INITIAL, FeatureLevel.SUPPORTED)
+            .help("Highest feature level that this node reports.")
+            .help("Lower: rollback stays possible, new features stay off.");
+
+    static final Option<String> SHEDDING = NODE.mapping("shedding")
+            .help("How sessions move between nodes, for drains and load balancing.");
+    static final Option<Long> TAKES_PER_SECOND =
+            SHEDDING.number("takesPerSecond", ShedRules.DEFAULT.takesPerSecond(), 1, Limits.SESSIONS_MAX)
+            .alias("acceptsPerSecond")
+            .help("Moved sessions that this node accepts per second. Higher: faster drains. Lower: smoother load.");
+    static final Option<Long> TOLERANCE =
+            SHEDDING.number("tolerancePercent", ShedRules.DEFAULT.tolerancePercent(), 1, 100)
+            .help("Sessions above its share that the node tolerates. Lower: better balance, more moves.")
+            .details("The shares of a region's nodes are in proportion to `sessionsMax`.");
+    static final Option<Duration> SETTLED =
+            SHEDDING.duration("settled", ShedRules.DEFAULT.settled(), ofMillis(100), ofDays(1)).alias("sessionAgeMin")
+            .help("Younger sessions are not moved for balance. Higher: fewer moves, slower balancing.");
+    // spotless:on
+
+    private Options() {}
+
+    private static ValueType<String> name(String pattern, String expected) {
+        return ValueType.text(Pattern.compile(pattern).asMatchPredicate(), expected);
+    }
+
+    private static Option<Duration> election(String key, long millisMin) {
+        return TIMING.duration(key, ofMillis(millisMin), ofMillis(millisMin), ofSeconds(60))
+                .byDefault("the preset's");
+    }
+
+    private static Option<String> edge(String key, String values) {
+        List<String> words = EdgeRuleWords.words(EdgeRuleWords.field(key));
+        return EDGE_RULES.value(key, words.get(0), ValueType.word(words)).values("one of " + values);
+    }
+
+    private static Option<String> place(String key, ValueType<String> type) {
+        return NODE.text(key, type).byDefault("as in `cluster.nodes`; required for a node that is not listed there");
+    }
+
+    private static ValueType<String> filled(String expected) {
+        return ValueType.text(text -> !text.isBlank(), expected);
+    }
+
+    private static Option<String> secret(Option<?> parent, String key) {
+        return parent.text(key, SECRET_TEXT).comment("The value is not shown. Set this variable to it.");
+    }
+
+    private static Option<Path> secretFile(Option<?> parent, String key) {
+        return parent.path(key, "a file with one line").comment("File with one line; reloaded every second.");
+    }
+
+    private static Option<String> rules(Option<?> parent) {
+        return parent.text("allow", ValueType.text(rule -> true, CapabilityRules.EXPECTED))
+                .list();
+    }
+}
