@@ -1,5 +1,6 @@
 package dev.skein.client;
 
+import dev.skein.core.Checks;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -7,32 +8,21 @@ import java.util.regex.Pattern;
 /** Refuses bad arguments with the one sentence that every refused value gets. */
 final class Args {
 
-    static final int MESSAGE_ID_BYTES_MAX = 64;
-    static final int HEADERS_MAX = 32;
-    static final int HEADER_KEY_BYTES_MAX = 128;
-    static final int MESSAGES_PER_PUBLISH_MAX = 1_000;
-
     static final Duration TIMEOUT_MAX = Duration.ofHours(1);
     private static final Pattern ENDPOINT = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[A-Za-z0-9.-]+):([0-9]{1,5})");
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_-]{0,63}");
 
     private Args() {}
 
-    static void check(boolean holds, String name, Object value, String expected) {
-        if (!holds) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: " + expected + ")");
-        }
-    }
-
     static String endpoint(String name, String value) {
         var matcher = ENDPOINT.matcher(value);
         boolean valid = matcher.matches() && Integer.parseInt(matcher.group(2)) <= 65_535;
-        check(valid, name, value, "host:port, the host an address or a name of letters, digits, '-' and '.'");
+        Checks.check(valid, name, value, "host:port, the host an address or a name of letters, digits, '-' and '.'");
         return value;
     }
 
     static String name(String name, String value) {
-        check(
+        Checks.check(
                 NAME.matcher(value).matches(),
                 name,
                 value,
@@ -42,7 +32,7 @@ final class Args {
 
     static Duration timeout(String name, Duration value) {
         boolean valid = value.compareTo(Duration.ofMillis(1)) >= 0 && value.compareTo(TIMEOUT_MAX) <= 0;
-        check(valid, name, value, "1 ms to 1 hour");
+        Checks.check(valid, name, value, "1 ms to 1 hour");
         return value;
     }
 

@@ -1,5 +1,6 @@
 package dev.skein.client;
 
+import dev.skein.core.Checks;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -14,7 +15,7 @@ import java.util.Optional;
 public record ClientTls(Optional<Path> trust, Optional<Path> certificate, Optional<Path> key) {
 
     public ClientTls {
-        Args.check(
+        Checks.check(
                 certificate.isPresent() == key.isPresent(),
                 "tls.key",
                 key.map(Path::toString).orElse("none"),

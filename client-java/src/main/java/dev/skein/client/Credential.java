@@ -1,5 +1,7 @@
 package dev.skein.client;
 
+import dev.skein.core.Checks;
+
 /**
  * What a client shows a cluster that controls access. Its text never appears in logs.
  *
@@ -11,8 +13,9 @@ public record Credential(String scheme, String secret) {
     private static final int SECRET_CHARS_MAX = 8_192;
 
     public Credential {
-        Args.check(scheme.equals("apikey") || scheme.equals("Bearer"), "credential scheme", scheme, "apikey or Bearer");
-        Args.check(
+        Checks.check(
+                scheme.equals("apikey") || scheme.equals("Bearer"), "credential scheme", scheme, "apikey or Bearer");
+        Checks.check(
                 !secret.isEmpty()
                         && secret.length() <= SECRET_CHARS_MAX
                         && secret.chars().allMatch(c -> c > ' ' && c < 0x7f),

@@ -1,5 +1,8 @@
 package dev.skein.client;
 
+import dev.skein.core.Checks;
+import dev.skein.core.Limits;
+
 /**
  * One header of a message.
  *
@@ -9,8 +12,8 @@ package dev.skein.client;
 public record Header(String key, Payload value) {
 
     public Header {
-        boolean valid = !key.isEmpty() && Args.utf8Length(key) <= Args.HEADER_KEY_BYTES_MAX;
-        Args.check(valid, "header", "\"" + key + "\"", "1 to " + Args.HEADER_KEY_BYTES_MAX + " bytes of UTF-8");
+        boolean valid = !key.isEmpty() && Args.utf8Length(key) <= Limits.HEADER_KEY_BYTES_MAX;
+        Checks.check(valid, "header", "\"" + key + "\"", "1 to " + Limits.HEADER_KEY_BYTES_MAX + " bytes of UTF-8");
     }
 
     /** A header with text. */

@@ -1,5 +1,6 @@
 package dev.skein.client;
 
+import dev.skein.core.Checks;
 import java.util.OptionalLong;
 
 /**
@@ -19,8 +20,8 @@ public record HistoryQuery(
     public static final int LIMIT_MAX = 1_000;
 
     public HistoryQuery {
-        fromSerial.ifPresent(serial -> Args.check(serial >= 1, "fromSerial", serial, "1 or more"));
-        Args.check(limit >= 1 && limit <= LIMIT_MAX, "limit", limit, "1 to " + LIMIT_MAX);
+        fromSerial.ifPresent(serial -> Checks.check(serial >= 1, "fromSerial", serial, "1 or more"));
+        Checks.check(limit >= 1 && limit <= LIMIT_MAX, "limit", limit, "1 to " + LIMIT_MAX);
     }
 
     /** From the oldest message on. */

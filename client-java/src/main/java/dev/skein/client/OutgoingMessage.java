@@ -1,5 +1,7 @@
 package dev.skein.client;
 
+import dev.skein.core.Checks;
+import dev.skein.core.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +21,10 @@ public record OutgoingMessage(
 
     public OutgoingMessage {
         headers = List.copyOf(headers);
-        Args.check(headers.size() <= Args.HEADERS_MAX, "headers", headers.size(), "at most " + Args.HEADERS_MAX);
+        Checks.check(headers.size() <= Limits.HEADERS_MAX, "headers", headers.size(), "at most " + Limits.HEADERS_MAX);
         messageId.ifPresent(OutgoingMessage::checkId);
         timeToLive.ifPresent(
-                ttl -> Args.check(ttl.compareTo(Duration.ofMillis(1)) >= 0, "timeToLive", ttl, "at least 1 ms"));
+                ttl -> Checks.check(ttl.compareTo(Duration.ofMillis(1)) >= 0, "timeToLive", ttl, "at least 1 ms"));
     }
 
     /** A message with text in UTF-8. */
@@ -63,7 +65,7 @@ public record OutgoingMessage(
     }
 
     private static void checkId(String id) {
-        boolean valid = !id.isEmpty() && Args.utf8Length(id) <= Args.MESSAGE_ID_BYTES_MAX;
-        Args.check(valid, "messageId", "\"" + id + "\"", "1 to " + Args.MESSAGE_ID_BYTES_MAX + " bytes of UTF-8");
+        boolean valid = !id.isEmpty() && Args.utf8Length(id) <= Limits.MESSAGE_ID_BYTES_MAX;
+        Checks.check(valid, "messageId", "\"" + id + "\"", "1 to " + Limits.MESSAGE_ID_BYTES_MAX + " bytes of UTF-8");
     }
 }

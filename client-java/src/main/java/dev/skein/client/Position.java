@@ -1,5 +1,7 @@
 package dev.skein.client;
 
+import dev.skein.core.Checks;
+
 /**
  * A place in a channel's history: everything up to and including the serial.
  *
@@ -9,7 +11,7 @@ package dev.skein.client;
 public record Position(long epoch, long serial) {
 
     public Position {
-        Args.check(serial >= 0, "serial", serial, "0 or more");
+        Checks.check(serial >= 0, "serial", serial, "0 or more");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.skein.client;
 
+import dev.skein.core.Checks;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,7 +21,7 @@ public record PublishOptions(
             new PublishOptions(false, false, OptionalLong.empty(), Optional.empty());
 
     public PublishOptions {
-        expectedLastSerial.ifPresent(serial -> Args.check(serial >= 0, "expectedLastSerial", serial, "0 or more"));
+        expectedLastSerial.ifPresent(serial -> Checks.check(serial >= 0, "expectedLastSerial", serial, "0 or more"));
         timeout.ifPresent(value -> Args.timeout("timeout", value));
     }
 

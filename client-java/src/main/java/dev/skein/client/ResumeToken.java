@@ -1,5 +1,6 @@
 package dev.skein.client;
 
+import dev.skein.core.Checks;
 import java.util.Base64;
 
 /** Opaque bytes to continue a subscription after its last position, from any region. Valid in the cluster that gave it out. */
@@ -16,7 +17,7 @@ public final class ResumeToken {
     /** A token from its bytes. Whether it is whole is checked when it is used. */
     public static ResumeToken of(byte[] bytes) {
         boolean valid = bytes.length > 0 && bytes.length <= BYTES_MAX;
-        Args.check(valid, "resumeToken", bytes.length + " bytes", "1 to " + BYTES_MAX + " bytes");
+        Checks.check(valid, "resumeToken", bytes.length + " bytes", "1 to " + BYTES_MAX + " bytes");
         return new ResumeToken(Payload.of(bytes));
     }
 

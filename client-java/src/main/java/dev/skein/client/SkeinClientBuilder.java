@@ -2,6 +2,7 @@ package dev.skein.client;
 
 import dev.skein.client.internal.ClientSettings;
 import dev.skein.client.internal.RunningClient;
+import dev.skein.core.Checks;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class SkeinClientBuilder {
 
     /** Client addresses of some nodes, {@code host:port}. */
     public SkeinClientBuilder endpoints(List<String> endpoints) {
-        Args.check(
+        Checks.check(
                 !endpoints.isEmpty() && endpoints.size() <= ENDPOINTS_MAX,
                 "endpoints",
                 endpoints,
@@ -54,7 +55,7 @@ public final class SkeinClientBuilder {
 
     /** Free text for the server's logs and status. */
     public SkeinClientBuilder agent(String agent) {
-        Args.check(agent.length() <= 128, "agent", agent.length() + " characters", "at most 128");
+        Checks.check(agent.length() <= 128, "agent", agent.length() + " characters", "at most 128");
         this.agent = agent;
         return this;
     }
@@ -106,14 +107,14 @@ public final class SkeinClientBuilder {
     /** How long {@link SkeinClient#close} waits for publishes in flight; default 10 s. Zero fails them at once. */
     public SkeinClientBuilder closeTimeout(Duration timeout) {
         boolean valid = !timeout.isNegative() && timeout.compareTo(Args.TIMEOUT_MAX) <= 0;
-        Args.check(valid, "closeTimeout", timeout, "0 to 1 hour");
+        Checks.check(valid, "closeTimeout", timeout, "0 to 1 hour");
         this.closeTimeout = timeout;
         return this;
     }
 
     /** Messages that may wait for an answer in all; more fail at once with {@link Reason#OVERLOADED}. Default 16,384. */
     public SkeinClientBuilder unansweredMessagesMax(int messages) {
-        Args.check(messages >= 1 && messages <= 1_000_000, "unansweredMessagesMax", messages, "1 to 1000000");
+        Checks.check(messages >= 1 && messages <= 1_000_000, "unansweredMessagesMax", messages, "1 to 1000000");
         this.unansweredMessagesMax = messages;
         return this;
     }
@@ -133,7 +134,7 @@ public final class SkeinClientBuilder {
      * @throws IllegalArgumentException when a file of {@link #tls} can't be used
      */
     public SkeinClient build() {
-        Args.check(!endpoints.isEmpty(), "endpoints", endpoints, "at least one host:port");
+        Checks.check(!endpoints.isEmpty(), "endpoints", endpoints, "at least one host:port");
         return RunningClient.start(new ClientSettings(
                 endpoints,
                 region,

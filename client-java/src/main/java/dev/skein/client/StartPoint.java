@@ -1,5 +1,6 @@
 package dev.skein.client;
 
+import dev.skein.core.Checks;
 import java.time.Instant;
 
 /** Where a subscription starts. */
@@ -15,7 +16,7 @@ public sealed interface StartPoint {
     record AtSerial(long serial) implements StartPoint {
 
         public AtSerial {
-            Args.check(serial >= 1, "serial", serial, "1 or more");
+            Checks.check(serial >= 1, "serial", serial, "1 or more");
         }
     }
 
@@ -23,7 +24,7 @@ public sealed interface StartPoint {
     record Last(int messages) implements StartPoint {
 
         public Last {
-            Args.check(messages >= 1, "lastMessages", messages, "1 or more");
+            Checks.check(messages >= 1, "lastMessages", messages, "1 or more");
         }
     }
 
@@ -31,7 +32,7 @@ public sealed interface StartPoint {
     record Since(Instant time) implements StartPoint {
 
         public Since {
-            Args.check(time.toEpochMilli() > 0, "since", time, "after 1970");
+            Checks.check(time.toEpochMilli() > 0, "since", time, "after 1970");
         }
     }
 

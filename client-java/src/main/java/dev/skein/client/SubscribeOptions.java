@@ -1,5 +1,6 @@
 package dev.skein.client;
 
+import dev.skein.core.Checks;
 import java.time.Instant;
 
 /**
@@ -18,7 +19,7 @@ public record SubscribeOptions(StartPoint start, boolean explicitDemand, int buf
     private static final int BUFFERED_MESSAGES_MAX = 65_536;
 
     public SubscribeOptions {
-        Args.check(
+        Checks.check(
                 bufferedMessages >= 1 && bufferedMessages <= BUFFERED_MESSAGES_MAX,
                 "bufferedMessages",
                 bufferedMessages,

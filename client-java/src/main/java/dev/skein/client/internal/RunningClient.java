@@ -43,6 +43,7 @@ import dev.skein.client.internal.grpc.RouteFinder;
 import dev.skein.client.internal.grpc.SessionStream;
 import dev.skein.client.internal.grpc.SuppliedCredentials;
 import dev.skein.client.internal.grpc.Transport;
+import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.Hello;
 import dev.skein.proto.client.v1.ResolveRequest;
 import dev.skein.proto.client.v1.Welcome;
@@ -69,7 +70,6 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     private static final Logger LOG = LoggerFactory.getLogger(RunningClient.class);
     private static final int PROTOCOL_VERSION = 1;
-    private static final int MESSAGES_PER_PUBLISH_MAX = 1_000;
     private static final int SECRET_BYTES = 16;
 
     /** What a server takes in one publish; of the attached one it is known better. */
@@ -189,9 +189,9 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     public CompletableFuture<List<Receipt>> publish(
             String channel, List<OutgoingMessage> messages, PublishOptions options) {
         Channel known = channels.get(channel);
-        if (messages.isEmpty() || messages.size() > MESSAGES_PER_PUBLISH_MAX) {
+        if (messages.isEmpty() || messages.size() > Limits.MESSAGES_PER_PUBLISH_MAX) {
             throw new IllegalArgumentException(
-                    "messages: " + messages.size() + " (expected: 1 to " + MESSAGES_PER_PUBLISH_MAX + ")");
+                    "messages: " + messages.size() + " (expected: 1 to " + Limits.MESSAGES_PER_PUBLISH_MAX + ")");
         }
         PublishResult.Several result = new PublishResult.Several(messages.size());
         publish(known, EncodedMessages.of(messages), options, result);

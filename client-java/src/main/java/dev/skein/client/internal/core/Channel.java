@@ -1,5 +1,6 @@
 package dev.skein.client.internal.core;
 
+import dev.skein.core.ChannelName;
 import dev.skein.wire.ChannelHash;
 import java.nio.charset.StandardCharsets;
 
@@ -8,12 +9,6 @@ import java.nio.charset.StandardCharsets;
  * when the full names are.
  */
 public final class Channel {
-
-    private static final String DEFAULT_NAMESPACE = "default";
-    private static final int NAMESPACE_MAX = 64;
-    private static final int NAME_BYTES_MAX = 256;
-    private static final int SHOWN_MAX = 80;
-    private static final int DELETE = 0x7f;
 
     private final String namespace;
     private final String full;
@@ -33,16 +28,8 @@ public final class Channel {
      * @throws IllegalArgumentException naming the part that is wrong
      */
     public static Channel parse(String channel) {
-        int colon = channel.indexOf(':');
-        String namespace = colon < 0 ? DEFAULT_NAMESPACE : channel.substring(0, colon);
-        String name = channel.substring(colon + 1);
-        check(
-                validNamespace(namespace),
-                "namespace",
-                namespace,
-                "1 to 64 lower-case letters, digits, '-' or '_', starting with a letter");
-        check(validName(name), "channel", name, "1 to 256 bytes of UTF-8 without control characters");
-        return new Channel(namespace, colon < 0 ? namespace + ":" + name : channel);
+        ChannelName name = ChannelName.parse(channel);
+        return new Channel(name.namespace(), name.full());
     }
 
     /** The namespace. */
@@ -78,64 +65,5 @@ public final class Channel {
     @Override
     public String toString() {
         return full;
-    }
-
-    private static boolean validNamespace(String namespace) {
-        int length = namespace.length();
-        if (length == 0 || length > NAMESPACE_MAX || !lowerCase(namespace.charAt(0))) {
-            return false;
-        }
-        for (int i = 1; i < length; i++) {
-            char c = namespace.charAt(i);
-            if (!lowerCase(c) && !(c >= '0' && c <= '9') && c != '-' && c != '_') {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean lowerCase(char c) {
-        return c >= 'a' && c <= 'z';
-    }
-
-    private static boolean validName(String name) {
-        int length = name.length();
-        if (length == 0 || length > NAME_BYTES_MAX) {
-            return false;
-        }
-        for (int i = 0; i < length; i++) {
-            char c = name.charAt(i);
-            if (c >= DELETE) {
-                return validBeyondAscii(name);
-            }
-            if (c < ' ') {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean validBeyondAscii(String name) {
-        return name.codePoints().noneMatch(Channel::forbidden)
-                && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
-    }
-
-    private static boolean forbidden(int codePoint) {
-        int type = Character.getType(codePoint);
-        return type == Character.CONTROL || type == Character.SURROGATE || type == Character.UNASSIGNED;
-    }
-
-    private static void check(boolean holds, String name, String value, String expected) {
-        if (!holds) {
-            StringBuilder shown = new StringBuilder();
-            value.codePoints().limit(SHOWN_MAX).forEach(c -> {
-                if (forbidden(c)) {
-                    shown.append(String.format("\\u%04x", c));
-                } else {
-                    shown.appendCodePoint(c);
-                }
-            });
-            throw new IllegalArgumentException(name + ": \"" + shown + "\" (expected: " + expected + ")");
-        }
     }
 }

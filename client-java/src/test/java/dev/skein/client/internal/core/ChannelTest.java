@@ -29,7 +29,7 @@ class ChannelTest {
     @Test
     void refusesBadNames() {
         for (String bad :
-                new String[] {"", "a\n", "\u007f", "\u0085", "\ud800", "a\udc00b", "\u0378", "a".repeat(257)}) {
+                new String[] {"", "a\n", "\u007f", "\u0085", "\ud800", "a\udc00b", "\ufffe", "a".repeat(257)}) {
             refuses(bad);
         }
         refuses("\u00e9".repeat(129));
@@ -40,6 +40,11 @@ class ChannelTest {
         Channel.parse("a".repeat(256));
         Channel.parse("\u00e9".repeat(128));
         Channel.parse("~ !\"/\u2028\ud83d\ude00");
+    }
+
+    @Test
+    void takesCharactersThatAreNewerThanTheJvmAsTheServerDoes() {
+        assertEquals("default:\u0378", Channel.parse("\u0378").full());
     }
 
     @Test
