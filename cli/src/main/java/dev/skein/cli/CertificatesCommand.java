@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Example:",
-            "  skein certificates --directory tls --cluster demo \\\\",
+            "  skein certificates --directory tls --cluster demo \\",
             "    --node us/us-a=10.0.1.1 --node eu/eu-a=10.0.2.1,eu-a.example --client alice",
             "writes tls/ca.pem (node.tls.trust), tls/us-a.pem and tls/us-a-key.pem (node.tls.certificate and key), ..."
         })
