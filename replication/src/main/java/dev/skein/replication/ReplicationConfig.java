@@ -3,6 +3,7 @@ package dev.skein.replication;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.NodeRecord;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
@@ -70,5 +71,10 @@ public record ReplicationConfig(
         Checks.check(snapshotBytes > 0, "snapshotBytes", snapshotBytes, "1 or more");
         founders = List.copyOf(founders);
         regionOrder = List.copyOf(regionOrder);
+    }
+
+    /** A new control command with its id and time. */
+    public ControlCommand.Builder command() {
+        return ControlCommand.newBuilder().setCommandId(random.nextLong()).setTimeMs(time.wallMillis());
     }
 }

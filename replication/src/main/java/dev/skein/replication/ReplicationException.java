@@ -1,6 +1,7 @@
 package dev.skein.replication;
 
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.wire.Errors;
 
 /** A refusal from the error catalogue, where a future or a call must fail with it. */
@@ -13,6 +14,10 @@ public final class ReplicationException extends RuntimeException {
     public ReplicationException(Error error) {
         super(Errors.shortName(error.getReason()) + ": " + error.getText());
         this.error = error;
+    }
+
+    public ReplicationException(Reason reason, String text) {
+        this(Errors.of(reason, text));
     }
 
     /** The refusal. */

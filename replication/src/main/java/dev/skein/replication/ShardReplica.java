@@ -4,7 +4,6 @@ import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.presence.ShardPresence;
-import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.util.Map;
 import java.util.Optional;
@@ -92,7 +91,7 @@ public interface ShardReplica {
     /** Who is in the shard's channels. */
     default ShardPresence presence() {
         throw new ReplicationException(
-                Errors.of(Reason.REASON_PRESENCE_OFF, "shard " + shard() + ": this replica keeps no presence"));
+                Reason.REASON_PRESENCE_OFF, "shard " + shard() + ": this replica keeps no presence");
     }
 
     /** Hands leadership to another voter; completes when asked, not when done. */

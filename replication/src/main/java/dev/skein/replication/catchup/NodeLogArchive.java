@@ -13,7 +13,6 @@ import dev.skein.replication.nodelog.ReadRepair;
 import dev.skein.replication.shard.read.EntrySource;
 import dev.skein.replication.shard.read.RetainedEntries;
 import dev.skein.wire.ByteRange;
-import dev.skein.wire.Errors;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -77,9 +76,9 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
             if (repair.mend(damaged, READER_WAITS)) {
                 return payload(index);
             }
-            throw new ReplicationException(Errors.of(
+            throw new ReplicationException(
                     Reason.REASON_NO_REPLICA,
-                    "group " + log.name() + ": entry " + index + " is corrupt on this node and is being repaired"));
+                    "group " + log.name() + ": entry " + index + " is corrupt on this node and is being repaired");
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.skein.replication.catchup;
 
 import dev.skein.proto.replication.v1.FetchedEntry;
+import dev.skein.replication.disk.Crc32c;
 import dev.skein.replication.jraft.rpc.EntrySink;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.IndexRange;
@@ -12,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.zip.CRC32C;
 
 /**
  * Checks and stores the entries of one request. The source may have dropped entries that this replica's older state
@@ -90,11 +90,10 @@ final class SliceSink implements EntrySink {
             throw new IllegalStateException(
                     "index: " + entry.getIndex() + " (expected: " + range.from() + " to " + range.to() + ")");
         }
-        CRC32C crc = new CRC32C();
-        crc.update(entry.getData().asReadOnlyByteBuffer());
-        if ((int) crc.getValue() != entry.getCrc()) {
-            throw new IllegalStateException("checksum of entry " + entry.getIndex() + ": " + (int) crc.getValue()
-                    + " (expected: " + entry.getCrc() + ")");
+        int crc = Crc32c.of(entry.getData());
+        if (crc != entry.getCrc()) {
+            throw new IllegalStateException(
+                    "checksum of entry " + entry.getIndex() + ": " + crc + " (expected: " + entry.getCrc() + ")");
         }
         if (entry.getKind() == 1 + LogRecord.Kind.GAP.ordinal()) {
             return LogRecord.gap(new IndexRange(Math.max(entry.getTerm(), range.from()), entry.getIndex()));

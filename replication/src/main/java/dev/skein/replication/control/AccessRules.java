@@ -1,6 +1,5 @@
 package dev.skein.replication.control;
 
-import com.google.protobuf.ByteString;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
@@ -33,10 +32,7 @@ public final class AccessRules {
     private AccessRules() {}
 
     static void createKey(ControlState.Builder next, StoredKey wanted) throws ControlMachine.Refusal {
-        String problem = problem(wanted);
-        if (problem != null) {
-            throw ControlMachine.refuse(Reason.REASON_INVALID_ARGUMENT, problem);
-        }
+        ControlMachine.refuseIf(problem(wanted));
         for (StoredKey present : next.getKeysList()) {
             if (present.equals(wanted)) {
                 return;
@@ -67,10 +63,7 @@ public final class AccessRules {
 
     static void revokeTokens(ControlState.Builder next, TokenRevocation wanted, long timeMs)
             throws ControlMachine.Refusal {
-        String problem = problem(wanted);
-        if (problem != null) {
-            throw ControlMachine.refuse(Reason.REASON_INVALID_ARGUMENT, problem);
-        }
+        ControlMachine.refuseIf(problem(wanted));
         TokenRevocation revoked = complete(next, wanted, timeMs);
         ControlState.Builder kept = ControlState.newBuilder();
         for (TokenRevocation present : next.getTokenRevocationsList()) {
@@ -132,13 +125,9 @@ public final class AccessRules {
         if (!KEY_ID.matcher(stored.getKey().getId()).matches()) {
             return Checks.text("key.id", "malformed", "16 lower-case letters and digits");
         }
-        return isOf(stored.getSalt(), SALT_BYTES) && isOf(stored.getHash(), HASH_BYTES)
+        return stored.getSalt().size() == SALT_BYTES && stored.getHash().size() == HASH_BYTES
                 ? problem(stored.getKey())
                 : Checks.text("key.hash", "malformed", "a salt of 16 bytes and a hash of 32");
-    }
-
-    private static boolean isOf(ByteString bytes, int size) {
-        return bytes.size() == size;
     }
 
     private static @Nullable String problem(Capability capability) {

@@ -144,11 +144,11 @@ public final class ClusterJoin {
         if (newest.isPresent()
                 && newest.get().getVersion() >= incarnation
                 && recordOfSelf(newest.get()).isEmpty()) {
-            throw new ReplicationException(Errors.of(
+            throw new ReplicationException(
                     Reason.REASON_NOT_FOUND,
                     "node: " + request.getNode()
                             + " was removed from the cluster (expected: a member, or an"
-                            + " empty data directory to join again)"));
+                            + " empty data directory to join again)");
         }
     }
 
@@ -165,7 +165,7 @@ public final class ClusterJoin {
     }
 
     private static ReplicationException givenUp() {
-        return new ReplicationException(Errors.of(Reason.REASON_STARTING, "join cancelled: the node is stopping"));
+        return new ReplicationException(Reason.REASON_STARTING, "join cancelled: the node is stopping");
     }
 
     private Optional<Long> decide(List<JoinResponse> answers) throws InterruptedException {
@@ -209,9 +209,7 @@ public final class ClusterJoin {
 
     // The control group's leader takes the registration; the next round reads the incarnation it gave.
     private Optional<Long> register() throws InterruptedException {
-        ControlCommand command = ControlCommand.newBuilder()
-                .setCommandId(config.random().nextLong())
-                .setTimeMs(config.time().wallMillis())
+        ControlCommand command = config.command()
                 .setRegisterNode(RegisterNode.newBuilder()
                         .setNode(config.self().toBuilder()
                                 .setStorageIncarnation(0)
@@ -251,10 +249,10 @@ public final class ClusterJoin {
     }
 
     private ReplicationException duplicate(String witness) {
-        return new ReplicationException(Errors.of(
+        return new ReplicationException(
                 Reason.REASON_DUPLICATE_NODE,
                 "node: " + request.getNode() + " (expected: an id that no live node uses; " + witness
-                        + " is linked to another node of that id)"));
+                        + " is linked to another node of that id)");
     }
 
     private List<String> others() {

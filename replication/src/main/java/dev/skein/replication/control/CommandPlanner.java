@@ -6,7 +6,6 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationException;
-import dev.skein.wire.Errors;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -76,6 +75,6 @@ final class CommandPlanner {
     }
 
     private static CompletableFuture<Long> refused(Reason reason, String text) {
-        return CompletableFuture.failedFuture(new ReplicationException(Errors.of(reason, text)));
+        return CompletableFuture.failedFuture(new ReplicationException(reason, text));
     }
 }

@@ -2,7 +2,6 @@ package dev.skein.replication.control;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
@@ -160,10 +159,7 @@ public final class ControlMachine {
     }
 
     private static void removeNode(ControlState.Builder next, String node) throws Refusal {
-        int at = indexOfNode(next, node);
-        if (at < 0) {
-            throw unknownNode(node);
-        }
+        int at = requireNode(next, node);
         for (Namespace namespace : next.getNamespacesList()) {
             if (namespace.getPlacementsList().stream().anyMatch(placement -> Placement.isOn(placement, node))) {
                 throw refuse(
@@ -180,10 +176,7 @@ public final class ControlMachine {
 
     private void moveReplicas(ControlState.Builder next, ControlCommand command) throws Refusal {
         String node = command.getMoveReplicas().getNode();
-        int at = indexOfNode(next, node);
-        if (at < 0) {
-            throw unknownNode(node);
-        }
+        int at = requireNode(next, node);
         if (command.hasPlacements()) {
             for (Namespace.Builder namespace : next.getNamespacesBuilderList()) {
                 CarriedPlacements.apply(command.getPlacements(), namespace, next.getNodesList());
@@ -210,9 +203,7 @@ public final class ControlMachine {
 
     private static void setDraining(ControlState.Builder next, ControlCommand command) throws Refusal {
         String node = command.getSetDraining().getNode();
-        if (indexOfNode(next, node) < 0) {
-            throw unknownNode(node);
-        }
+        requireNode(next, node);
         List<String> draining = new ArrayList<>(next.getDrainingList());
         draining.remove(node);
         if (command.getSetDraining().getDraining()) {
@@ -230,8 +221,12 @@ public final class ControlMachine {
         return -1;
     }
 
-    private static Refusal unknownNode(String node) {
-        return refuse(Reason.REASON_NOT_FOUND, "node: " + node + " (expected: a registered node)");
+    private static int requireNode(ControlState.Builder state, String node) throws Refusal {
+        int at = indexOfNode(state, node);
+        if (at < 0) {
+            throw refuse(Reason.REASON_NOT_FOUND, "node: " + node + " (expected: a registered node)");
+        }
+        return at;
     }
 
     // -------------------------------------------------------------------------------------------------------
@@ -250,7 +245,7 @@ public final class ControlMachine {
                     "namespaces: " + Limits.NAMESPACES_MAX + " exist (expected: fewer)");
         }
         NamespaceSpec spec = NamespaceRules.complete(wanted, regions(next));
-        checkSpec(spec);
+        refuseIf(NamespaceRules.problem(spec));
         Namespace.Builder created = Namespace.newBuilder()
                 .setSpec(spec)
                 .setVersion(1)
@@ -265,7 +260,7 @@ public final class ControlMachine {
             Namespace present = next.getNamespaces(i);
             if (present.getSpec().getName().equals(change.getName())) {
                 NamespaceSpec spec = NamespaceRules.alter(present.getSpec(), change, FeatureGate.level(next));
-                checkSpec(spec);
+                refuseIf(NamespaceRules.problem(spec));
                 Namespace.Builder altered = present.toBuilder().setSpec(spec).setVersion(present.getVersion() + 1);
                 if (change.hasSurvivalGoal() || change.hasHomeRegion()) {
                     place(next, command, altered, false);
@@ -306,8 +301,8 @@ public final class ControlMachine {
         }
     }
 
-    private static void checkSpec(NamespaceSpec spec) throws Refusal {
-        String problem = NamespaceRules.problem(spec);
+    /** Refuses the command as invalid if there is a problem. */
+    static void refuseIf(@Nullable String problem) throws Refusal {
         if (problem != null) {
             throw refuse(Reason.REASON_INVALID_ARGUMENT, problem);
         }
@@ -321,19 +316,11 @@ public final class ControlMachine {
 
     /** Reads a command; empty when the bytes are none. */
     public static Optional<ControlCommand> decode(ByteString bytes) {
-        return parse(() -> ControlCommand.parseFrom(bytes));
-    }
-
-    private static <M extends Message> Optional<M> parse(Parse<M> parse) {
         try {
-            return Optional.of(parse.run());
+            return Optional.of(ControlCommand.parseFrom(bytes));
         } catch (InvalidProtocolBufferException damaged) {
             return Optional.empty();
         }
-    }
-
-    private interface Parse<M> {
-        M run() throws InvalidProtocolBufferException;
     }
 
     static Refusal refuse(Reason reason, String text) {

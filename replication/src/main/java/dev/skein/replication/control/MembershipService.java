@@ -120,14 +120,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             response.onError(Errors.toStatus(Errors.of(Reason.REASON_STARTING, self.node() + " is starting")));
             return;
         }
-        group.get().propose(request.getCommand()).whenComplete((version, failure) -> {
-            if (failure == null) {
-                response.onNext(ProposeResponse.newBuilder().setVersion(version).build());
-                response.onCompleted();
-            } else {
-                response.onError(statusOf(failure));
-            }
-        });
+        respond(
+                group.get().propose(request.getCommand()),
+                version -> ProposeResponse.newBuilder().setVersion(version).build(),
+                response);
     }
 
     @Override
@@ -139,11 +135,19 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                     Checks.text("cluster_id", request.getClusterId(), self.clusterId()))));
             return;
         }
-        prepare.apply(request).whenComplete((member, failure) -> {
-            if (failure == null) {
-                response.onNext(PrepareFeatureLevelResponse.newBuilder()
+        respond(
+                prepare.apply(request),
+                member -> PrepareFeatureLevelResponse.newBuilder()
                         .setMember(member)
-                        .build());
+                        .build(),
+                response);
+    }
+
+    private static <T, R> void respond(
+            CompletableFuture<T> result, Function<T, R> message, StreamObserver<R> response) {
+        result.whenComplete((value, failure) -> {
+            if (failure == null) {
+                response.onNext(message.apply(value));
                 response.onCompleted();
             } else {
                 response.onError(statusOf(failure));

@@ -8,7 +8,6 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.ReplicationException;
-import dev.skein.wire.Errors;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -68,6 +67,6 @@ public final class ReplicaBudget {
     }
 
     private static ReplicationException refusal(String problem, String remedy) {
-        return new ReplicationException(Errors.of(Reason.REASON_INVALID_ARGUMENT, problem + "; " + remedy));
+        return new ReplicationException(Reason.REASON_INVALID_ARGUMENT, problem + "; " + remedy);
     }
 }

@@ -3,6 +3,7 @@ package dev.skein.replication.disk;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.DiskReport;
 import dev.skein.replication.DiskReport.Condition;
@@ -109,11 +110,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
     }
 
     private static ThreadFactory named(String name) {
-        return task -> {
-            Thread made = new Thread(task, name);
-            made.setDaemon(true);
-            return made;
-        };
+        return new ThreadFactoryBuilder().setNameFormat(name).setDaemon(true).build();
     }
 
     /**

@@ -21,10 +21,6 @@ final class SpaceJudge {
         this.rules = rules;
     }
 
-    Room judge(long freeBytes) {
-        return judge(freeBytes, 0);
-    }
-
     /** The reserve is for compactions and snapshots: it is never given to new messages. */
     Room judge(long freeBytes, long reserveBytes) {
         if (freeBytes < rules.freeBytesLast()) {

@@ -1,13 +1,13 @@
 package dev.skein.replication.group;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.Directories;
+import dev.skein.replication.disk.Crc32c;
+import dev.skein.replication.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
 
 /** A small file that proves it is whole: length and CRC32C before the content, synced with its directory. */
 public final class CheckedFile {
@@ -19,17 +19,10 @@ public final class CheckedFile {
 
     /** Writes and syncs the file; an old one of that name is replaced. */
     public static void write(Path file, ByteString content) throws IOException {
-        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-        header.putInt(MAGIC).putInt(content.size()).putInt(checksum(content)).flip();
-        try (FileChannel channel = FileChannel.open(
-                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            writeAll(channel, header);
-            writeAll(channel, content.asReadOnlyByteBuffer());
-            channel.force(true);
-        }
-        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
-            directory.force(true);
-        }
+        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.size());
+        content.copyTo(bytes.putInt(MAGIC).putInt(content.size()).putInt(Crc32c.of(content)));
+        DurableFiles.write(file, bytes.array());
+        Directories.sync(file.resolveSibling("."));
     }
 
     /**
@@ -47,21 +40,9 @@ public final class CheckedFile {
         }
         int expected = bytes.getInt();
         ByteString content = ByteString.copyFrom(bytes);
-        if (checksum(content) != expected) {
+        if (Crc32c.of(content) != expected) {
             throw new IOException(file + ": checksum doesn't match");
         }
         return content;
-    }
-
-    private static int checksum(ByteString content) {
-        CRC32C crc = new CRC32C();
-        content.asReadOnlyByteBufferList().forEach(crc::update);
-        return (int) crc.getValue();
-    }
-
-    private static void writeAll(FileChannel channel, ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
-        }
     }
 }

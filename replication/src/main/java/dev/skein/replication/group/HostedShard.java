@@ -1,5 +1,7 @@
 package dev.skein.replication.group;
 
+import static dev.skein.replication.group.ShardLog.Status.nodes;
+
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -162,13 +164,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     @Override
     public ReplicaReport report() {
         ShardLog attached = log;
-        return attached == null ? reportWithoutLog() : report(attached.status());
-    }
-
-    // Raft's index is read before the machine's: if it is the larger one, what lies between are Raft's own entries, and
-    // the
-    // machine's digest stands for both.
-    private ReplicaReport report(ShardLog.Status status) {
+        ShardLog.Status status = attached == null ? ShardLog.Status.starting(leader) : attached.status();
         AppliedPoint applied = machine.applied();
         return new ReplicaReport(
                 shard,
@@ -185,32 +181,6 @@ public final class HostedShard implements ShardReplica, GroupMachine {
                 fenced,
                 proposer.queueBytes(),
                 machine.members());
-    }
-
-    private ReplicaReport reportWithoutLog() {
-        AppliedPoint applied = machine.applied();
-        ReplicaRole role = fenced.isPresent() ? ReplicaRole.FENCED : ReplicaRole.FOLLOWER;
-        return new ReplicaReport(
-                shard,
-                role,
-                0,
-                leader,
-                0,
-                0,
-                0,
-                applied.index(),
-                applied.digest(),
-                List.of(),
-                List.of(),
-                fenced,
-                0,
-                machine.members());
-    }
-
-    private static List<NodeId> nodes(List<String> members) {
-        return members.stream()
-                .map(member -> new NodeId(member.substring(0, member.lastIndexOf(':'))))
-                .toList();
     }
 
     @Override
@@ -322,8 +292,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     }
 
     private ReplicationException stoppedHere() {
-        return new ReplicationException(
-                Errors.of(Reason.REASON_SHARD_FENCED, "shard " + shard + ": stopped on this node"));
+        return new ReplicationException(Reason.REASON_SHARD_FENCED, "shard " + shard + ": stopped on this node");
     }
 
     @Override
@@ -364,8 +333,8 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     }
 
     private ReplicationException stillFetching() {
-        return new ReplicationException(Errors.of(
-                Reason.REASON_NO_REPLICA, "shard " + shard + ": older messages are still being fetched here"));
+        return new ReplicationException(
+                Reason.REASON_NO_REPLICA, "shard " + shard + ": older messages are still being fetched here");
     }
 
     @Override
@@ -385,7 +354,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     }
 
     private ReplicationException starting() {
-        return new ReplicationException(Errors.of(Reason.REASON_STARTING, "shard " + shard + " is starting"));
+        return new ReplicationException(Reason.REASON_STARTING, "shard " + shard + " is starting");
     }
 
     // -------------------------------------------------------------------------------------------------- on the host's
@@ -524,7 +493,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     @Override
     public void verifySnapshot(Path directory) throws IOException {
         try {
-            machine.verifySnapshot(directory);
+            machine.snapshots().verify(directory);
         } catch (RuntimeException failed) {
             stopIfUnsupported(failed);
             throw failed;

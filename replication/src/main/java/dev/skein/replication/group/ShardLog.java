@@ -116,5 +116,17 @@ public interface ShardLog extends AutoCloseable {
             voters = List.copyOf(voters);
             learners = List.copyOf(learners);
         }
+
+        /** The status of a replica whose log has not started yet. */
+        public static Status starting(Optional<NodeId> leader) {
+            return new Status(ReplicaRole.FOLLOWER, 0, leader, 0, 0, 0, 0, List.of(), List.of());
+        }
+
+        /** The nodes of members that are written {@code node:incarnation}. */
+        public static List<NodeId> nodes(List<String> members) {
+            return members.stream()
+                    .map(member -> new NodeId(member.substring(0, member.lastIndexOf(':'))))
+                    .toList();
+        }
     }
 }

@@ -3,7 +3,6 @@ package dev.skein.replication.host;
 import dev.skein.core.NodeId;
 import dev.skein.replication.group.ShardLog.Acknowledged;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -50,11 +49,6 @@ final class AcknowledgementMemory {
 
     /** Forgets groups that aren't here any more. */
     synchronized void keep(Predicate<String> groups) {
-        Iterator<Key> keys = known.keySet().iterator();
-        while (keys.hasNext()) {
-            if (!groups.test(keys.next().group())) {
-                keys.remove();
-            }
-        }
+        known.keySet().removeIf(key -> !groups.test(key.group()));
     }
 }

@@ -13,24 +13,13 @@ import org.slf4j.LoggerFactory;
  * Whether this node's replica of the control group has ever promised anything: taken up a term, voted, or taken an entry. Read from disk,
  * where every promise is before it is given: a replica that voted but has heard of no leader looks like a new one from outside.
  * Thread-safe; blocks for a small read.
+ *
+ * @param directory the control group's
+ * @param nodeLog the log of the same storage
  */
-final class ControlPromises {
+record ControlPromises(Path directory, NodeLog nodeLog) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlPromises.class);
-
-    private final Path directory;
-    private final NodeLog nodeLog;
-
-    /**
-     * The promises of one storage.
-     *
-     * @param directory the control group's
-     * @param nodeLog the log of the same storage
-     */
-    ControlPromises(Path directory, NodeLog nodeLog) {
-        this.directory = directory;
-        this.nodeLog = nodeLog;
-    }
 
     /** True only if it is certain that there are none: the replica may as well never have started. */
     boolean none() {

@@ -14,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,18 +45,14 @@ final class ControlTicker {
         this.disk = links.disk();
     }
 
-    void start(ScheduledExecutorService host) {
-        host.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    void start(NodeThreads threads) {
+        threads.repeat(TICK_MILLIS, TICK_MILLIS, "control group maintenance failed", this::tick);
     }
 
     private void tick() {
-        try {
-            Optional<ShardLog> log = control.log();
-            if (control.leads() && log.isPresent()) {
-                lead(log.get(), control.state());
-            }
-        } catch (RuntimeException failed) {
-            LOG.error("control group maintenance failed", failed);
+        Optional<ShardLog> log = control.log();
+        if (control.leads() && log.isPresent()) {
+            lead(log.get(), control.state());
         }
     }
 

@@ -21,15 +21,9 @@ import java.util.stream.Collectors;
  * Whether a group can do without the replica of a node that it has moved away from. It can when those that the placement names are its only members, for good, and each of them has
  * everything that the replica could still give them.
  */
-final class DeletionConsent {
+record DeletionConsent(RaftLinks links) {
 
     private static final long ANSWER_MILLIS_MAX = 2_000;
-
-    private final RaftLinks links;
-
-    DeletionConsent(RaftLinks links) {
-        this.links = links;
-    }
 
     /**
      * Asks all members; blocks for their answers.

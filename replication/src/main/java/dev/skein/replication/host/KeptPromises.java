@@ -17,24 +17,11 @@ import java.util.Optional;
  *
  * <p>The rule: who acknowledged an entry in a term has that term or a later one. It has the entry, too, while it has the leader's term, because a
  * leader takes nothing back in its own; later, if the entry is committed. A replica that its group let go, and that was deleted, has to keep nothing.
+ *
+ * @param incarnation the storage's
+ * @param groups directory of the groups
  */
-final class KeptPromises {
-
-    private final long incarnation;
-    private final NodeLog log;
-    private final Path groups;
-
-    /**
-     * Promises made under one storage.
-     *
-     * @param incarnation the storage's
-     * @param groups directory of the groups
-     */
-    KeptPromises(long incarnation, NodeLog log, Path groups) {
-        this.incarnation = incarnation;
-        this.log = log;
-        this.groups = groups;
-    }
+record KeptPromises(long incarnation, NodeLog log, Path groups) {
 
     /** What was acknowledged and isn't here any more; empty when nothing of the kind is known. */
     Optional<String> broken(List<JoinResponse> answers) throws IOException {

@@ -139,9 +139,7 @@ final class LevelUpgrade {
     }
 
     private ControlCommand command(int level, List<String> prepared) {
-        return ControlCommand.newBuilder()
-                .setCommandId(config.random().nextLong())
-                .setTimeMs(config.time().wallMillis())
+        return config.command()
                 .setRaiseFeatureLevel(
                         RaiseFeatureLevel.newBuilder().setLevel(level).addAllPrepared(prepared))
                 .build();

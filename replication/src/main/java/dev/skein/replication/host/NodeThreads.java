@@ -11,6 +11,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The threads that replication adds to JRaft's, the links' and the node log's.
@@ -28,6 +30,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * </ul>
  */
 final class NodeThreads implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
 
     final ScheduledExecutorService host;
     final ScheduledExecutorService linger;
@@ -82,6 +86,18 @@ final class NodeThreads implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
         };
+    }
+
+    /** Repeats a task on the host thread. A failure is logged with that text and does not end the repetition. */
+    void repeat(long firstMillis, long pauseMillis, String failure, Runnable task) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error failed) {
+                LOG.error(failure, failed);
+            }
+        };
+        host.scheduleWithFixedDelay(guarded, firstMillis, pauseMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Whether the node stops: whoever takes long gives up. */

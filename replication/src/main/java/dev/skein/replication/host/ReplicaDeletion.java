@@ -21,19 +21,9 @@ import java.util.Optional;
  * Deletes what this node has of shards that live elsewhere now. Term and vote stay, and a {@link Tombstone} is added: Raft knows a later replica of the same group by the same name. On the host
  * thread; blocks for the disk.
  */
-final class ReplicaDeletion {
+record ReplicaDeletion(Path groups, NodeLog log, NodeStore store) {
 
-    private final Path groups;
-    private final NodeLog log;
-    private final NodeStore store;
-
-    ReplicaDeletion(Path groups, NodeLog log, NodeStore store) {
-        this.groups = groups;
-        this.log = log;
-        this.store = store;
-    }
-
-    private Path directory(ShardId shard) {
+    Path directory(ShardId shard) {
         return groups.resolve(GroupNames.of(shard));
     }
 

@@ -1,5 +1,7 @@
 package dev.skein.replication.host;
 
+import static dev.skein.replication.group.ShardLog.Status.nodes;
+
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -27,8 +29,6 @@ import dev.skein.replication.control.MembershipService;
 import dev.skein.replication.control.ReplicaBudget;
 import dev.skein.replication.group.HostedShard;
 import dev.skein.replication.group.ShardLog;
-import dev.skein.replication.jraft.Members;
-import dev.skein.wire.Errors;
 import io.grpc.BindableService;
 import java.nio.file.Files;
 import java.util.Collection;
@@ -100,7 +100,7 @@ public final class ReplicationNode implements Replication {
         opened.startLinks(linkService);
         opened.startControl(control);
         controlRuns = true;
-        control.onState(opened.shards()::follow);
+        control.onState(opened.shards().orElseThrow()::follow);
         threads.host.scheduleWithFixedDelay(this::registerIfNeeded, 0, REGISTER_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         threads.host.execute(this::registerAtFirstLeader);
         registerGauges(opened);
@@ -131,7 +131,7 @@ public final class ReplicationNode implements Replication {
         return node != null && controlRuns && !closed
                 ? CompletableFuture.supplyAsync(() -> node.prepare(request), threads.joiner)
                 : CompletableFuture.failedFuture(new ReplicationException(
-                        Errors.of(Reason.REASON_STARTING, config.self().getNode() + " is starting")));
+                        Reason.REASON_STARTING, config.self().getNode() + " is starting"));
     }
 
     // The control state must know this node's storage and addresses; whoever leads the control group takes the command.
@@ -157,21 +157,15 @@ public final class ReplicationNode implements Replication {
         }
         wasMember |= known.isPresent();
         if (known.isEmpty() || !known.get().equals(wanted)) {
-            send(command()
+            send(config.command()
                     .setRegisterNode(RegisterNode.newBuilder().setNode(wanted))
                     .build());
         } else if (drainKnown != draining) {
-            send(command()
+            send(config.command()
                     .setSetDraining(
                             SetDraining.newBuilder().setNode(wanted.getNode()).setDraining(draining))
                     .build());
         }
-    }
-
-    private ControlCommand.Builder command() {
-        return ControlCommand.newBuilder()
-                .setCommandId(config.random().nextLong())
-                .setTimeMs(config.time().wallMillis());
     }
 
     private void send(ControlCommand command) {
@@ -213,28 +207,22 @@ public final class ReplicationNode implements Replication {
 
     @Override
     public ReplicaReport controlReport() {
-        Optional<ShardLog.Status> status = control.log().map(ShardLog::status);
+        ShardLog.Status status = control.log().map(ShardLog::status).orElse(ShardLog.Status.starting(control.leader()));
         return new ReplicaReport(
                 new ShardId("control", 0),
-                control.failure().isPresent()
-                        ? ReplicaRole.FENCED
-                        : status.map(ShardLog.Status::role).orElse(ReplicaRole.FOLLOWER),
-                status.map(ShardLog.Status::term).orElse(0L),
+                control.failure().isPresent() ? ReplicaRole.FENCED : status.role(),
+                status.term(),
                 control.leader(),
-                status.map(ShardLog.Status::firstIndex).orElse(0L),
-                status.map(ShardLog.Status::lastIndex).orElse(0L),
-                status.map(ShardLog.Status::committedIndex).orElse(0L),
+                status.firstIndex(),
+                status.lastIndex(),
+                status.committedIndex(),
                 control.state().getVersion(),
                 control.state().getVersion(),
-                nodes(status.map(ShardLog.Status::voters)),
-                nodes(status.map(ShardLog.Status::learners)),
+                nodes(status.voters()),
+                nodes(status.learners()),
                 control.failure(),
                 0,
                 0);
-    }
-
-    private static List<NodeId> nodes(Optional<List<String>> members) {
-        return members.orElse(List.of()).stream().map(Members::node).toList();
     }
 
     @Override
@@ -247,13 +235,12 @@ public final class ReplicationNode implements Replication {
         return controlRuns
                 ? control.propose(command)
                 : CompletableFuture.failedFuture(new ReplicationException(
-                        Errors.of(Reason.REASON_STARTING, config.self().getNode() + " is starting")));
+                        Reason.REASON_STARTING, config.self().getNode() + " is starting"));
     }
 
     @Override
     public Optional<ShardReplica> replica(ShardId shard) {
-        RunningNode node = running;
-        return node == null ? Optional.empty() : Optional.ofNullable(node.hosted(shard));
+        return host().map(host -> host.shards().get(shard));
     }
 
     @Override
@@ -276,13 +263,15 @@ public final class ReplicationNode implements Replication {
     }
 
     private List<AcknowledgedEntries> acknowledged(NodeId node) {
-        RunningNode present = running;
-        return present == null ? List.of() : present.acknowledged(node);
+        return host().map(host -> host.acknowledged(node)).orElse(List.of());
     }
 
     private Collection<HostedShard> hosted() {
-        RunningNode node = running;
-        return node == null ? List.of() : node.allHosted();
+        return host().map(host -> host.shards().values()).orElse(List.of());
+    }
+
+    private Optional<ShardHost> host() {
+        return Optional.ofNullable(running).flatMap(RunningNode::shards);
     }
 
     // Before the storage is open, a new one has no past; once it is open, the storage itself says whether it has one.

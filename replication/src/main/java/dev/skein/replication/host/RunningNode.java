@@ -1,12 +1,12 @@
 package dev.skein.replication.host;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
-import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Reason;
-import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.MembershipGrpc;
 import dev.skein.proto.replication.v1.NodeRecord;
@@ -21,7 +21,6 @@ import dev.skein.replication.ScrubReport;
 import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.disk.DiskWatch;
-import dev.skein.replication.group.HostedShard;
 import dev.skein.replication.group.ShardLog;
 import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.Members;
@@ -38,12 +37,10 @@ import dev.skein.replication.nodelog.ReclaimConditions;
 import dev.skein.replication.nodelog.datadir.DiskProbe;
 import dev.skein.replication.nodelog.datadir.NodeStorage;
 import dev.skein.replication.nodelog.segmented.SegmentedNodeLog;
-import dev.skein.wire.Errors;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,9 +112,9 @@ final class RunningNode {
     String prepare(PrepareFeatureLevelRequest request) {
         int accepted = OpenStorage.reportedLevel(config, storage);
         if (Integer.compareUnsigned(request.getLevel(), accepted) > 0) {
-            throw new ReplicationException(Errors.of(
+            throw new ReplicationException(
                     Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                    Checks.text("level", Integer.toUnsignedString(request.getLevel()), "at most " + accepted)));
+                    Checks.text("level", Integer.toUnsignedString(request.getLevel()), "at most " + accepted));
         }
         if (request.getMark()) {
             storage.raiseFeatureLevel(request.getLevel());
@@ -145,7 +142,7 @@ final class RunningNode {
     }
 
     void startLinks(LateLinkService service) {
-        SegmentedNodeLog log = required(nodeLog, "node log");
+        SegmentedNodeLog log = requireNonNull(nodeLog, "node log");
         FatalStorage fatal = new FatalStorage(storage, config);
         Scrubber scrub = new Scrubber(config, threads, log, fatal::failed);
         DiskWatch watch = watchDisk(log, fatal);
@@ -205,7 +202,7 @@ final class RunningNode {
                 controlTiming(),
                 true,
                 Optional.empty());
-        JRaftRuntime present = required(runtime, "links");
+        JRaftRuntime present = requireNonNull(runtime, "links");
         GroupLog entries = present.nodeLog().group(GroupNames.CONTROL);
         group.whenApplied(entries::committed);
         group.useStorage(storage::raiseFeatureLevel, present.onStorageFailure());
@@ -213,21 +210,25 @@ final class RunningNode {
         group.attach(log);
         // Nobody reads old control entries back.
         entries.retainFrom(Long.MAX_VALUE);
-        DiskWatch watch = required(disk, "disk watch");
-        ShardHost host = new ShardHost(config, present, required(store, "store"), threads, storage, watch);
+        DiskWatch watch = requireNonNull(disk, "disk watch");
+        ShardHost host = new ShardHost(config, present, requireNonNull(store, "store"), threads, storage, watch);
         shards = host;
         ControlTicker ticker = new ControlTicker(group, birth, self(), present.links(), config.time());
-        ticker.start(threads.host);
+        ticker.start(threads);
         host.compareStates();
         StoreUpkeep upkeep = new StoreUpkeep(
-                required(store, "store"), required(nodeLog, "node log"), host::snapshotBytesMax, watch, config.time());
+                requireNonNull(store, "store"),
+                requireNonNull(nodeLog, "node log"),
+                host::snapshotBytesMax,
+                watch,
+                config.time());
         threads.store.scheduleWithFixedDelay(upkeep, 1, 1, TimeUnit.SECONDS);
-        required(scrubber, "scrubber")
+        requireNonNull(scrubber, "scrubber")
                 .start(Map.of(
                         "terms and votes",
                         Scrubber.slots(present.votes()),
                         "store",
-                        required(store, "store"),
+                        requireNonNull(store, "store"),
                         "control snapshot",
                         new SnapshotScrub(GroupNames.CONTROL, controlDirectory(), group::verifySnapshot, log::snapshot),
                         "snapshots",
@@ -266,24 +267,8 @@ final class RunningNode {
         return ElectionOrder.timing(config.regionTiming(), config.self().getNode(), birth.voters());
     }
 
-    ShardHost shards() {
-        return required(shards, "shards");
-    }
-
-    @Nullable
-    HostedShard hosted(ShardId shard) {
-        ShardHost host = shards;
-        return host == null ? null : host.shards().get(shard);
-    }
-
-    Collection<HostedShard> allHosted() {
-        ShardHost host = shards;
-        return host == null ? List.of() : host.shards().values();
-    }
-
-    List<AcknowledgedEntries> acknowledged(NodeId node) {
-        ShardHost host = shards;
-        return host == null ? List.of() : host.acknowledged(node);
+    Optional<ShardHost> shards() {
+        return Optional.ofNullable(shards);
     }
 
     List<String> unheard() {
@@ -347,12 +332,5 @@ final class RunningNode {
         }
         group.log().ifPresent(ShardLog::close);
         OpenStorage.closeAll(disk, probe, links, nodeLog, store, storage);
-    }
-
-    private static <T> T required(@Nullable T part, String name) {
-        if (part == null) {
-            throw new IllegalStateException(name + " not open");
-        }
-        return part;
     }
 }

@@ -1,5 +1,6 @@
 package dev.skein.replication.host;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.ScrubReport;
@@ -84,16 +85,19 @@ final class Scrubber implements ReadRepair {
     }
 
     private void gauges(MetricRegistry metrics) {
-        Map<String, AtomicLong> figures =
-                Map.of("scrub.passes", passes, "scrub.bytes", bytes, "scrub.found", found, "scrub.repaired", repaired);
-        figures.forEach((name, figure) -> gauge(metrics, name, figure));
-        metrics.remove("scrub.waiting");
-        metrics.registerGauge("scrub.waiting", waiting::size);
-    }
-
-    private static void gauge(MetricRegistry metrics, String name, AtomicLong figure) {
-        metrics.remove(name);
-        metrics.registerGauge(name, figure::get);
+        Map<String, Gauge<?>> gauges = Map.of(
+                "scrub.passes",
+                passes::get,
+                "scrub.bytes",
+                bytes::get,
+                "scrub.found",
+                found::get,
+                "scrub.repaired",
+                repaired::get,
+                "scrub.waiting",
+                waiting::size);
+        gauges.keySet().forEach(metrics::remove);
+        gauges.forEach(metrics::register);
     }
 
     /** Whom to ask for records from now on. */

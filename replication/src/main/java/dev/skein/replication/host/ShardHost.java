@@ -36,7 +36,6 @@ import dev.skein.replication.shard.ShardMetrics;
 import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.wire.Errors;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +45,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -140,7 +138,7 @@ final class ShardHost {
                 config.snapshotBytes(),
                 disk,
                 runtime.onStorageFailure());
-        threads.host.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        threads.repeat(TICK_MILLIS, TICK_MILLIS, "shard maintenance failed", this::look);
     }
 
     Map<ShardId, HostedShard> shards() {
@@ -191,7 +189,7 @@ final class ShardHost {
                 archive,
                 environment.clock(),
                 shardMetrics,
-                Optional.of(new IndexFiles(shard, directory(shard))));
+                Optional.of(new IndexFiles(shard, deletion.directory(shard))));
         machine.beforeFeatureLevel(storage::raiseFeatureLevel);
         HostedShard hosted = new HostedShard(shard, machine, archive, environment);
         JRaftShardLog log = JRaftShardLog.start(runtime, setup(shard, placed, tombstone), hosted);
@@ -204,16 +202,12 @@ final class ShardHost {
         boolean born = placed.isBornWith(member) && tombstone.isEmpty();
         return new GroupSetup(
                 GroupNames.of(shard),
-                directory(shard),
+                deletion.directory(shard),
                 born ? placed.placement().getBirthVotersList() : List.of(),
                 born ? placed.placement().getBirthLearnersList() : List.of(),
                 timing(placed),
                 placed.syncsEveryAppend(),
                 tombstone);
-    }
-
-    private Path directory(ShardId shard) {
-        return config.dataDirectory().resolve("groups").resolve(GroupNames.of(shard));
     }
 
     private RaftTiming timing(ShardPlan.Placed placed) {
@@ -230,15 +224,6 @@ final class ShardHost {
     /** Other nodes that may have a shard's entries. */
     List<NodeId> sources(ShardId shard) {
         return plan.sources(shard, self);
-    }
-
-    private void tick() {
-        try {
-            look();
-        } catch (RuntimeException | java.lang.Error failed) {
-            // Thrown on, it would have been the last look.
-            LOG.error("shard maintenance failed", failed);
-        }
     }
 
     private void look() {
@@ -373,14 +358,13 @@ final class ShardHost {
     void compareStates() {
         new StateComparer(
                         runtime.links(),
-                        threads.host,
+                        threads,
                         shards::values,
                         () -> plan.others(self),
                         config.time(),
                         config.metrics())
                 .start();
-        new ClockPoller(runtime.links(), () -> plan.others(self), environment.clock())
-                .start(threads.host, config.metrics());
+        new ClockPoller(runtime.links(), () -> plan.others(self), environment.clock()).start(threads, config.metrics());
     }
 
     /** Size of the largest snapshot here. */
@@ -396,9 +380,9 @@ final class ShardHost {
         ScrubResult all = ScrubResult.NOTHING;
         for (HostedShard hosted : shards.values()) {
             ShardId shard = hosted.shard();
-            all = all.plus(
-                    new SnapshotScrub(GroupNames.of(shard), directory(shard), hosted::verifySnapshot, hosted::snapshot)
-                            .scrub(pace));
+            all = all.plus(new SnapshotScrub(
+                            GroupNames.of(shard), deletion.directory(shard), hosted::verifySnapshot, hosted::snapshot)
+                    .scrub(pace));
             all = all.plus(SnapshotScrub.indexFiles(
                     hosted.snapshotParts().orElseThrow().files(), pace));
         }

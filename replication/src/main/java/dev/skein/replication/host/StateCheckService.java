@@ -1,5 +1,7 @@
 package dev.skein.replication.host;
 
+import com.google.common.util.concurrent.Futures;
+import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.GetReplicaRequest;
 import dev.skein.proto.replication.v1.GetReplicaResponse;
 import dev.skein.proto.replication.v1.GetStatesRequest;
@@ -9,18 +11,28 @@ import dev.skein.proto.replication.v1.StateCheckGrpc;
 import dev.skein.proto.replication.v1.StatePoint;
 import dev.skein.replication.group.HostedShard;
 import dev.skein.replication.jraft.GroupNames;
+import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tells other nodes the states of this node's replicas. Reads snapshots only. */
 final class StateCheckService extends StateCheckGrpc.StateCheckImplBase {
 
     /** Changes whenever a digest of the same entries does: then nodes of both versions don't compare. */
     static final int DIGEST_VERSION = 1;
+
+    private static final Logger LOG = LoggerFactory.getLogger(StateCheckService.class);
+    private static final long TIMEOUT_MILLIS = 2_000;
 
     private final Supplier<Collection<HostedShard>> shards;
 
@@ -80,5 +92,20 @@ final class StateCheckService extends StateCheckGrpc.StateCheckImplBase {
     private static <T> void answer(T response, StreamObserver<T> responses) {
         responses.onNext(response);
         responses.onCompleted();
+    }
+
+    /** Calls this service on another node. A gRPC thread takes the response; a failure is only logged. */
+    static void request(NodeId node, Channel channel, GetStatesRequest request, Consumer<GetStatesResponse> then) {
+        var call = StateCheckGrpc.newFutureStub(channel)
+                .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .getStates(request);
+        Runnable done = () -> {
+            try {
+                then.accept(Futures.getDone(call));
+            } catch (ExecutionException | RejectedExecutionException failed) {
+                LOG.debug("no clock or state digests from {}: {}", node, failed.toString());
+            }
+        };
+        call.addListener(done, Runnable::run);
     }
 }

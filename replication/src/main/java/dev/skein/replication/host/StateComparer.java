@@ -6,27 +6,20 @@ import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.GetStatesRequest;
 import dev.skein.proto.replication.v1.GetStatesResponse;
-import dev.skein.proto.replication.v1.StateCheckGrpc;
 import dev.skein.proto.replication.v1.StatePoint;
 import dev.skein.replication.group.HostedShard;
 import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.rpc.RaftLinks;
 import io.grpc.Channel;
-import io.grpc.stub.StreamObserver;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Asks the other nodes for the states of their replicas, one node a second, and lets each replica here compare itself. A node whose answer
@@ -34,16 +27,13 @@ import org.slf4j.LoggerFactory;
  */
 final class StateComparer {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StateComparer.class);
-
     private static final long TICK_MILLIS = 1_000;
-    private static final long ANSWER_MILLIS_MAX = 2_000;
 
     /** Two idle replicas may have been asked at different moments the last time. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final RaftLinks links;
-    private final ScheduledExecutorService host;
+    private final NodeThreads threads;
     private final Supplier<Collection<HostedShard>> shards;
     private final Supplier<List<NodeId>> nodes;
     private final TimeSource time;
@@ -61,13 +51,13 @@ final class StateComparer {
      */
     StateComparer(
             RaftLinks links,
-            ScheduledExecutorService host,
+            NodeThreads threads,
             Supplier<Collection<HostedShard>> shards,
             Supplier<List<NodeId>> nodes,
             TimeSource time,
             MetricRegistry metrics) {
         this.links = links;
-        this.host = host;
+        this.threads = threads;
         this.shards = shards;
         this.nodes = nodes;
         this.time = time;
@@ -75,21 +65,17 @@ final class StateComparer {
     }
 
     void start() {
-        host.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        threads.repeat(TICK_MILLIS, TICK_MILLIS, "states not compared", this::tick);
     }
 
     private void tick() {
-        try {
-            List<NodeId> others = nodes.get();
-            asked.keySet().retainAll(others);
-            for (int i = 0; i < others.size(); i++) {
-                NodeId node = others.get(Math.floorMod(turn++, others.size()));
-                if (isDue(node) && ask(node)) {
-                    return;
-                }
+        List<NodeId> others = nodes.get();
+        asked.keySet().retainAll(others);
+        for (int i = 0; i < others.size(); i++) {
+            NodeId node = others.get(Math.floorMod(turn++, others.size()));
+            if (isDue(node) && ask(node)) {
+                return;
             }
-        } catch (RuntimeException failed) {
-            LOG.error("states not compared", failed);
         }
     }
 
@@ -110,9 +96,8 @@ final class StateComparer {
         asked.put(node, new Asked(time.nanoTime(), appliedSum()));
         GetStatesRequest.Builder request = GetStatesRequest.newBuilder();
         shards.get().forEach(shard -> request.addGroups(GroupNames.of(shard.shard())));
-        StateCheckGrpc.newStub(channel.get())
-                .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                .getStates(request.build(), new Answer(node));
+        StateCheckService.request(
+                node, channel.get(), request.build(), answer -> threads.host.execute(() -> heard(node, answer)));
         return true;
     }
 
@@ -134,35 +119,5 @@ final class StateComparer {
         Map<Long, Long> all = new HashMap<>();
         points.forEach(point -> all.put(point.getIndex(), point.getDigest()));
         return all;
-    }
-
-    /** Takes one node's answer. */
-    private final class Answer implements StreamObserver<GetStatesResponse> {
-
-        private final NodeId node;
-        private final List<GetStatesResponse> said = new ArrayList<>();
-
-        Answer(NodeId node) {
-            this.node = node;
-        }
-
-        @Override
-        public void onNext(GetStatesResponse answer) {
-            said.add(answer);
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            LOG.debug("no state digests received from {}: {}", node, cause.toString());
-        }
-
-        @Override
-        public void onCompleted() {
-            try {
-                host.execute(() -> said.forEach(answer -> heard(node, answer)));
-            } catch (RejectedExecutionException closing) {
-                LOG.debug("state digests of {} ignored: the node is stopping", node);
-            }
-        }
     }
 }

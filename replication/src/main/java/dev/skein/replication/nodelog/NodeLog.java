@@ -22,12 +22,6 @@ public interface NodeLog extends AutoCloseable {
     /** Names of all groups, sorted. */
     List<String> groups();
 
-    /** Bytes that the log takes on disk. */
-    long bytesOnDisk();
-
-    /** Why the log has stopped, if it has. */
-    Optional<NodeLogFailedException> failure();
-
     /**
      * Runs short work on the thread that writes, so that what the work appends needs no other thread, and shares its forced write with what other
      * work brings. Such work must wait for nothing but its own writes. Refuses with a {@code RejectedExecutionException} once the log has ended.

@@ -33,16 +33,6 @@ public record NodeLogConfig(
         return new NodeLogConfig(directory, bytes, syncInterval, reclaimInterval, indexFromBytes);
     }
 
-    /** The same with another sync interval. */
-    public NodeLogConfig withSyncInterval(Duration interval) {
-        return new NodeLogConfig(directory, segmentBytes, interval, reclaimInterval, indexFromBytes);
-    }
-
-    /** The same with other turns of the maintenance thread. */
-    public NodeLogConfig withReclaimInterval(Duration reclaim) {
-        return new NodeLogConfig(directory, segmentBytes, syncInterval, reclaim, indexFromBytes);
-    }
-
     /** The same with another size from which the index is kept on disk. */
     public NodeLogConfig withIndexFromBytes(long bytes) {
         return new NodeLogConfig(directory, segmentBytes, syncInterval, reclaimInterval, bytes);

@@ -66,14 +66,6 @@ public final class ApplyBatch {
         return presence;
     }
 
-    /** Goes past a committed entry that isn't the shard's: a configuration, or a new leader's first. */
-    public void advance(long index, long term) {
-        if (!wasApplied(index, term)) {
-            state.advance(index, term);
-            changed = true;
-        }
-    }
-
     /**
      * Writes everything, shows it to readers, then hands new messages to followers. Outcomes may be answered after this returned.
      */

@@ -1,14 +1,17 @@
 package dev.skein.replication.shard;
 
+import dev.skein.replication.ChannelExtent;
+import dev.skein.replication.ShardReplica.Following;
+import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.TailBatch;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.read.ChannelListeners;
 import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.wire.ChannelKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Who follows which channel. The lock is also what makes a following exact: a batch is made visible to readers, and the
@@ -17,35 +20,26 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Followers {
 
-    private final Map<ChannelKey, List<Follower>> byChannel = new ConcurrentHashMap<>();
+    private final ChannelListeners<ChannelKey, TailBatch> byChannel = new ChannelListeners<>();
 
     /** Hold it to make a batch visible and to start a following. */
     Object lock() {
-        return this;
+        return byChannel;
     }
 
-    synchronized void add(Follower follower) {
-        byChannel.merge(ChannelKey.of(follower.channel), List.of(follower), Followers::joined);
-    }
-
-    /** Without the lock, which may be held for as long as the store takes to write: event loops call this. */
-    void remove(Follower follower) {
-        byChannel.computeIfPresent(ChannelKey.of(follower.channel), (channel, all) -> {
-            List<Follower> rest =
-                    all.stream().filter(other -> other != follower).toList();
-            return rest.isEmpty() ? null : rest;
-        });
+    Following add(String channel, ChannelExtent start, TailListener listener) {
+        return new Follower(start, byChannel.add(ChannelKey.of(channel), listener::appended, listener::lost));
     }
 
     /** The part of a batch that somebody follows. */
-    synchronized List<Delivery> pick(List<TailSlice> slices) {
+    List<Delivery> pick(List<TailSlice> slices) {
         if (byChannel.isEmpty()) {
             return List.of();
         }
         Map<ChannelKey, Delivery> deliveries = new LinkedHashMap<>();
         for (TailSlice slice : slices) {
-            List<Follower> followers = byChannel.get(slice.channel());
-            if (followers != null) {
+            var followers = byChannel.of(slice.channel());
+            if (!followers.isEmpty()) {
                 deliveries
                         .computeIfAbsent(
                                 slice.channel(),
@@ -59,18 +53,16 @@ final class Followers {
 
     /** Tells everybody that the tail is lost, and forgets them. */
     void loseAll() {
-        List<Follower> all;
-        synchronized (this) {
-            all = byChannel.values().stream().flatMap(List::stream).toList();
-            byChannel.clear();
-        }
-        all.forEach(Follower::lost);
+        byChannel.loseAll();
     }
 
-    private static List<Follower> joined(List<Follower> some, List<Follower> more) {
-        List<Follower> all = new ArrayList<>(some);
-        all.addAll(more);
-        return List.copyOf(all);
+    private record Follower(ChannelExtent start, ChannelListeners<?, ?>.Registration registration)
+            implements Following {
+
+        @Override
+        public void close() {
+            registration.close();
+        }
     }
 
     /**
@@ -80,7 +72,10 @@ final class Followers {
      * @param slices the messages, in order
      * @param followers at the moment the messages became visible
      */
-    record Delivery(String channel, List<TailSlice> slices, List<Follower> followers) {
+    record Delivery(
+            String channel,
+            List<TailSlice> slices,
+            List<ChannelListeners<ChannelKey, TailBatch>.Registration> followers) {
 
         /** Encodes once, for all. */
         void run(long epoch) {

@@ -36,14 +36,14 @@ final class SectionApplier {
     private final ChannelTable channels;
     private final ProducerTable producers;
     private final MessageIdWindow ids;
-    private final TailCollector tails;
+    private final List<TailSlice> tails;
 
     SectionApplier(
             Progress progress,
             ChannelTable channels,
             ProducerTable producers,
             MessageIdWindow ids,
-            TailCollector tails) {
+            List<TailSlice> tails) {
         this.progress = progress;
         this.channels = channels;
         this.producers = producers;

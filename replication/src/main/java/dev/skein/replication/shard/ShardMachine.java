@@ -25,6 +25,7 @@ import dev.skein.replication.shard.presence.PresenceTable;
 import dev.skein.replication.shard.presence.PresenceWatches;
 import dev.skein.replication.shard.read.ChannelReader;
 import dev.skein.replication.shard.read.EntrySource;
+import dev.skein.replication.shard.read.RetainedEntries;
 import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.replication.shard.row.AppliedPoint;
 import dev.skein.replication.shard.row.Keys;
@@ -35,6 +36,7 @@ import dev.skein.replication.shard.snapshot.SnapshotFile;
 import dev.skein.replication.shard.snapshot.SnapshotTask;
 import dev.skein.replication.shard.snapshot.StateSnapshots;
 import dev.skein.replication.store.ShardStore;
+import dev.skein.replication.store.StoreView;
 import dev.skein.wire.SectionView;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -127,10 +129,6 @@ public final class ShardMachine implements AutoCloseable {
         return applied.index();
     }
 
-    public long appliedTerm() {
-        return applied.term();
-    }
-
     /** Rolling digest of every effect so far; equal on all replicas at an equal applied index. */
     public long digest() {
         return applied.digest();
@@ -146,15 +144,6 @@ public final class ShardMachine implements AutoCloseable {
 
     StatePoints points() {
         return points;
-    }
-
-    /**
-     * Reads a snapshot's file again.
-     *
-     * @throws IOException when it is damaged or isn't there
-     */
-    public void verifySnapshot(Path directory) throws IOException {
-        snapshots.verify(directory);
     }
 
     /** The upkeep of snapshots and their index files. */
@@ -207,11 +196,6 @@ public final class ShardMachine implements AutoCloseable {
     /** What removes expired state without traffic. */
     public Housekeeping housekeeping() {
         return housekeeping;
-    }
-
-    /** Bytes of the message bodies that retention has removed since this machine was opened. */
-    public long trimmedBytes() {
-        return trimmed.bytes();
     }
 
     /** Runs (a channel's messages of one entry) that retention has removed since this machine was opened. */
@@ -281,9 +265,7 @@ public final class ShardMachine implements AutoCloseable {
     /** See {@link dev.skein.replication.ShardReplica#follow}. */
     public Following follow(String channel, TailListener listener) {
         synchronized (followers.lock()) {
-            Follower follower = new Follower(channel, reader.extent(channel), listener, followers::remove);
-            followers.add(follower);
-            return follower;
+            return followers.add(channel, reader.extent(channel), listener);
         }
     }
 
@@ -314,9 +296,8 @@ public final class ShardMachine implements AutoCloseable {
 
     /** The first index that holds a retained message; the next index to come when none is retained; nothing while a snapshot is being loaded. */
     public OptionalLong oldestRetainedIndex() {
-        try {
-            List<Long> first = retainedIndexes(0, 1);
-            return OptionalLong.of(first.isEmpty() ? applied.index() + 1 : first.get(0));
+        try (StoreView view = guard.view(store)) {
+            return OptionalLong.of(RetainedEntries.oldest(view, applied.index() + 1));
         } catch (ReplicationException loading) {
             return OptionalLong.empty();
         }
@@ -330,17 +311,6 @@ public final class ShardMachine implements AutoCloseable {
     /** Log time of the oldest retained message: what retention by age would take first. */
     public OptionalLong oldestRetainedMillis() {
         return reader.oldestRetainedMillis();
-    }
-
-    /**
-     * Indexes of entries that may hold retained messages, ascending: what a replica needs besides a snapshot. The first one does;
-     * between others there may be some of which nothing is left.
-     *
-     * @param from first index wanted
-     * @param max at most so many
-     */
-    public List<Long> retainedIndexes(long from, int max) {
-        return reader.retainedIndexes(from, max);
     }
 
     /** The deliberate defect {@link Mutation#DELIVERY_BEFORE_COMMIT}: delivers what may never be committed, with the serials that are next. */
@@ -393,7 +363,8 @@ public final class ShardMachine implements AutoCloseable {
                 throw e;
             }
             show();
-            deliveries = followers.pick(batch.tails.take());
+            deliveries = followers.pick(batch.tails);
+            batch.tails.clear();
         }
         deliveries.forEach(delivery -> delivery.run(epoch()));
         List<PresenceTable.ChannelEvent> events = batch.presence.takeEvents();

@@ -13,6 +13,7 @@ import dev.skein.replication.shard.dedup.MessageIdWindow;
 import dev.skein.replication.shard.dedup.ProducerTable;
 import dev.skein.replication.shard.presence.PresenceTable;
 import dev.skein.replication.shard.read.EntryView;
+import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
@@ -36,7 +37,9 @@ final class ShardState {
     private static final int TIDY_ROWS_MAX = 1_024;
 
     final Progress progress;
-    final TailCollector tails = new TailCollector();
+
+    /** The batch's new messages, in order. They refer to the entries' bytes; nothing is copied yet. */
+    final List<TailSlice> tails = new ArrayList<>();
 
     private final PendingWrites writes;
     private final ChannelTable channels;
@@ -54,7 +57,7 @@ final class ShardState {
     private long checksDue;
 
     ShardState(ShardStore store, TrimTotals totals) {
-        progress = Progress.read(store.get(Keys.meta()));
+        progress = Progress.of(store);
         writes = new PendingWrites(store);
         channels = new ChannelTable(writes, progress);
         producers = new ProducerTable(writes, progress);
@@ -67,7 +70,8 @@ final class ShardState {
 
     /** Applies an entry: policy first, then the publishes in order, then retention, then presence. */
     List<PublishOutcome> apply(long index, long term, EntryView entry) throws InvalidProtocolBufferException {
-        advance(index, term);
+        progress.index = index;
+        progress.term = term;
         progress.digest.add(index);
         progress.digest.add(term);
         progress.advanceTime(entry.timeMillis());
@@ -89,12 +93,6 @@ final class ShardState {
                 ? List.of()
                 : entry.presence().stream().map(presence::apply).toList();
         return outcomes;
-    }
-
-    /** Goes past an entry that isn't the shard's own. No effect, so not part of the digest. */
-    void advance(long index, long term) {
-        progress.index = index;
-        progress.term = term;
     }
 
     /** Writes the batch. */

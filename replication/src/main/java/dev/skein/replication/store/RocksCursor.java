@@ -21,13 +21,13 @@ final class RocksCursor implements Cursor {
     private boolean started;
     private boolean closed;
 
-    RocksCursor(Source source, Range range, @Nullable Snapshot snapshot, boolean descending) {
+    RocksCursor(Source source, byte[] from, byte[] to, @Nullable Snapshot snapshot, boolean descending) {
         source.gate().enter();
         this.gate = source.gate();
         this.failures = source.failures();
         this.descending = descending;
-        lower = new Slice(range.from());
-        upper = new Slice(range.to());
+        lower = new Slice(from);
+        upper = new Slice(to);
         reads = new ReadOptions().setIterateLowerBound(lower).setIterateUpperBound(upper);
         if (snapshot != null) {
             reads.setSnapshot(snapshot);
@@ -90,12 +90,4 @@ final class RocksCursor implements Cursor {
             throw failures.of("scan failed", e);
         }
     }
-
-    /**
-     * Prefixed bounds.
-     *
-     * @param from first key, inclusive
-     * @param to end, exclusive
-     */
-    record Range(byte[] from, byte[] to) {}
 }

@@ -43,12 +43,12 @@ final class RocksShardStore implements ShardStore {
 
     @Override
     public Cursor ascending(byte[] from, byte[] to) {
-        return new RocksCursor(source, new RocksCursor.Range(prefixed(from), prefixed(to)), null, false);
+        return new RocksCursor(source, prefixed(from), prefixed(to), null, false);
     }
 
     @Override
     public Cursor descending(byte[] from, byte[] to) {
-        return new RocksCursor(source, new RocksCursor.Range(prefixed(from), prefixed(to)), null, true);
+        return new RocksCursor(source, prefixed(from), prefixed(to), null, true);
     }
 
     @Override
@@ -143,12 +143,12 @@ final class RocksShardStore implements ShardStore {
 
         @Override
         public Cursor ascending(byte[] from, byte[] to) {
-            return new RocksCursor(source, new RocksCursor.Range(prefixed(from), prefixed(to)), snapshot, false);
+            return new RocksCursor(source, prefixed(from), prefixed(to), snapshot, false);
         }
 
         @Override
         public Cursor descending(byte[] from, byte[] to) {
-            return new RocksCursor(source, new RocksCursor.Range(prefixed(from), prefixed(to)), snapshot, true);
+            return new RocksCursor(source, prefixed(from), prefixed(to), snapshot, true);
         }
 
         @Override

@@ -192,12 +192,7 @@ public final class RocksStore implements AutoCloseable {
     /** Makes everything written so far survive a crash; blocks for the disk. */
     public void flush() {
         gathering.values().forEach(GatheringShardStore::flush);
-        inside(() -> {
-            try (FlushOptions wait = new FlushOptions().setWaitForFlush(true)) {
-                db.flush(wait);
-            }
-            return null;
-        });
+        rows().persist();
     }
 
     /** What is damaged, if something that was read since the store was opened was. Only an empty directory helps: the content comes back from snapshot and log. */

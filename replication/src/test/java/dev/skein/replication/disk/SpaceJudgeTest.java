@@ -15,21 +15,21 @@ class SpaceJudgeTest {
 
     @Test
     void getsWorseAtOnceAndBetterWithADistance() {
-        assertEquals(ENOUGH, judge.judge(1_000));
-        assertEquals(LOW, judge.judge(999));
-        assertEquals(LOW, judge.judge(1_499), "not enough to begin again");
-        assertEquals(ENOUGH, judge.judge(1_500));
-        assertEquals(ENOUGH, judge.judge(1_001));
+        assertEquals(ENOUGH, judge.judge(1_000, 0));
+        assertEquals(LOW, judge.judge(999, 0));
+        assertEquals(LOW, judge.judge(1_499, 0), "not enough to begin again");
+        assertEquals(ENOUGH, judge.judge(1_500, 0));
+        assertEquals(ENOUGH, judge.judge(1_001, 0));
     }
 
     @Test
     void withAQuarterLeftNothingIsAdded() {
-        assertEquals(LOW, judge.judge(250));
-        assertEquals(NONE, judge.judge(249));
-        assertEquals(NONE, judge.judge(499), "single appends don't swing it");
-        assertEquals(LOW, judge.judge(500));
-        assertEquals(NONE, judge.judge(0));
-        assertEquals(LOW, judge.judge(1_000), "room, but not enough to begin again");
-        assertEquals(ENOUGH, judge.judge(5_000));
+        assertEquals(LOW, judge.judge(250, 0));
+        assertEquals(NONE, judge.judge(249, 0));
+        assertEquals(NONE, judge.judge(499, 0), "single appends don't swing it");
+        assertEquals(LOW, judge.judge(500, 0));
+        assertEquals(NONE, judge.judge(0, 0));
+        assertEquals(LOW, judge.judge(1_000, 0), "room, but not enough to begin again");
+        assertEquals(ENOUGH, judge.judge(5_000, 0));
     }
 }

@@ -110,7 +110,6 @@ final class BoundedTablesTest {
         assertEquals(trimmed, shard.machine.trimmedRuns());
         shard.apply(ShardEntry.newBuilder().setTrimBeforeMs(shard.now));
         assertEquals(1_000, shard.machine.trimmedRuns());
-        assertEquals(1_000L * TestShard.body("old").size(), shard.machine.trimmedBytes());
     }
 
     @Test

@@ -17,8 +17,8 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
+import dev.skein.replication.disk.Crc32c;
 import dev.skein.replication.shard.read.EntryMissingException;
-import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.StateBrokenException;
 import dev.skein.replication.store.InMemoryShardStore;
 import java.util.ArrayList;
@@ -167,7 +167,7 @@ final class ChannelReadsTest {
         for (int i = 0; i < 2_000; i++) {
             shard.publish(to(ROOM, "x"));
         }
-        List<Long> retained = shard.machine.retainedIndexes(0, 2_000);
+        List<Long> retained = shard.retainedIndexes(0, 2_000);
         assertEquals(3, retained.get(0));
         assertTrue(retained.size() < 80, () -> retained.size() + " entries kept");
         assertEquals(List.of("q"), shard.texts("default:quiet"));
@@ -185,8 +185,8 @@ final class ChannelReadsTest {
         assertEquals(List.of("m6", "m8"), shard.texts(ROOM));
         assertEquals(List.of("m5", "m7", "m9"), shard.texts("default:odd"));
         assertEquals(OptionalLong.of(start + 50), shard.machine.oldestRetainedMillis());
-        assertEquals(List.of(7L, 8L, 9L, 10L, 11L), shard.machine.retainedIndexes(0, 100));
-        assertEquals(List.of(9L, 10L), shard.machine.retainedIndexes(9, 2));
+        assertEquals(List.of(7L, 8L, 9L, 10L, 11L), shard.retainedIndexes(0, 100));
+        assertEquals(List.of(9L, 10L), shard.retainedIndexes(9, 2));
     }
 
     @Test
@@ -376,7 +376,7 @@ final class ChannelReadsTest {
         DumpedMessage last = rows.get(4);
         assertEquals(3, last.shardSerial());
         assertEquals(2, last.sequence());
-        assertEquals(MessageFields.crc(ByteString.copyFromUtf8("y")), last.payloadCrc());
+        assertEquals(Crc32c.of(ByteString.copyFromUtf8("y")), last.payloadCrc());
         assertEquals(shard.machine.appliedIndex(), last.appliedIndex());
     }
 

@@ -69,7 +69,7 @@ final class DeterminismTest {
             replay(shard, new Random(seed), 40, true);
             shard.machine.housekeeping().tidy();
 
-            for (long index : shard.machine.retainedIndexes(0, ENTRIES)) {
+            for (long index : shard.retainedIndexes(0, ENTRIES)) {
                 assertTrue(shard.machine.holdsMessages(new IndexRange(index, index)), "seed " + seed + " " + index);
             }
         }

@@ -252,7 +252,7 @@ final class PresenceTest {
 
     private int snapshotVersion(Path directory) throws IOException {
         try (SnapshotTask task = shard.machine.prepareSnapshot()) {
-            task.write(directory);
+            task.write(directory, 0);
         }
         try (DataInputStream in = new DataInputStream(Files.newInputStream(directory.resolve(SnapshotFile.NAME)))) {
             in.readLong();

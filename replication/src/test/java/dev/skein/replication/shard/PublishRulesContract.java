@@ -514,17 +514,6 @@ abstract class PublishRulesContract {
     }
 
     @Test
-    void advanceMovesTheIndexButNotTheDigest() {
-        AppliedPoint before = shard.machine.applied();
-        ApplyBatch batch = shard.machine.begin();
-        batch.advance(2, 3);
-        batch.finish();
-        assertEquals(2, shard.machine.appliedIndex());
-        assertEquals(3, shard.machine.appliedTerm());
-        assertEquals(before.digest(), shard.machine.digest());
-    }
-
-    @Test
     void nothingIsVisibleBeforeTheBatchIsFinished() {
         ApplyBatch batch = shard.machine.begin();
         batch.apply(

@@ -108,7 +108,7 @@ final class ShardOnRocksIT extends PublishRulesContract {
         shard.publish(from(ALICE, 1, "a"));
         AppliedPoint point = shard.machine.applied();
         try (SnapshotTask task = shard.machine.prepareSnapshot()) {
-            task.write(Files.createDirectories(directory.resolve("snapshot")));
+            task.write(Files.createDirectories(directory.resolve("snapshot")), 0);
         }
         shard.publish(from(ALICE, 2, "b"));
         Path image = directory.resolve("image");
@@ -155,7 +155,7 @@ final class ShardOnRocksIT extends PublishRulesContract {
         Path snapshot = Files.createDirectories(directory.resolve("snapshot"));
         try (SnapshotTask task = source.machine.prepareSnapshot()) {
             source.publish(from(ALICE, 501, "later"));
-            task.write(snapshot);
+            task.write(snapshot, 0);
         }
         try (RocksStore other = RocksStore.open(directory.resolve("other"))) {
             TestShard target = new TestShard(other.shardStore(TestShard.ID), source.log);

@@ -103,7 +103,7 @@ final class ShardPropertiesTest {
         Path file = directory.resolve(SnapshotFile.NAME);
         try {
             try (SnapshotTask task = source.machine.prepareSnapshot()) {
-                task.write(directory);
+                task.write(directory, 0);
             }
             TestShard target = new TestShard(new InMemoryShardStore(), source.log);
             assertTrue(target.machine.loadSnapshot(directory));

@@ -18,6 +18,9 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.ShardStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,6 +105,18 @@ public final class TestShard {
 
     public List<String> texts(String channel) {
         return texts(machine.read(ChannelQuery.forward(channel, 1, 1_000, 1 << 20)));
+    }
+
+    /** The indexes of the entries that hold retained messages. */
+    public List<Long> retainedIndexes(long from, int max) {
+        List<Long> indexes = new ArrayList<>();
+        long start = Math.max(from, Progress.of(store).trimmedBelow);
+        try (Cursor rows = store.ascending(Keys.numbered(Keys.ENTRIES, start), Keys.end(Keys.ENTRIES))) {
+            while (indexes.size() < max && rows.next()) {
+                indexes.add(Keys.number(rows.key()));
+            }
+        }
+        return indexes;
     }
 
     public List<DumpedMessage> dump() {

@@ -12,19 +12,18 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
+import dev.skein.replication.disk.Crc32c;
+import dev.skein.replication.disk.DurableFiles;
 import dev.skein.replication.group.GroupMachine;
 import dev.skein.replication.group.SnapshotParts;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,9 +93,8 @@ public final class CheckedSnapshotStorage extends LocalSnapshotStorage {
     }
 
     private static ByteBuffer checksum(Path file) throws IOException {
-        CRC32C crc = new CRC32C();
-        crc.update(Files.readAllBytes(file));
-        return ByteBuffer.allocate(Integer.BYTES).putInt(0, (int) crc.getValue());
+        int crc = Crc32c.of(ByteBuffer.wrap(Files.readAllBytes(file)));
+        return ByteBuffer.allocate(Integer.BYTES).putInt(0, crc);
     }
 
     /** @throws NodeLogDamagedException when the last snapshot can't be believed; the storage must be quarantined */
@@ -199,16 +197,7 @@ public final class CheckedSnapshotStorage extends LocalSnapshotStorage {
             }
             Path snapshot = Path.of(getPath());
             ByteBuffer checksum = checksum(snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE));
-            try (FileChannel file = FileChannel.open(
-                    snapshot.resolve(CHECKSUM_FILE),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.WRITE)) {
-                while (checksum.hasRemaining()) {
-                    file.write(checksum);
-                }
-                file.force(true);
-            }
+            DurableFiles.write(snapshot.resolve(CHECKSUM_FILE), checksum.array());
             return true;
         }
     }

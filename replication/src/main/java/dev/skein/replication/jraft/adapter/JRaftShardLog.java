@@ -24,7 +24,7 @@ import dev.skein.replication.jraft.RaftPeers;
 import dev.skein.replication.jraft.patch.GroupNode;
 import dev.skein.replication.jraft.patch.GroupThreads;
 import dev.skein.replication.jraft.rpc.LinkedNodeOptions;
-import dev.skein.replication.jraft.timer.RaftTimers;
+import dev.skein.replication.jraft.timer.ElectionTimer;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.wire.Errors;
@@ -106,7 +106,7 @@ public final class JRaftShardLog implements ShardLog {
         if (!initialised(node, runtime, setup, adapter, mayVote)) {
             node.shutdown();
             throw new ReplicationException(
-                    Errors.of(Reason.REASON_SHARD_FENCED, "group " + setup.group() + ": storage refused, see the log"));
+                    Reason.REASON_SHARD_FENCED, "group " + setup.group() + ": storage refused, see the log");
         }
         return new JRaftShardLog(setup.group(), self, node, adapter, runtime);
     }
@@ -238,20 +238,20 @@ public final class JRaftShardLog implements ShardLog {
                 .findFirst();
         if (target.isEmpty()) {
             return CompletableFuture.failedFuture(new ReplicationException(
-                    Errors.of(Reason.REASON_NOT_FOUND, "node: " + to + " (expected: a voter of " + group + ")")));
+                    Reason.REASON_NOT_FOUND, "node: " + to + " (expected: a voter of " + group + ")"));
         }
         long nextIndex = ((LinkedNodeOptions) node.getOptions()).nextIndexOf(target.get());
         if (nextIndex + TRANSFER_LAG_MAX < sight.lastIndex()) {
-            return CompletableFuture.failedFuture(new ReplicationException(Errors.of(
+            return CompletableFuture.failedFuture(new ReplicationException(
                     Reason.REASON_NOT_LEADER,
                     "group " + group + ": " + to + " is at entry " + nextIndex + " of " + sight.lastIndex()
-                            + " (expected: caught up)")));
+                            + " (expected: caught up)"));
         }
         long term = adapter.leadingTerm();
         com.alipay.sofa.jraft.Status status = node.transferLeadershipTo(target.get());
         if (!status.isOk()) {
-            return CompletableFuture.failedFuture(new ReplicationException(
-                    Errors.of(Reason.REASON_NOT_LEADER, "group " + group + ": " + status.getErrorMsg())));
+            return CompletableFuture.failedFuture(
+                    new ReplicationException(Reason.REASON_NOT_LEADER, "group " + group + ": " + status.getErrorMsg()));
         }
         if (term != 0) {
             // JRaft asks the heir to stand when it has heard that the heir has everything: a round trip later than the
@@ -339,7 +339,7 @@ public final class JRaftShardLog implements ShardLog {
                 taken.complete(null);
             } else {
                 taken.completeExceptionally(new ReplicationException(
-                        Errors.of(Reason.REASON_INTERNAL, "group " + group + ": " + status.getErrorMsg())));
+                        Reason.REASON_INTERNAL, "group " + group + ": " + status.getErrorMsg()));
             }
         });
         return taken;
@@ -362,7 +362,7 @@ public final class JRaftShardLog implements ShardLog {
 
     @Override
     public long silentNanos() {
-        return RaftTimers.silentNanos(node);
+        return ElectionTimer.silentNanos(node);
     }
 
     /** Bytes of an applied entry that may not have reached the node log yet; empty when it isn't in memory either. */

@@ -6,15 +6,7 @@ import com.google.protobuf.Message;
 import java.util.function.Consumer;
 
 /** Where JRaft puts the response to one request. */
-final class FrameReply implements RpcContext {
-
-    private final String sender;
-    private final Consumer<Message> reply;
-
-    FrameReply(String sender, Consumer<Message> reply) {
-        this.sender = sender;
-        this.reply = reply;
-    }
+record FrameReply(String sender, Consumer<Message> reply) implements RpcContext {
 
     @Override
     public void sendResponse(Object response) {

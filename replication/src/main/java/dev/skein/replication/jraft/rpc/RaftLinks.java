@@ -222,27 +222,19 @@ public final class RaftLinks implements AutoCloseable {
      * @param lastIndex inclusive
      */
     public EntryFetch fetchEntries(NodeId peer, String group, long firstIndex, long lastIndex, EntrySink sink) {
-        return fetch(
-                peer,
-                FetchEntriesRequest.newBuilder()
-                        .setGroup(group)
-                        .setFirstIndex(firstIndex)
-                        .setLastIndex(lastIndex)
-                        .build(),
-                sink);
+        return fetch(peer, range(group, firstIndex, lastIndex).build(), sink);
     }
 
     /** Fetches one committed entry as the peer has it, also if it is one of Raft's own. */
     public EntryFetch fetchVerbatim(NodeId peer, String group, long index, EntrySink sink) {
-        return fetch(
-                peer,
-                FetchEntriesRequest.newBuilder()
-                        .setGroup(group)
-                        .setFirstIndex(index)
-                        .setLastIndex(index)
-                        .setVerbatim(true)
-                        .build(),
-                sink);
+        return fetch(peer, range(group, index, index).setVerbatim(true).build(), sink);
+    }
+
+    private static FetchEntriesRequest.Builder range(String group, long firstIndex, long lastIndex) {
+        return FetchEntriesRequest.newBuilder()
+                .setGroup(group)
+                .setFirstIndex(firstIndex)
+                .setLastIndex(lastIndex);
     }
 
     /** The connection of the link to a peer, while it is up. Others may call on it, and must not shut it down. */

@@ -152,10 +152,7 @@ final class RaftRequests {
             throws Refused, IOException {
         AppendEntriesRequest request = AppendEntriesRequest.parseFrom(aliased(frame.getBody()));
         NodeImpl node = node(frame, request.getPeerId());
-        PeerId leader = sender(link, request.getServerId());
-        if (!gate.admitsLeader(node, leader)) {
-            throw stranger(leader, frame);
-        }
+        PeerId leader = leader(link, frame, node, request.getServerId());
         if (!disk.takesEntries() && holdsData(request) && !mayFreeSpace(frame, request)) {
             throw noRoom();
         }
@@ -196,10 +193,7 @@ final class RaftRequests {
     private @Nullable Message handOver(InboundLink link, LinkFrame frame) throws Refused, IOException {
         HandOver wish = HandOver.parseFrom(frame.getBody());
         NodeImpl node = node(frame, wish.getHeir());
-        PeerId leader = sender(link, wish.getLeader());
-        if (!gate.admitsLeader(node, leader)) {
-            throw stranger(leader, frame);
-        }
+        PeerId leader = leader(link, frame, node, wish.getLeader());
         PushedCommit known = pushedCommit(node);
         known.heirAt(wish.getTerm(), wish.getIndex());
         if (known.isHeir()) {
@@ -261,10 +255,7 @@ final class RaftRequests {
             throws Refused, IOException {
         AppendEntriesRequest request = AppendEntriesRequest.parseFrom(frame.getBody());
         NodeImpl node = node(frame, request.getPeerId());
-        PeerId leader = sender(link, request.getServerId());
-        if (!gate.admitsLeader(node, leader)) {
-            throw stranger(leader, frame);
-        }
+        PeerId leader = leader(link, frame, node, request.getServerId());
         Message response = node.handleAppendEntriesRequest(request, done);
         if (response instanceof AppendEntriesResponse append && append.getSuccess()) {
             gate.accepted(node, leader);
@@ -290,10 +281,7 @@ final class RaftRequests {
             throws Refused, IOException {
         TimeoutNowRequest request = TimeoutNowRequest.parseFrom(frame.getBody());
         NodeImpl node = node(frame, request.getPeerId());
-        PeerId leader = sender(link, request.getServerId());
-        if (!gate.admitsLeader(node, leader)) {
-            throw stranger(leader, frame);
-        }
+        PeerId leader = leader(link, frame, node, request.getServerId());
         return node.handleTimeoutNowRequest(request, done);
     }
 
@@ -320,10 +308,7 @@ final class RaftRequests {
             throws Refused, IOException {
         InstallSnapshotRequest request = InstallSnapshotRequest.parseFrom(frame.getBody());
         NodeImpl node = node(frame, request.getPeerId());
-        PeerId leader = sender(link, request.getServerId());
-        if (!gate.admitsLeader(node, leader)) {
-            throw stranger(leader, frame);
-        }
+        PeerId leader = leader(link, frame, node, request.getServerId());
         // A snapshot is how a full replica that fell behind learns what it may delete.
         if (!disk.hasRoomToMakeRoom(0)) {
             throw noRoom();
@@ -349,6 +334,14 @@ final class RaftRequests {
             throw new Refused(RaftError.ENOENT, "group " + frame.getGroup() + " has no replica " + peerText + " here");
         }
         return (NodeImpl) node;
+    }
+
+    private PeerId leader(InboundLink link, LinkFrame frame, NodeImpl node, String text) throws Refused {
+        PeerId leader = sender(link, text);
+        if (!gate.admitsLeader(node, leader)) {
+            throw stranger(leader, frame);
+        }
+        return leader;
     }
 
     /** The sender named in the request must be the node at the other end of the link, with its present storage. */

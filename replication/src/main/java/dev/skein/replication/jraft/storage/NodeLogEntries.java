@@ -3,6 +3,7 @@ package dev.skein.replication.jraft.storage;
 import com.google.common.collect.AbstractIterator;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.replication.v1.FetchedEntry;
+import dev.skein.replication.disk.Crc32c;
 import dev.skein.replication.jraft.stream.EntrySource;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.IndexRange;
@@ -17,30 +18,17 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves this node's entries to replicas that installed a snapshot. Only committed ones: a replica that was cut off may still hold
  * others at the same indexes. Entries that are not the state machine's go as empty ones, so that the other side's log gets whole.
+ *
+ * @param repair told when stored bytes aren't what was written; the caller asks another replica
+ * @param onStorageFailure told when stored bytes can't be read
  */
-public final class NodeLogEntries implements EntrySource {
-
-    private final NodeLog log;
-    private final ReadRepair repair;
-    private final Consumer<Throwable> onStorageFailure;
-
-    /**
-     * A source.
-     *
-     * @param repair told when stored bytes aren't what was written; the caller asks another replica
-     * @param onStorageFailure told when stored bytes can't be read
-     */
-    public NodeLogEntries(NodeLog log, ReadRepair repair, Consumer<Throwable> onStorageFailure) {
-        this.log = log;
-        this.repair = repair;
-        this.onStorageFailure = onStorageFailure;
-    }
+public record NodeLogEntries(NodeLog log, ReadRepair repair, Consumer<Throwable> onStorageFailure)
+        implements EntrySource {
 
     @Override
     public Iterator<FetchedEntry> entries(String group, long firstIndex, long lastIndex, boolean verbatim)
@@ -112,13 +100,11 @@ public final class NodeLogEntries implements EntrySource {
         ByteBuffer payload = verbatim || record.kind() == LogRecord.Kind.DATA
                 ? record.payload().duplicate()
                 : ByteBuffer.allocate(0);
-        CRC32C crc = new CRC32C();
-        crc.update(payload.duplicate());
         return FetchedEntry.newBuilder()
                 .setIndex(record.index())
                 .setTerm(record.term())
+                .setCrc(Crc32c.of(payload))
                 .setData(ByteString.copyFrom(payload))
-                .setCrc((int) crc.getValue())
                 .setKind(1 + record.kind().ordinal())
                 .build();
     }

@@ -1,5 +1,7 @@
 package dev.skein.replication.jraft.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
@@ -225,7 +227,7 @@ public final class NodeLogStorage implements LogStorage {
                         Kind.CONFIGURATION,
                         id.getIndex(),
                         id.getTerm(),
-                        ByteBuffer.wrap(initialised(encoder).encode(entry)));
+                        ByteBuffer.wrap(requireNonNull(encoder).encode(entry)));
             case ENTRY_TYPE_UNKNOWN ->
                 throw new IllegalArgumentException(
                         "type: " + entry.getType() + " (expected: data, configuration or no-op)");
@@ -251,17 +253,10 @@ public final class NodeLogStorage implements LogStorage {
     private LogEntry decoded(LogRecord record) {
         byte[] bytes = new byte[record.payload().remaining()];
         record.payload().duplicate().get(bytes);
-        return Optional.ofNullable(initialised(decoder).decode(bytes)).orElseThrow(() -> missing(record.index()));
+        return Optional.ofNullable(requireNonNull(decoder).decode(bytes)).orElseThrow(() -> missing(record.index()));
     }
 
     private IllegalStateException missing(long index) {
         return new IllegalStateException("group " + log.name() + ": no readable configuration at index " + index);
-    }
-
-    private static <T> T initialised(@Nullable T codec) {
-        if (codec == null) {
-            throw new IllegalStateException("the log storage has not been initialised");
-        }
-        return codec;
     }
 }

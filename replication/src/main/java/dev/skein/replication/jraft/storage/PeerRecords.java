@@ -2,6 +2,7 @@ package dev.skein.replication.jraft.storage;
 
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.FetchedEntry;
+import dev.skein.replication.disk.Crc32c;
 import dev.skein.replication.jraft.rpc.EntryFetch;
 import dev.skein.replication.jraft.rpc.EntrySink;
 import dev.skein.replication.jraft.rpc.RaftLinks;
@@ -14,30 +15,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records that are damaged here, as other replicas have them: asked one after the other. */
-public final class PeerRecords implements RecordCopies {
+/**
+ * Records that are damaged here, as other replicas have them: asked one after the other.
+ *
+ * @param replicas other nodes that have replicas of a group
+ */
+public record PeerRecords(RaftLinks links, Function<String, List<NodeId>> replicas) implements RecordCopies {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerRecords.class);
 
     /** For one peer. A reader may be waiting. */
     private static final long ANSWER_MILLIS_MAX = 2_000;
-
-    private final RaftLinks links;
-    private final Function<String, List<NodeId>> replicas;
-
-    /**
-     * Records of peers.
-     *
-     * @param replicas other nodes that have replicas of a group
-     */
-    public PeerRecords(RaftLinks links, Function<String, List<NodeId>> replicas) {
-        this.links = links;
-        this.replicas = replicas;
-    }
 
     @Override
     public Optional<LogRecord> copy(String group, long index) {
@@ -83,9 +74,7 @@ public final class PeerRecords implements RecordCopies {
         }
 
         private static boolean isWhole(FetchedEntry entry) {
-            CRC32C crc = new CRC32C();
-            crc.update(entry.getData().asReadOnlyByteBuffer());
-            return (int) crc.getValue() == entry.getCrc()
+            return Crc32c.of(entry.getData()) == entry.getCrc()
                     && entry.getKind() > 0
                     && entry.getKind() <= LogRecord.Kind.values().length;
         }

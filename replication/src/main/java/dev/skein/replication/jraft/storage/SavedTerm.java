@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /** The term of a group's replica as its directory has it, for whoever doesn't run the replica. */
 public final class SavedTerm {
@@ -26,13 +25,6 @@ public final class SavedTerm {
      * @return 0 when no replica has ever promised anything there
      */
     public static long of(Path group) throws IOException {
-        Optional<SlotFile> found = SlotFile.open(group.resolve(FILE));
-        if (found.isEmpty()) {
-            return 0;
-        }
-        // The value begins with the term; a vote never comes without one.
-        try (SlotFile file = found.get()) {
-            return ByteBuffer.wrap(file.value()).getLong();
-        }
+        return SlotFile.read(group.resolve(FILE)).map(ByteBuffer::getLong).orElse(0L);
     }
 }

@@ -37,15 +37,9 @@ public record Tombstone(Stage stage, long term, long endTerm, long endIndex) {
      * @throws NodeLogDamagedException when it can't be believed
      */
     public static Optional<Tombstone> read(Path group) throws IOException {
-        Optional<SlotFile> found = SlotFile.open(group.resolve(FILE));
-        if (found.isEmpty()) {
-            return Optional.empty();
-        }
-        try (SlotFile file = found.get()) {
-            ByteBuffer value = ByteBuffer.wrap(file.value());
-            return Optional.of(
-                    new Tombstone(Stage.values()[value.getInt()], value.getLong(), value.getLong(), value.getLong()));
-        }
+        return SlotFile.read(group.resolve(FILE))
+                .map(value -> new Tombstone(
+                        Stage.values()[value.getInt()], value.getLong(), value.getLong(), value.getLong()));
     }
 
     /** Writes it in place of an earlier one; durable on return. */

@@ -17,11 +17,4 @@ public interface EntrySource {
      * @throws IOException when the group's entries can't be read here; the text goes to the caller
      */
     Iterator<FetchedEntry> entries(String group, long firstIndex, long lastIndex, boolean verbatim) throws IOException;
-
-    /** A node that serves nothing. */
-    static EntrySource none() {
-        return (group, firstIndex, lastIndex, verbatim) -> {
-            throw new IOException("group: " + group + " (expected: a group of this node)");
-        };
-    }
 }

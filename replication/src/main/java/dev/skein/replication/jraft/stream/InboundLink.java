@@ -3,6 +3,7 @@ package dev.skein.replication.jraft.stream;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.google.protobuf.Message;
+import dev.skein.core.ByteBudget;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.LinkFrame;
@@ -29,7 +30,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
     private final ServerCallStreamObserver<LinkFrames> responses;
     private final BiConsumer<InboundLink, LinkFrame> requests;
     private final InboundLinks links;
-    private final InboundBudget budget = new InboundBudget(LinkLimits.INBOUND_BYTES_MAX);
+    private final ByteBudget budget = new ByteBudget(LinkLimits.INBOUND_BYTES_MAX);
     private volatile Executor eventLoop;
     private volatile boolean closed;
     private volatile @Nullable PeerId peer;
@@ -115,7 +116,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
             reply(frame, RaftResponses.error(RaftError.SUCCESS, ""));
             return;
         }
-        if (!budget.admit(frame.getBody().size())) {
+        if (!budget.take(cost(frame))) {
             busy(frame);
             return;
         }
@@ -148,7 +149,11 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
 
     /** A request left the waiting room. */
     public void release(LinkFrame request) {
-        budget.release(request.getBody().size());
+        budget.giveBack(cost(request));
+    }
+
+    private static long cost(LinkFrame request) {
+        return (long) request.getBody().size() + LinkLimits.FRAME_OVERHEAD_BYTES;
     }
 
     public void refused() {

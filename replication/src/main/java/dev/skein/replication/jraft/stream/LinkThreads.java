@@ -1,5 +1,6 @@
 package dev.skein.replication.jraft.stream;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.skein.jraft.threads.RaftThreads;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -8,7 +9,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** The threads of one node's links; the package description says what each may do. */
 public final class LinkThreads {
@@ -40,7 +40,7 @@ public final class LinkThreads {
 
     /**
      * The queues without a limit hold at most one task per lane, stream or request, and requests are admitted by
-     * {@link InboundBudget}.
+     * {@link InboundLink}.
      */
     private static ThreadPoolExecutor pool(String node, String name, int threads, int queued) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
@@ -50,12 +50,10 @@ public final class LinkThreads {
     }
 
     private static ThreadFactory factory(String node, String name) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, node + "-link-" + name + "-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
+        return new ThreadFactoryBuilder()
+                .setNameFormat(node + "-link-" + name + "-%d")
+                .setDaemon(true)
+                .build();
     }
 
     public void close() {

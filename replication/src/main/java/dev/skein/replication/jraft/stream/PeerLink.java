@@ -122,18 +122,12 @@ public final class PeerLink implements OutgoingStream.Owner {
 
     /** Tells the peer of a commit; lost when the link is down, since the next append or heartbeat tells it anyway. */
     public void push(CommitPush push) {
-        OutgoingStream stream = up;
-        if (stream != null) {
-            stream.push(push);
-        }
+        stream().ifPresent(stream -> stream.push(push));
     }
 
     /** Sends a frame that has no answer; lost when the link is down. */
     public void tell(LinkFrame frame) {
-        OutgoingStream stream = up;
-        if (stream != null) {
-            stream.tell(frame);
-        }
+        stream().ifPresent(stream -> stream.tell(frame));
     }
 
     /** The stream that is up. */

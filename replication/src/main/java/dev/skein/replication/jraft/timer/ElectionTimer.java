@@ -78,8 +78,8 @@ public final class ElectionTimer extends GroupTimer {
         }
     }
 
-    /** 0 for a replica that was stopped. */
-    static long silentNanos(NodeImpl node) {
+    /** How long a replica has not heard the leader that it follows; 0 for a replica that was stopped. */
+    public static long silentNanos(NodeImpl node) {
         ElectionTimer timer = TIMERS.get(node.getNodeId().toString());
         return timer == null ? 0 : timer.nanoTime.getAsLong() - timer.heardNanos;
     }

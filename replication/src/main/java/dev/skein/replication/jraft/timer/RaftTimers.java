@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.core.Scheduler;
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timer;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.skein.jraft.threads.RaftThreads;
 import dev.skein.replication.ElectionTiming;
 import dev.skein.replication.jraft.AnswerTimes;
@@ -13,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,11 +68,6 @@ public final class RaftTimers implements RaftTimerFactory {
         } finally {
             STARTING.remove();
         }
-    }
-
-    /** How long a replica has not heard the leader that it follows. */
-    public static long silentNanos(NodeImpl node) {
-        return ElectionTimer.silentNanos(node);
     }
 
     @Override
@@ -150,12 +145,10 @@ public final class RaftTimers implements RaftTimerFactory {
     }
 
     private static ScheduledThreadPoolExecutor executor(String name, int threads) {
-        AtomicInteger number = new AtomicInteger();
-        ThreadFactory factory = task -> {
-            Thread thread = new Thread(task, name + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
+        ThreadFactory factory = new ThreadFactoryBuilder()
+                .setNameFormat(name + "%d")
+                .setDaemon(true)
+                .build();
         ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(threads, factory);
         executor.setRemoveOnCancelPolicy(true);
         return executor;

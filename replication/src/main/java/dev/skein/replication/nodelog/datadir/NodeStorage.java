@@ -4,6 +4,7 @@ import dev.skein.core.Directories;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.replication.UnsupportedFormatException;
+import dev.skein.replication.disk.DurableFiles;
 import dev.skein.replication.nodelog.StorageId;
 import dev.skein.replication.nodelog.StorageRefusedException;
 import dev.skein.replication.nodelog.StorageRefusedException.Reason;
@@ -15,7 +16,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -58,10 +58,7 @@ public final class NodeStorage implements AutoCloseable {
             return new NodeStorage(directory, identity, lock);
         } catch (IOException failure) {
             closeQuietly(lock);
-            throw new StorageRefusedException(
-                    Reason.NOT_USABLE,
-                    "dataDirectory: " + directory + " (expected: a writable directory): " + failure,
-                    failure);
+            throw notUsable(directory, failure);
         } catch (RuntimeException refused) {
             closeQuietly(lock);
             throw refused;
@@ -124,10 +121,7 @@ public final class NodeStorage implements AutoCloseable {
         try {
             return Directories.create(directory.resolve(name));
         } catch (IOException failure) {
-            throw new StorageRefusedException(
-                    Reason.NOT_USABLE,
-                    "dataDirectory: " + directory + " (expected: a writable directory): " + failure,
-                    failure);
+            throw notUsable(directory, failure);
         }
     }
 
@@ -152,16 +146,18 @@ public final class NodeStorage implements AutoCloseable {
         try {
             writeDurably(directory.resolve(QUARANTINED), reason + "\n");
         } catch (IOException failure) {
-            throw new StorageRefusedException(
-                    Reason.NOT_USABLE,
-                    "dataDirectory: " + directory + " (expected: a writable directory): " + failure,
-                    failure);
+            throw notUsable(directory, failure);
         }
     }
 
     @Override
     public void close() {
         closeQuietly(lockFile);
+    }
+
+    private static StorageRefusedException notUsable(Path directory, IOException failure) {
+        String text = "dataDirectory: " + directory + " (expected: a writable directory): " + failure;
+        return new StorageRefusedException(Reason.NOT_USABLE, text, failure);
     }
 
     private static FileChannel lock(Path directory) throws IOException {
@@ -215,12 +211,8 @@ public final class NodeStorage implements AutoCloseable {
 
     private static void writeDurably(Path file, String text) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".new");
-        Files.writeString(unfinished, text);
-        try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Directories.sync(file.toAbsolutePath().getParent());
+        DurableFiles.write(unfinished, text.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.replace(unfinished, file);
     }
 
     private static void closeQuietly(@Nullable FileChannel channel) {

@@ -1,6 +1,7 @@
 package dev.skein.replication.nodelog.datadir;
 
-import dev.skein.core.Directories;
+import dev.skein.replication.disk.Crc32c;
+import dev.skein.replication.disk.DurableFiles;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.replication.nodelog.ScrubResult;
 import java.io.IOException;
@@ -8,10 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * A small value that is replaced as a whole and survives a crash at any moment: two slots written in turn, each with a sequence
@@ -54,8 +53,7 @@ public final class SlotFile implements AutoCloseable {
                 StandardOpenOption.WRITE)) {
             new SlotFile(path, channel).write(value);
         }
-        Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
-        Directories.sync(path.toAbsolutePath().getParent());
+        DurableFiles.replace(unfinished, path);
         return open(path).orElseThrow(() -> new IOException(path + " vanished"));
     }
 
@@ -77,6 +75,13 @@ public final class SlotFile implements AutoCloseable {
             throw new NodeLogDamagedException(path.getFileName() + ": no valid slot");
         }
         return Optional.of(file);
+    }
+
+    /** The value of a file that this caller does not keep open; empty when there is no file. */
+    public static Optional<ByteBuffer> read(Path path) throws IOException {
+        try (SlotFile file = open(path).orElse(null)) {
+            return file == null ? Optional.empty() : Optional.of(ByteBuffer.wrap(file.value()));
+        }
     }
 
     /** The present value. */
@@ -165,9 +170,6 @@ public final class SlotFile implements AutoCloseable {
     }
 
     private static int checksum(ByteBuffer slot, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(slot.slice(0, 12));
-        crc.update(slot.slice(HEADER_BYTES, length));
-        return (int) crc.getValue();
+        return Crc32c.of(slot.slice(0, 12), slot.slice(HEADER_BYTES, length));
     }
 }

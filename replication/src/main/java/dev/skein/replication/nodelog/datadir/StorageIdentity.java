@@ -3,6 +3,7 @@ package dev.skein.replication.nodelog.datadir;
 import dev.skein.core.NodeId;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.UnsupportedFormatException;
+import dev.skein.replication.disk.Crc32c;
 import dev.skein.replication.nodelog.StorageId;
 import dev.skein.replication.nodelog.StorageRefusedException;
 import dev.skein.replication.nodelog.StorageRefusedException.Reason;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /** Whose a data directory is, as its identity file says it: readable lines, the last one a checksum of the others. */
 public record StorageIdentity(String cluster, String node, StorageId id, long incarnation, int featureLevel) {
@@ -62,8 +62,6 @@ public record StorageIdentity(String cluster, String node, StorageId id, long in
     }
 
     private static String checksum(String lines) {
-        CRC32C crc = new CRC32C();
-        crc.update(lines.getBytes(StandardCharsets.ISO_8859_1));
-        return String.format("%08x", crc.getValue());
+        return String.format("%08x", Crc32c.of(StandardCharsets.ISO_8859_1.encode(lines)));
     }
 }

@@ -3,7 +3,6 @@ package dev.skein.replication.nodelog.index;
 import dev.skein.core.FileTree;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.replication.store.RocksStore;
-import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreChanges;
 import dev.skein.replication.store.StoreException;
 import dev.skein.replication.store.StoreReader;
@@ -87,10 +86,7 @@ public final class IndexDatabase implements AutoCloseable {
         if (rocks == null) {
             create();
         }
-        run(store -> {
-            ShardStore rows = store.rows();
-            rows.write(changes);
-        });
+        run(store -> store.rows().write(changes));
     }
 
     private void create() {

@@ -1,9 +1,9 @@
 package dev.skein.replication.nodelog.segment;
 
+import dev.skein.replication.disk.Crc32c;
 import dev.skein.replication.nodelog.StorageId;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
-import java.util.zip.CRC32C;
 
 /** The first 64 bytes of a segment: magic, format version, segment number, storage id, CRC32C; zeros to the end. */
 public final class SegmentHeader {
@@ -23,7 +23,7 @@ public final class SegmentHeader {
                 .putInt(segment)
                 .putLong(storage.high())
                 .putLong(storage.low());
-        target.putInt(checksum(target.slice(start, CHECKED_BYTES)));
+        target.putInt(Crc32c.of(target.slice(start, CHECKED_BYTES)));
         target.put(new byte[BYTES - CHECKED_BYTES - 4]);
     }
 
@@ -37,15 +37,9 @@ public final class SegmentHeader {
     /** The version of a header that is intact and of a later release. */
     static OptionalInt laterVersion(ByteBuffer found) {
         boolean intact =
-                found.getLong(0) == MAGIC && found.getInt(CHECKED_BYTES) == checksum(found.slice(0, CHECKED_BYTES));
+                found.getLong(0) == MAGIC && found.getInt(CHECKED_BYTES) == Crc32c.of(found.slice(0, CHECKED_BYTES));
         return intact && found.getInt(Long.BYTES) > VERSION
                 ? OptionalInt.of(found.getInt(Long.BYTES))
                 : OptionalInt.empty();
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 }

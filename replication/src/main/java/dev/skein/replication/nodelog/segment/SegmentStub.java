@@ -1,15 +1,13 @@
 package dev.skein.replication.nodelog.segment;
 
 import com.google.common.hash.Hashing;
-import dev.skein.core.Directories;
+import dev.skein.replication.disk.DurableFiles;
 import dev.skein.replication.nodelog.LogRecord;
 import dev.skein.replication.nodelog.StorageId;
 import dev.skein.replication.nodelog.datadir.AppendFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /**
@@ -61,8 +59,7 @@ public record SegmentStub(int last, long checkpointHash) {
             file.write(bytes.flip(), 0);
             file.resize(BYTES);
         }
-        Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Directories.sync(path.resolveSibling("."));
+        DurableFiles.replace(unfinished, path);
         segment.replacedBy(this);
     }
 }

@@ -1,5 +1,6 @@
 package dev.skein.replication.nodelog.segmented;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.skein.core.TimeSource;
 import java.io.IOException;
 import java.util.Optional;
@@ -146,21 +147,11 @@ final class FloorFollower implements AutoCloseable {
             notifyAll();
         }
         LockSupport.unpark(thread);
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException later) {
-                interrupted = true;
-            }
-        }
+        Uninterruptibles.joinUninterruptibly(thread);
         try {
             floor.close();
         } catch (IOException failed) {
             LOG.warn("node log: the floor was not closed", failed);
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.skein.replication.nodelog.segmented;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.skein.replication.nodelog.NodeLogConfig;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.replication.nodelog.NodeLogFailedException;
@@ -39,11 +41,10 @@ final class LogMaintenance {
         this.rebuild = rebuild;
         this.reclaimer = reclaimer;
         this.groups = groups;
-        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread made = new Thread(task, "nodelog-maintenance");
-            made.setDaemon(true);
-            return made;
-        });
+        this.thread = Executors.newSingleThreadScheduledExecutor(new ThreadFactoryBuilder()
+                .setNameFormat("nodelog-maintenance")
+                .setDaemon(true)
+                .build());
     }
 
     void start() {
@@ -85,17 +86,6 @@ final class LogMaintenance {
     /** Ends the thread; a turn under way is finished first. */
     void stop() {
         thread.shutdown();
-        boolean interrupted = false;
-        boolean ended = false;
-        while (!ended) {
-            try {
-                ended = thread.awaitTermination(1, TimeUnit.SECONDS);
-            } catch (InterruptedException later) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.awaitTerminationUninterruptibly(thread);
     }
 }

@@ -1,5 +1,6 @@
 package dev.skein.replication.nodelog.segmented;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.nodelog.LogActivity;
 import dev.skein.replication.nodelog.NodeLogFailedException;
@@ -309,16 +310,6 @@ final class LogWriter implements Executor, AutoCloseable {
         closing = true;
         // Wakes the thread.
         queue.add(() -> {});
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException later) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.joinUninterruptibly(thread);
     }
 }

@@ -1,6 +1,6 @@
 package dev.skein.replication.nodelog.segmented;
 
-import dev.skein.core.Directories;
+import dev.skein.replication.disk.DurableFiles;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.nodelog.LogRecord;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
@@ -246,13 +246,11 @@ final class SegmentRepair {
             throw lost(offset);
         }
         Frame present = Frame.decode(frame, 0);
-        ByteBuffer bytes = ByteBuffer.allocate(present.payload().remaining());
-        bytes.put(present.payload().duplicate()).flip();
         put(
                 frame,
                 present.type(),
                 present.group(),
-                new LogRecord(present.kind(), present.index(), present.term(), bytes),
+                LiveRecord.copyOf(present, offset).record(),
                 offset);
         return Optional.empty();
     }
@@ -325,8 +323,7 @@ final class SegmentRepair {
 
     /** Puts the copy in the segment's place, durably; readers go on in it. */
     void install() throws IOException {
-        Files.move(unfinished, segment.path(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Directories.sync(segment.path().toAbsolutePath().getParent());
+        DurableFiles.replace(unfinished, segment.path());
         segment.reopen();
     }
 

@@ -158,13 +158,13 @@ public final class SegmentedNodeLog implements NodeLog {
         return groups.all().stream().map(GroupIndex::name).sorted().toList();
     }
 
-    @Override
+    /** Bytes that the log takes on disk. */
     public long bytesOnDisk() {
         return segments.bytes();
     }
 
-    @Override
-    public Optional<NodeLogFailedException> failure() {
+    /** Why the log has stopped, if it has. */
+    Optional<NodeLogFailedException> failure() {
         return writer.failure();
     }
 

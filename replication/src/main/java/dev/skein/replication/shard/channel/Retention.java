@@ -197,7 +197,7 @@ public final class Retention {
 
     private Run trim(ChannelHead head) {
         Run run = channels.trim(head);
-        totals.add(run);
+        totals.add();
         return run;
     }
 

@@ -4,26 +4,18 @@ package dev.skein.replication.shard.channel;
 public final class TrimTotals {
 
     private long runs;
-    private long bytes;
     private volatile long shownRuns;
-    private volatile long shownBytes;
 
-    void add(Run run) {
+    void add() {
         runs++;
-        bytes += run.bytes();
     }
 
     /** Called once the batch is written, so that whoever sees the totals move also sees the removal. */
     public void show() {
         shownRuns = runs;
-        shownBytes = bytes;
     }
 
     public long runs() {
         return shownRuns;
-    }
-
-    public long bytes() {
-        return shownBytes;
     }
 }

@@ -59,7 +59,15 @@ public final class MessageIdWindow {
         long serial = reader.number();
         long shardSerial = reader.number();
         long time = reader.number();
-        return isExpired(time) ? null : Receipts.of(progress.epoch(), serial, shardSerial, time, true);
+        return isExpired(time)
+                ? null
+                : Receipt.newBuilder()
+                        .setEpoch(progress.epoch())
+                        .setSerial(serial)
+                        .setShardSerial(shardSerial)
+                        .setTimeMs(time)
+                        .setDuplicate(true)
+                        .build();
     }
 
     /** The message that was just given a serial. */

@@ -17,9 +17,7 @@ import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.replication.store.StoreView;
 import dev.skein.wire.ChannelKey;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -48,7 +46,7 @@ public final class ChannelReader {
 
     public ChannelExtent extent(String channel) {
         try (StoreView view = guard.view(store)) {
-            Progress progress = progress(view);
+            Progress progress = Progress.of(view);
             ChannelHead head = ChannelHead.of(view, progress, channel);
             return new ChannelExtent(progress.epoch(), head.firstSerial, head.lastSerial);
         }
@@ -59,7 +57,7 @@ public final class ChannelReader {
         try (StoreView view = guard.view(store);
                 Cursor heads =
                         view.ascending(after.isEmpty() ? Keys.heads(prefix) : Keys.head(after), Keys.end(Keys.HEADS))) {
-            long epoch = progress(view).epoch();
+            long epoch = Progress.of(view).epoch();
             while (found.size() < max && heads.next()) {
                 String channel = Keys.headChannel(heads.key());
                 if (!channel.startsWith(prefix)) {
@@ -107,17 +105,6 @@ public final class ChannelReader {
         }
     }
 
-    public List<Long> retainedIndexes(long from, int max) {
-        List<Long> indexes = new ArrayList<>();
-        try (StoreView view = guard.view(store);
-                Cursor runs = retained(view, from)) {
-            while (indexes.size() < max && runs.next()) {
-                indexes.add(Keys.number(runs.key()));
-            }
-        }
-        return indexes;
-    }
-
     public boolean holdsMessages(IndexRange entries) {
         try (StoreView view = guard.view(store);
                 Cursor rows = retained(view, entries.from())) {
@@ -149,15 +136,11 @@ public final class ChannelReader {
 
     /** Starts behind what the sweep has passed, rather than walking over its tombstones. */
     public static Cursor retained(StoreReader view, long from) {
-        long start = Math.max(from, progress(view).trimmedBelow);
+        long start = Math.max(from, Progress.of(view).trimmedBelow);
         return view.ascending(Keys.numbered(Keys.ENTRIES, start), Keys.end(Keys.ENTRIES));
     }
 
     private static ChannelHead head(StoreView view, String channel) {
         return ChannelHead.read(channel, view.get(Keys.head(channel)));
-    }
-
-    private static Progress progress(StoreReader view) {
-        return Progress.read(view.get(Keys.meta()));
     }
 }

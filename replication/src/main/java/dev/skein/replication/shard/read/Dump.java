@@ -2,10 +2,10 @@ package dev.skein.replication.shard.read;
 
 import com.google.protobuf.ByteString;
 import dev.skein.replication.DumpedMessage;
+import dev.skein.replication.disk.Crc32c;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.RunCursor;
-import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.StoreView;
@@ -24,7 +24,7 @@ final class Dump {
         this.reader = reader;
         this.view = view;
         this.rows = rows;
-        this.progress = Progress.read(view.get(Keys.meta()));
+        this.progress = Progress.of(view);
     }
 
     void channel(ChannelHead head) {
@@ -74,7 +74,7 @@ final class Dump {
                 fields.messageId().toString(StandardCharsets.UTF_8),
                 message.producer(),
                 message.sequence(),
-                MessageFields.crc(fields.payload()),
+                Crc32c.of(fields.payload()),
                 head.firstSerial,
                 progress.index);
     }

@@ -7,7 +7,6 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.RunCursor;
-import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.wire.ChannelKey;
@@ -28,7 +27,7 @@ final class PageReader {
         this.entries = entries;
         this.query = query;
         this.channel = ChannelKey.of(query.channel());
-        Progress progress = Progress.read(view.get(Keys.meta()));
+        Progress progress = Progress.of(view);
         this.head = ChannelHead.of(view, progress, query.channel());
         this.extent = new ChannelExtent(progress.epoch(), head.firstSerial, head.lastSerial);
         this.page = new PageCollector(query, Math.max(wallMillis, progress.logTime));

@@ -4,7 +4,6 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreView;
-import dev.skein.wire.Errors;
 
 /**
  * Keeps readers from seeing a state that is being replaced, or whose replacement was cut off. Begun and ended by the apply
@@ -45,6 +44,6 @@ public final class LoadGuard {
 
     private static ReplicationException notWhole() {
         return new ReplicationException(
-                Errors.of(Reason.REASON_STARTING, "replica: loading a snapshot (expected: a whole state)"));
+                Reason.REASON_STARTING, "replica: loading a snapshot (expected: a whole state)");
     }
 }

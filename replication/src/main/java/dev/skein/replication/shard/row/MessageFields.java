@@ -7,7 +7,6 @@ import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
 import java.io.IOException;
-import java.util.zip.CRC32C;
 
 /**
  * The fields of a message body that replication looks at. A body that isn't a {@link MessageBody} has none of them: whether to
@@ -51,13 +50,6 @@ public record MessageFields(ByteString messageId, ByteString payload, long ttlMi
         } catch (IOException notAMessageBody) {
             return ByteString.EMPTY;
         }
-    }
-
-    /** CRC32C of the bytes. */
-    public static int crc(ByteString bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.asReadOnlyByteBuffer());
-        return (int) crc.getValue();
     }
 
     private static MessageFields read(CodedInputStream input) throws IOException {

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.UnsupportedFormatException;
+import dev.skein.replication.store.StoreReader;
 import org.jspecify.annotations.Nullable;
 
 /** How far the shard is: the row that is written with every batch. Owned by the apply thread. */
@@ -31,6 +32,10 @@ public final class Progress {
     public long floorTime;
     /** See {@code DeadEntries.uncheckedFrom}. Like {@link #trimmedBelow} at level 2, it may differ between replicas. */
     public long uncheckedFrom;
+
+    public static Progress of(StoreReader store) {
+        return read(store.get(Keys.meta()));
+    }
 
     public static Progress read(byte @Nullable [] row) {
         Progress progress = new Progress();

@@ -48,11 +48,7 @@ public final class RowReader {
     }
 
     public long fixedLong() {
-        long value = 0;
-        for (int i = 0; i < Long.BYTES; i++) {
-            value = value << 8 | take() & 0xFF;
-        }
-        return value;
+        return (long) fixedInt() << Integer.SIZE | Integer.toUnsignedLong(fixedInt());
     }
 
     public int fixedInt() {

@@ -67,10 +67,6 @@ public class RowWriter {
         return bytes(ByteString.copyFrom(value, StandardCharsets.UTF_8));
     }
 
-    RowWriter bytes(byte[] value) {
-        return bytes(value, 0, value.length);
-    }
-
     /** A part of an array, with its length before it. */
     public RowWriter bytes(byte[] value, int from, int length) {
         number(length);

@@ -2,10 +2,10 @@ package dev.skein.replication.shard.snapshot;
 
 import dev.skein.core.Directories;
 import dev.skein.core.ShardId;
+import dev.skein.replication.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -212,8 +212,7 @@ public final class IndexFiles {
 
     void install(IndexFile file, Path synced) throws IOException {
         Directories.create(directory);
-        Files.move(synced, path(file), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Directories.sync(directory);
+        DurableFiles.replace(synced, path(file));
     }
 
     ShardId shard() {

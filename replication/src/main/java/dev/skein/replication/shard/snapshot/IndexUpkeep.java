@@ -3,7 +3,6 @@ package dev.skein.replication.shard.snapshot;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.read.RetainedEntries;
-import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.snapshot.IndexFiles.Piece;
 import dev.skein.replication.store.StoreReader;
@@ -67,7 +66,7 @@ final class IndexUpkeep {
      */
     synchronized RetainedEntries run(StoreReader view, long raftFirstIndex, long trimmedRunsNow) throws IOException {
         files.deleteUnused();
-        Progress progress = Progress.read(view.get(Keys.meta()));
+        Progress progress = Progress.of(view);
         long oldest = RetainedEntries.oldest(view, progress.index + 1);
         List<Piece> pieces = files.cover(progress.index);
         BitSet rewritten = outdated(pieces, oldest);

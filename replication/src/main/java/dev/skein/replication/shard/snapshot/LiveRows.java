@@ -27,7 +27,7 @@ final class LiveRows {
             case Keys.MESSAGE_IDS ->
                 forEach(view, Keys.ID_EXPIRY, (key, row) -> ids(view, Keys.number(key), row, rows));
             case Keys.ID_EXPIRY -> {
-                long first = Progress.read(view.get(Keys.meta())).idsForgottenBelow;
+                long first = Progress.of(view).idsForgottenBelow;
                 scan(view, Keys.numbered(table, first), Keys.end(table), rows);
             }
             default -> scan(view, Keys.start(table), Keys.end(table), rows);

@@ -1,5 +1,7 @@
 package dev.skein.replication.shard.snapshot;
 
+import com.google.common.io.CountingOutputStream;
+import dev.skein.core.Directories;
 import dev.skein.core.ShardId;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.shard.row.AppliedPoint;
@@ -18,11 +20,9 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UTFDataFormatException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
@@ -89,19 +89,17 @@ public final class SnapshotFile {
                 new FileOutputStream(directory.resolve(NAME).toFile())) {
             CheckedOutputStream checked =
                     new CheckedOutputStream(new BufferedOutputStream(file, BUFFER_BYTES), new CRC32C());
-            CountingOutput counting = new CountingOutput(checked);
+            CountingOutputStream counting = new CountingOutputStream(checked);
             DataOutputStream out = new DataOutputStream(counting);
             writeHeader(out, point, version);
             out.writeLong(writeTables(out, view, tables));
-            out.writeLong(counting.bytes());
+            out.writeLong(counting.getCount());
             out.flush();
             out.writeInt((int) checked.getChecksum().getValue());
             out.flush();
             file.getFD().sync();
         }
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        Directories.sync(directory);
     }
 
     /** Reads all of it and checks everything. */

@@ -40,16 +40,12 @@ public final class SnapshotTask implements AutoCloseable {
     }
 
     /**
-     * Writes the file {@value SnapshotFile#NAME} and makes it durable, and the state with it: whoever starts after a crash would have to read the
-     * snapshot if its state were older. Blocks for the disk.
+     * Writes the file {@value SnapshotFile#NAME} and makes it durable, and the state with it: whoever starts after a
+     * crash would have to read the snapshot if its state were older. Blocks for the disk.
      *
+     * @param raftFirstIndex gaps are sought from here on; the log has released what it could below it
      * @return its bytes
      */
-    public long write(Path directory) throws IOException {
-        return write(directory, 0);
-    }
-
-    /** The same for a log that has released what it could below Raft's first index: gaps are sought from there on. */
     public long write(Path directory, long raftFirstIndex) throws IOException {
         retained = snapshots.write(directory, view, point, raftFirstIndex);
         // These defects show only in who starts from a snapshot.

@@ -5,7 +5,6 @@ import dev.skein.core.ShardId;
 import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.read.RetainedEntries;
 import dev.skein.replication.shard.row.AppliedPoint;
-import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.LoadGuard;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.ShardStore;
@@ -59,7 +58,7 @@ public final class StateSnapshots {
      */
     public Optional<RetainedEntries> review(long snapshotIndex, long raftFirstIndex) throws IOException {
         try (StoreView view = guard.view(store)) {
-            return Progress.read(view.get(Keys.meta())).index > snapshotIndex
+            return Progress.of(view).index > snapshotIndex
                     ? Optional.empty()
                     : Optional.of(upkeep(view, raftFirstIndex));
         }
@@ -67,7 +66,7 @@ public final class StateSnapshots {
 
     /** Whether retention may ever have removed a message. */
     public boolean mayHaveTrimmed() {
-        Progress progress = Progress.read(store.get(Keys.meta()));
+        Progress progress = Progress.of(store);
         return progress.trimmedBelow > 0 || ChannelLimits.of(progress.policy).trims();
     }
 
@@ -92,11 +91,11 @@ public final class StateSnapshots {
         Optional<IndexUpkeep> upkeep = separateIndex(view);
         return upkeep.isPresent()
                 ? upkeep.get().run(view, raftFirstIndex, trimmedRuns.getAsLong())
-                : RetainedEntries.of(view, Progress.read(view.get(Keys.meta())).index + 1);
+                : RetainedEntries.of(view, Progress.of(view).index + 1);
     }
 
     private Optional<IndexUpkeep> separateIndex(StoreView view) {
-        return index.filter(unused -> Progress.read(view.get(Keys.meta())).hasLevel(FeatureLevel.BOUNDED_STATE));
+        return index.filter(unused -> Progress.of(view).hasLevel(FeatureLevel.BOUNDED_STATE));
     }
 
     /** Reads all of the state file. */

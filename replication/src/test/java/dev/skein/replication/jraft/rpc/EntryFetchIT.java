@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.FetchedEntry;
-import dev.skein.replication.jraft.stream.EntrySource;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
@@ -22,7 +21,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Execution(ExecutionMode.CONCURRENT)
 class EntryFetchIT {
 
     private static final int ENTRY_BYTES = 10_000;
@@ -95,7 +97,7 @@ class EntryFetchIT {
 
     private LinkedNodes serving() throws IOException {
         return new LinkedNodes()
-                .add("us-a", "test", EntrySource.none())
+                .add("us-a", "test", LinkedNodes.NO_ENTRIES)
                 .add("eu-a", "test", this::entries)
                 .wire()
                 .connected();

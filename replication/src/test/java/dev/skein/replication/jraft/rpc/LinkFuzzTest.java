@@ -17,7 +17,6 @@ import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.jraft.AnswerTimes;
 import dev.skein.replication.jraft.RaftPeers;
 import dev.skein.replication.jraft.patch.SenderGate;
-import dev.skein.replication.jraft.stream.EntrySource;
 import dev.skein.replication.jraft.stream.InboundLink;
 import dev.skein.replication.jraft.stream.InboundLinks;
 import dev.skein.replication.jraft.stream.LinkConfig;
@@ -123,7 +122,7 @@ final class LinkFuzzTest {
                     throw new IllegalStateException("nobody is called");
                 },
                 () -> Runnable::run,
-                EntrySource.none(),
+                LinkedNodes.NO_ENTRIES,
                 new MetricRegistry(),
                 TimeSource.system(),
                 new Random(1),

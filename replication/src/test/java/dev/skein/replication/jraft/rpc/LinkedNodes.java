@@ -51,6 +51,12 @@ final class LinkedNodes implements AutoCloseable {
         return thread;
     });
 
+    static final EntrySource NO_ENTRIES = (group, first, last, verbatim) -> {
+        throw new IOException("group: " + group + " (expected: a group of this node)");
+    };
+
+    private static final AtomicInteger CLUSTERS = new AtomicInteger();
+
     final class Member {
         final NodeId id;
         final RaftLinks links;
@@ -114,6 +120,9 @@ final class LinkedNodes implements AutoCloseable {
         }
     }
 
+    /** JRaft keeps one registry of nodes for the process, and several tests run at a time. */
+    private final String suffix = "-linked" + CLUSTERS.incrementAndGet();
+
     final List<Member> members = new ArrayList<>();
     private @Nullable Path snapshots;
     private @Nullable Member onlyVoter;
@@ -131,14 +140,14 @@ final class LinkedNodes implements AutoCloseable {
     }
 
     LinkedNodes add(String node, String cluster, EntrySource entries) throws IOException {
-        members.add(new Member(new NodeId(node), cluster, entries));
+        members.add(new Member(new NodeId(node + suffix), cluster, entries));
         return this;
     }
 
     static LinkedNodes three() throws IOException {
         LinkedNodes nodes = new LinkedNodes();
         for (String node : List.of("us-a", "eu-a", "ap-a")) {
-            nodes.add(node, "test", EntrySource.none());
+            nodes.add(node, "test", NO_ENTRIES);
         }
         return nodes.wire();
     }

@@ -9,24 +9,31 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.ByteBufferCollector;
+import com.lmax.disruptor.dsl.Disruptor;
 import dev.skein.core.NodeId;
 import dev.skein.replication.jraft.RaftPeers;
-import dev.skein.replication.jraft.stream.EntrySource;
 import dev.skein.replication.jraft.stream.RaftMessage;
-import dev.skein.replication.jraft.timer.RaftTimers;
+import dev.skein.replication.jraft.timer.ElectionTimer;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Execution(ExecutionMode.CONCURRENT)
 class RaftLinksIT {
 
     private static final int QUIET = 120_000;
@@ -57,6 +64,54 @@ class RaftLinksIT {
                 eventually("all applied", () -> member.machine("g").applied.size() >= sent.size());
                 assertEquals(sent, member.machine("g").applied);
             }
+        }
+    }
+
+    /** A leader proposes from its first append on, and may have been deposed and elected again by then. */
+    @Test
+    void aProposalForAnotherTermFails() throws Exception {
+        try (LinkedNodes nodes = LinkedNodes.three().connected().group("g", QUIET, 600)) {
+            LinkedNodes.Member leader = nodes.member(0);
+            nodes.elect(leader, "g");
+            NodeImpl node = leader.replica("g");
+            eventually("it sends", () -> sendingTerm(node) == 1);
+            CompletableFuture<Boolean> other = new CompletableFuture<>();
+            CompletableFuture<Boolean> own = new CompletableFuture<>();
+
+            node.apply(new Task(ByteBuffer.allocate(1), status -> other.complete(status.isOk()), 2));
+            node.apply(new Task(ByteBuffer.allocate(1), status -> own.complete(status.isOk()), 1));
+
+            assertFalse(other.get(20, TimeUnit.SECONDS));
+            assertTrue(own.get(20, TimeUnit.SECONDS));
+            assertEquals(0, sendingTerm(nodes.member(1).replica("g")));
+        }
+    }
+
+    private static long sendingTerm(NodeImpl node) {
+        return ((LinkedNodeOptions) node.getOptions()).sendingTerm();
+    }
+
+    /** The log's queue is recognised by its wait strategy alone. */
+    @Test
+    void onlyTheQueueOfTheLogRunsOnTheLogsThread() throws Exception {
+        AtomicInteger turns = new AtomicInteger();
+        Executor log = turn -> {
+            turns.incrementAndGet();
+            new Thread(turn, "log").start();
+        };
+        try (LinkedNodes nodes = LinkedNodes.three().connected()) {
+            Disruptor.logOn(log, () -> nodes.group("g", QUIET, 600));
+            LinkedNodes.Member leader = nodes.member(0);
+            CompletableFuture<String> applier = new CompletableFuture<>();
+            leader.machine("g").onAppliedIndex =
+                    index -> applier.complete(Thread.currentThread().getName());
+            nodes.elect(leader, "g");
+
+            LinkedNodes.propose(nodes.leader("g").replica("g"), "entry");
+
+            String thread = applier.get(20, TimeUnit.SECONDS);
+            assertTrue(thread.startsWith("raft-"), thread);
+            assertTrue(turns.get() > 0);
         }
     }
 
@@ -113,7 +168,7 @@ class RaftLinksIT {
         private long heard;
 
         void hear(NodeImpl leader, long frames) {
-            long now = ((LinkedNodeOptions) leader.getOptions()).sendingTerm();
+            long now = sendingTerm(leader);
             if (now != term) {
                 term = now;
                 heardBefore = frames;
@@ -126,7 +181,7 @@ class RaftLinksIT {
         }
 
         void look(NodeImpl leader, RecordingMachine machine) {
-            long now = ((LinkedNodeOptions) leader.getOptions()).sendingTerm();
+            long now = sendingTerm(leader);
             if (now != term) {
                 term = now;
                 entries = 0;
@@ -295,7 +350,7 @@ class RaftLinksIT {
             long pushedNanos = System.nanoTime();
             leader.links.pushCommit(
                     "g", leader.peer(), 1, last, 1, List.of(nodes.member(1).peer()));
-            eventually("heard", () -> RaftTimers.silentNanos(follower) < System.nanoTime() - pushedNanos);
+            eventually("heard", () -> ElectionTimer.silentNanos(follower) < System.nanoTime() - pushedNanos);
         }
     }
 
@@ -336,7 +391,7 @@ class RaftLinksIT {
     @Test
     void aStrangersVoteDoesNotUnseatALeader() throws Exception {
         try (LinkedNodes nodes =
-                LinkedNodes.three().add("us-x", "test", EntrySource.none()).wire()) {
+                LinkedNodes.three().add("us-x", "test", LinkedNodes.NO_ENTRIES).wire()) {
             LinkedNodes.Member stranger = nodes.members.remove(3);
             nodes.connected().group("g", 500, 5);
             nodes.members.add(stranger);
@@ -405,8 +460,8 @@ class RaftLinksIT {
     @Test
     void aNodeOfAnotherClusterIsNotLinked() throws Exception {
         try (LinkedNodes nodes = new LinkedNodes()
-                .add("us-a", "test", EntrySource.none())
-                .add("eu-a", "other", EntrySource.none())
+                .add("us-a", "test", LinkedNodes.NO_ENTRIES)
+                .add("eu-a", "other", LinkedNodes.NO_ENTRIES)
                 .wire()) {
             LinkedNodes.Member one = nodes.member(0);
             one.links.connect(nodes.member(1).id);

@@ -4,7 +4,6 @@ import dev.skein.jraft.threads.RaftThreads;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.LogActivity;
 import dev.skein.replication.nodelog.NodeLog;
-import dev.skein.replication.nodelog.NodeLogFailedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,16 +28,6 @@ public final class InMemoryNodeLog implements NodeLog {
     @Override
     public List<String> groups() {
         return List.copyOf(groups.keySet());
-    }
-
-    @Override
-    public long bytesOnDisk() {
-        return 0;
-    }
-
-    @Override
-    public Optional<NodeLogFailedException> failure() {
-        return Optional.empty();
     }
 
     @Override

@@ -33,7 +33,9 @@ public final class LogDirectory {
 
     public LogDirectory(Path path) {
         this.path = path;
-        this.config = NodeLogConfig.in(path).withSegmentBytes(4 << 10).withReclaimInterval(Duration.ofHours(1));
+        NodeLogConfig standard = NodeLogConfig.in(path);
+        this.config = new NodeLogConfig(
+                path, 4 << 10, standard.syncInterval(), Duration.ofHours(1), standard.indexFromBytes());
     }
 
     public SegmentedNodeLog open() {
@@ -101,5 +103,10 @@ public final class LogDirectory {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    void syncEvery(Duration interval) {
+        config = new NodeLogConfig(
+                config.directory(), config.segmentBytes(), interval, config.reclaimInterval(), config.indexFromBytes());
     }
 }

@@ -115,7 +115,7 @@ class NodeLogRecoveryTest {
     void aTailCutAtAnyByteLosesOnlyWhatWasNotWhole() throws IOException {
         long[] ends = new long[4];
         LogDirectory before;
-        files.config = files.config.withSyncInterval(Duration.ofHours(1));
+        files.syncEvery(Duration.ofHours(1));
         try (SegmentedNodeLog log = files.open()) {
             GroupLog group = log.group("g");
             group.append(data(1, 20, 1));
@@ -207,7 +207,7 @@ class NodeLogRecoveryTest {
     @Test
     void recordsOfOneUnsyncedWriteMayReachTheDiskInAnyOrder() {
         LogDirectory crashed;
-        files.config = files.config.withSyncInterval(Duration.ofHours(1));
+        files.syncEvery(Duration.ofHours(1));
         try (SegmentedNodeLog log = files.open()) {
             GroupLog group = log.group("g");
             group.append(data(1, 1, 1));

@@ -154,7 +154,7 @@ class SegmentedNodeLogTest extends NodeLogContract {
     @Test
     void intervalGroupsDoNotWaitForASyncButTruncationsDo() {
         LogDirectory files = new LogDirectory(directory.resolve("log"));
-        files.config = files.config.withSyncInterval(Duration.ofHours(1));
+        files.syncEvery(Duration.ofHours(1));
         try (SegmentedNodeLog log = files.open()) {
             GroupLog group = log.group("g");
             group.fsync(FsyncMode.INTERVAL);
@@ -172,7 +172,7 @@ class SegmentedNodeLogTest extends NodeLogContract {
     @Test
     void intervalGroupsAreSyncedWithinTheInterval() {
         LogDirectory files = new LogDirectory(directory.resolve("log"));
-        files.config = files.config.withSyncInterval(Duration.ofMillis(5));
+        files.syncEvery(Duration.ofMillis(5));
         try (SegmentedNodeLog log = files.open()) {
             GroupLog group = log.group("g");
             group.fsync(FsyncMode.INTERVAL);

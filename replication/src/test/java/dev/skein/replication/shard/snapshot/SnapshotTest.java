@@ -62,7 +62,7 @@ final class SnapshotTest {
         assertEquals(source.machine.applied(), target.machine.applied());
         assertEquals(source.machine.policy(), target.machine.policy());
         assertEquals(source.dump(), target.dump());
-        assertEquals(source.machine.retainedIndexes(0, 100), target.machine.retainedIndexes(0, 100));
+        assertEquals(source.retainedIndexes(0, 100), target.retainedIndexes(0, 100));
     }
 
     @Test
@@ -91,7 +91,7 @@ final class SnapshotTest {
         AppliedPoint point = source.machine.applied();
         try (SnapshotTask task = source.machine.prepareSnapshot()) {
             source.publish(to(ROOM, "later"));
-            task.write(directory);
+            task.write(directory, 0);
             assertEquals(point, task.point());
             assertEquals(2, task.retained().from());
         }
@@ -224,7 +224,7 @@ final class SnapshotTest {
 
     private void save(TestShard shard) throws IOException {
         try (SnapshotTask task = shard.machine.prepareSnapshot()) {
-            task.write(directory);
+            task.write(directory, 0);
         }
     }
 
