@@ -1,0 +1,37 @@
+package dev.skein.replication.jraft.timer;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.alipay.sofa.jraft.JRaftUtils;
+import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
+import dev.skein.replication.ElectionTiming;
+import dev.skein.replication.jraft.AnswerTimes;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class RaftTimersTest {
+
+    private static final String TIMER = "JRaft-VoteTimer-<chat--0/us-a:1:1>";
+
+    private final RaftTimerFactory timers = JRaftUtils.raftTimerFactory();
+
+    @Test
+    void jraftFindsTheseTimers() {
+        assertInstanceOf(RaftTimers.class, timers);
+    }
+
+    @Test
+    void keepsNothingOfAReplicaAfterItsStart() {
+        ElectionTiming timing = new ElectionTiming(500, 200, 0, Set.of());
+
+        boolean started = RaftTimers.withElections(timing, () -> true, new AnswerTimes(System::nanoTime), () -> {
+            assertInstanceOf(GroupTimer.class, timers.getVoteTimer(false, TIMER));
+            return false;
+        });
+
+        assertFalse(started);
+        assertThrows(IllegalStateException.class, () -> timers.getVoteTimer(false, TIMER));
+    }
+}
