@@ -31,4 +31,19 @@
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-engine</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- These JVMs run much code briefly, so the optimizing compiler costs more than it saves. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration><argLine>${test.jvmArgs} -XX:TieredStopAtLevel=1</argLine></configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <!-- The heap holds four clusters at a time. -->
+        <configuration><argLine>${test.jvmArgs} -XX:TieredStopAtLevel=1 -Xmx768m</argLine></configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.SurvivalGoal;
@@ -46,7 +45,7 @@ class BackfillIT {
             eventually("a third is fetched from the neighbour", () -> {
                 CatchUpReport report = progress(cluster);
                 return report.entriesMissing() < MESSAGES * 2 / 3
-                        && report.source().equals(Optional.of(new NodeId("ap-b")));
+                        && report.source().equals(Optional.of(cluster.id("ap-b")));
             });
             ShardReplica replica = cluster.node(WIPED).replica(SHARD).orElseThrow();
             assertEquals(1, replica.read(one(MESSAGES - 40)).messages().size());

@@ -27,17 +27,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Snapshots and the store that can't be written, a log that can't be read, and a start on a full disk. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class BrokenDiskIT {
 
-    private static final String FAULTS = "skein.disk.faults";
     private static final ShardId SHARD = new ShardId("chat", 0);
     private static final ByteString PRODUCER = ByteString.copyFromUtf8("0123456789abcdef");
     private static final String PLENTY = "free=" + (1L << 40);
@@ -54,16 +54,6 @@ class BrokenDiskIT {
 
     @TempDir
     Path directory;
-
-    @BeforeEach
-    void allowFaults() {
-        System.setProperty(FAULTS, "true");
-    }
-
-    @AfterEach
-    void forbidFaults() {
-        System.clearProperty(FAULTS);
-    }
 
     @Test
     void aSnapshotThatCanNotBeWrittenStopsNobodyAndTheNextOneIsWritten() throws Exception {

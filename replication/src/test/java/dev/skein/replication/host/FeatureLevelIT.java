@@ -33,9 +33,12 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The version gate on three real nodes. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 final class FeatureLevelIT {
 
     private static final ShardId SHARD = new ShardId("chat", 0);
@@ -92,7 +95,9 @@ final class FeatureLevelIT {
                     .error()
                     .getText();
             assertTrue(
-                    refusal.startsWith("feature level of node ap-a: 1 (expected: " + NEWEST + " or higher"), refusal);
+                    refusal.startsWith(
+                            "feature level of node " + cluster.id("ap-a") + ": 1 (expected: " + NEWEST + " or higher"),
+                    refusal);
             cluster.stop("ap-a");
 
             eventually(
@@ -127,7 +132,7 @@ final class FeatureLevelIT {
                     .allMatch(node -> FeatureGate.level(cluster.node(node).control()) == NEWEST));
             cluster.awaitEqualReplicas(SHARD);
             NODES.forEach(cluster::stop);
-            NODES.forEach(node -> append(cluster.directoryOf(node), node, group, entry));
+            NODES.forEach(node -> append(cluster.directoryOf(node), cluster.id(node), group, entry));
 
             cluster.startAll();
 
@@ -140,8 +145,8 @@ final class FeatureLevelIT {
         }
     }
 
-    private static void append(Path data, String node, String group, byte[] entry) {
-        try (NodeStorage storage = NodeStorage.open(data, "test", new NodeId(node), Assertions::fail);
+    private static void append(Path data, NodeId node, String group, byte[] entry) {
+        try (NodeStorage storage = NodeStorage.open(data, "test", node, Assertions::fail);
                 SegmentedNodeLog log = SegmentedNodeLog.open(
                         NodeLogConfig.in(storage.directory("log")).withSegmentBytes(1 << 20),
                         storage.id(),
@@ -169,11 +174,7 @@ final class FeatureLevelIT {
     }
 
     private static int reported(TestCluster cluster, String node) {
-        return state(cluster).getNodesList().stream()
-                .filter(record -> record.getNode().equals(node))
-                .findFirst()
-                .orElseThrow()
-                .getFeatureLevel();
+        return cluster.registered(node).getFeatureLevel();
     }
 
     private static String mark(TestCluster cluster, String node) {

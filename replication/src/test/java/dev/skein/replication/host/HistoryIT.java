@@ -27,14 +27,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** How a long history is copied, repaired and removed, on real Raft and RocksDB. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class HistoryIT {
 
     private static final ShardId SHARD = new ShardId("chat", 0);
@@ -46,16 +47,6 @@ class HistoryIT {
 
     @TempDir
     Path directory;
-
-    @BeforeAll
-    static void allowDiskFaults() {
-        System.setProperty("skein.disk.faults", "true");
-    }
-
-    @AfterAll
-    static void forbidDiskFaults() {
-        System.clearProperty("skein.disk.faults");
-    }
 
     private TestCluster cluster() throws IOException {
         return new TestCluster(directory, "us/a", "eu/a", "ap/a");

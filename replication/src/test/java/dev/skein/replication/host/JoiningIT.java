@@ -13,7 +13,6 @@ import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.JoinResponse;
-import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.SetDraining;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.nodelog.segmented.InMemoryNodeLog;
@@ -25,9 +24,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Who gets in, and who doesn't: each order of events is forced, none is waited for by chance. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class JoiningIT {
 
     private static final ShardId SHARD = new ShardId("chat", 0);
@@ -136,11 +138,12 @@ class JoiningIT {
     private static void controlSnapshotOn(TestCluster cluster, String node) {
         Path snapshots = cluster.controlDirectoryOf(node).resolve("snapshot");
         ControlCommand nothingNew = ControlCommand.newBuilder()
-                .setSetDraining(SetDraining.newBuilder().setNode(node))
+                .setSetDraining(
+                        SetDraining.newBuilder().setNode(cluster.id(node).value()))
                 .build();
         eventually("a snapshot in " + snapshots, () -> {
-            ReplicationNode leader = cluster.node(
-                    cluster.node(node).controlLeader().orElseThrow().value());
+            ReplicationNode leader = cluster.node(cluster.name(
+                    cluster.node(node).controlLeader().orElseThrow().value()));
             CompletableFuture.allOf(IntStream.range(0, 250)
                             .mapToObj(i -> leader.proposeControl(nothingNew).exceptionally(refused -> 0L))
                             .toArray(CompletableFuture[]::new))
@@ -160,11 +163,7 @@ class JoiningIT {
     }
 
     private static String addressOf(TestCluster cluster, String node) {
-        return cluster.node("us-a").control().getNodesList().stream()
-                .filter(record -> record.getNode().equals(node))
-                .map(NodeRecord::getPeerAddress)
-                .findFirst()
-                .orElseThrow();
+        return cluster.registered(node).getPeerAddress();
     }
 
     private TestCluster offered(String... places) throws Exception {

@@ -29,9 +29,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A shard with five replicas on six nodes, led in us, where it has two. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class ReplicaDeletionIT {
 
     private static final ShardId SHARD = new ShardId("chat", 0);
@@ -143,6 +146,7 @@ class ReplicaDeletionIT {
                 cluster.node("us-a").control().getNamespaces(0).getPlacements(0);
         return placement.getVoters(0).startsWith(home)
                 ? Stream.concat(placement.getVotersList().stream(), placement.getLearnersList().stream())
+                        .map(cluster::name)
                         .collect(Collectors.toCollection(TreeSet::new))
                 : Set.of();
     }

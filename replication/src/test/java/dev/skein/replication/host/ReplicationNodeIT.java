@@ -30,8 +30,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class ReplicationNodeIT {
 
     private static final ShardId SHARD = new ShardId("chat", 0);
@@ -106,10 +109,7 @@ class ReplicationNodeIT {
             }
             cluster.start("ap-a");
 
-            eventually("new incarnation known", () -> cluster.node("us-a").control().getNodesList().stream()
-                    .filter(node -> node.getNode().equals("ap-a"))
-                    .map(NodeRecord::getStorageIncarnation)
-                    .anyMatch(incarnation -> incarnation > 1));
+            eventually("new incarnation known", () -> cluster.registered("ap-a").getStorageIncarnation() > 1);
             eventually("votes again", () -> cluster.node("ap-a")
                     .replica(SHARD)
                     .map(replica -> replica.report().role())
@@ -167,9 +167,11 @@ class ReplicationNodeIT {
     }
 
     private static void assertAgreesAboutTheBeginning(TestCluster cluster, String node) {
-        NodeImpl follower = (NodeImpl) NodeManager.getInstance().getAllNodes().stream()
-                .filter(replica -> replica.getGroupId().equals("chat--0"))
-                .filter(replica -> replica.getNodeId().getPeerId().getIp().equals(node))
+        NodeImpl follower = (NodeImpl) List.copyOf(NodeManager.getInstance().getNodesByGroupId("chat--0")).stream()
+                .filter(replica -> replica.getNodeId()
+                        .getPeerId()
+                        .getIp()
+                        .equals(cluster.id(node).value()))
                 .findFirst()
                 .orElseThrow();
         AppendEntriesResponse response = (AppendEntriesResponse) follower.handleAppendEntriesRequest(
@@ -326,9 +328,9 @@ class ReplicationNodeIT {
             cluster.wipe("eu-a");
             cluster.startAll();
 
-            eventually("a new incarnation of eu-a", () -> cluster.node("us-a").control().getNodesList().stream()
-                    .filter(node -> node.getNode().equals("eu-a"))
-                    .anyMatch(node -> node.getStorageIncarnation() > 1));
+            eventually(
+                    "a new incarnation of eu-a",
+                    () -> cluster.registered("eu-a").getStorageIncarnation() > 1);
             assertEquals(11, serialOf(cluster, 11, "message 11"));
             eventually("all messages on eu-a", () -> cluster.holds("eu-a", SHARD, 11));
         }
@@ -410,10 +412,8 @@ class ReplicationNodeIT {
     }
 
     private static boolean registered(TestCluster cluster, String node, long incarnationMin) {
-        return cluster.node("us-a").control().getNodesList().stream()
-                .filter(record -> record.getNode().equals(node))
-                .anyMatch(
-                        record -> !record.getStorageId().isEmpty() && record.getStorageIncarnation() >= incarnationMin);
+        NodeRecord record = cluster.registered(node);
+        return !record.getStorageId().isEmpty() && record.getStorageIncarnation() >= incarnationMin;
     }
 
     /** One message to each of so many channels that nothing was published to before. */

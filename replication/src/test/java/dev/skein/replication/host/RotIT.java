@@ -31,11 +31,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bits flip on the disk of a node that runs, or its log's end is gone when it starts. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class RotIT {
 
     private static final ShardId SHARD = new ShardId("chat", 0);

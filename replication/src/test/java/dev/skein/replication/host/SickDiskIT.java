@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -26,17 +25,21 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Disks that stand still, are full, or fail, under the nodes of one process. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 class SickDiskIT {
 
-    private static final String FAULTS = "skein.disk.faults";
+    /** A stall that goes unnoticed can block one of the process's two election timer threads. */
+    private static final String ELECTION_TIMERS = "election timers";
+
     private static final int SHARDS = 12;
     private static final ShardId SHARD = new ShardId("chat", 0);
     private static final ByteString PRODUCER = ByteString.copyFromUtf8("0123456789abcdef");
@@ -49,16 +52,6 @@ class SickDiskIT {
 
     @TempDir
     Path directory;
-
-    @BeforeEach
-    void allowFaults() {
-        System.setProperty(FAULTS, "true");
-    }
-
-    @AfterEach
-    void forbidFaults() {
-        System.clearProperty(FAULTS);
-    }
 
     @Test
     void aLeaderWhoseDiskStandsStillGivesAllItsShardsUpAndTakesPartAgainAfterwards() throws Exception {
@@ -102,6 +95,7 @@ class SickDiskIT {
     }
 
     @Test
+    @ResourceLock(ELECTION_TIMERS)
     void aReplicaThatWaitsForTheDiskWithItsVoteSaysHowItIsAllTheSame() throws Exception {
         DiskRules patient = new DiskRules(Duration.ofMinutes(10), Duration.ZERO, 1 << 20);
         try (TestCluster cluster = started(patient)) {
@@ -110,7 +104,7 @@ class SickDiskIT {
             String sick = "eu-a";
 
             cluster.disk(sick, "stall");
-            cluster.leader(SHARD).transferLeadership(new NodeId(sick)).get(10, TimeUnit.SECONDS);
+            cluster.leader(SHARD).transferLeadership(cluster.id(sick)).get(10, TimeUnit.SECONDS);
             try {
                 // JRaft holds the group's lock from here on, and who asks for the lock waits with it.
                 assertTimeoutPreemptively(
@@ -127,6 +121,7 @@ class SickDiskIT {
     }
 
     @Test
+    @ResourceLock(ELECTION_TIMERS)
     void whatALeaderLeftUncommittedIsCommittedByTheNextOneHoweverMuchItIs() throws Exception {
         DiskRules patient = new DiskRules(Duration.ofMinutes(10), Duration.ZERO, 1 << 20);
         try (TestCluster cluster = started(patient)) {
@@ -334,7 +329,7 @@ class SickDiskIT {
         eventually("every shard has its replicas", () -> allShards().stream().allMatch(shard -> cluster.leader(shard)
                 .report()
                 .voters()
-                .containsAll(List.of(new NodeId("us-a"), new NodeId("eu-a"), new NodeId("ap-a")))));
+                .containsAll(List.of(cluster.id("us-a"), cluster.id("eu-a"), cluster.id("ap-a")))));
         return cluster;
     }
 

@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.FileTree;
 import dev.skein.core.Limits;
+import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.core.testing.FreePorts;
@@ -46,6 +47,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -54,12 +56,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Several replication nodes in this process: real Raft, RocksDB, node logs and gRPC over loopback. */
+/**
+ * Several replication nodes in this process: real Raft, RocksDB, node logs and gRPC over loopback.
+ *
+ * <p>Tests name a node by its place, as in {@code us-a}. Its {@link #id} also has the cluster's number, because JRaft
+ * keeps one registry of nodes for the process and several clusters run at a time.
+ */
 final class TestCluster implements AutoCloseable {
 
     private static final long DEADLINE_SECONDS = 60;
@@ -71,6 +79,9 @@ final class TestCluster implements AutoCloseable {
         return thread;
     });
 
+    private static final AtomicInteger CLUSTERS = new AtomicInteger();
+
+    private final String suffix = "-" + CLUSTERS.incrementAndGet();
     private final Path directory;
     private final List<NodeRecord> founders = new ArrayList<>();
     private final Map<String, Member> members = new LinkedHashMap<>();
@@ -88,15 +99,36 @@ final class TestCluster implements AutoCloseable {
     /** A cluster of one node in each place, written region/zone. */
     TestCluster(Path directory, String... places) throws IOException {
         this.directory = directory;
+        System.setProperty("skein.disk.faults", "true");
         for (String place : places) {
             String[] parts = place.split("/");
             founders.add(NodeRecord.newBuilder()
-                    .setNode(parts[0] + "-" + parts[1])
+                    .setNode(id(parts[0] + "-" + parts[1]).value())
                     .setRegion(parts[0])
                     .setZone(parts[1])
                     .setPeerAddress("127.0.0.1:" + FreePorts.take())
                     .build());
         }
+    }
+
+    NodeId id(String node) {
+        return new NodeId(node + suffix);
+    }
+
+    /** The name that tests use for a node's id. */
+    String name(String id) {
+        return id.substring(0, id.lastIndexOf(suffix));
+    }
+
+    /** What the control state on us-a says about a node. */
+    NodeRecord registered(String node) {
+        return find(node("us-a").control().getNodesList(), node).orElse(NodeRecord.getDefaultInstance());
+    }
+
+    private Optional<NodeRecord> find(List<NodeRecord> records, String node) {
+        return records.stream()
+                .filter(each -> name(each.getNode()).equals(node))
+                .findFirst();
     }
 
     /** Each node reaches each other by a wire of its own. */
@@ -134,7 +166,7 @@ final class TestCluster implements AutoCloseable {
                 .findFirst()
                 .orElseThrow()
                 .getNode();
-        return channel(way(from, to).address());
+        return channel(way(name(from), name(to)).address());
     }
 
     /** The highest feature level that a node reports from its next start on. */
@@ -175,7 +207,7 @@ final class TestCluster implements AutoCloseable {
         return fatal;
     }
 
-    /** Makes a node's disk sick by a word; an empty one makes it well. For clusters that began with faults allowed. */
+    /** Makes a node's disk sick by a word; an empty one makes it well. */
     void disk(String node, String word) throws IOException {
         Path file = directoryOf(node).resolve("disk-fault");
         if (word.isEmpty()) {
@@ -188,8 +220,8 @@ final class TestCluster implements AutoCloseable {
 
     TestCluster startAll() {
         List<CompletableFuture<Void>> starts = new ArrayList<>();
-        founders.forEach(node ->
-                starts.add(CompletableFuture.runAsync(() -> start(node.getNode()), task -> new Thread(task).start())));
+        founders.forEach(node -> starts.add(
+                CompletableFuture.runAsync(() -> start(name(node.getNode())), task -> new Thread(task).start())));
         starts.forEach(CompletableFuture::join);
         return this;
     }
@@ -201,7 +233,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Offers every node's services, and starts none: each answers others that join. */
     TestCluster offerAll() {
-        founders.forEach(node -> offer(node.getNode()));
+        founders.forEach(node -> offer(name(node.getNode())));
         return this;
     }
 
@@ -267,10 +299,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     private NodeRecord record(String node) {
-        return founders.stream()
-                .filter(founder -> founder.getNode().equals(node))
-                .findFirst()
-                .orElseThrow();
+        return find(founders, node).orElseThrow();
     }
 
     /** Starts nodes that are offered, together. */
@@ -297,7 +326,7 @@ final class TestCluster implements AutoCloseable {
                     .join(JoinRequest.newBuilder()
                             .setClusterId("test")
                             .setConfigHash("hash")
-                            .setNode(asking)
+                            .setNode(id(asking).value())
                             .setFresh(fresh)
                             .setFeatureLevel(FeatureLevel.SUPPORTED)
                             .build());
@@ -313,7 +342,7 @@ final class TestCluster implements AutoCloseable {
                 self.getFeatureLevel() > 0
                         ? self
                         : self.toBuilder()
-                                .setFeatureLevel(levels.getOrDefault(self.getNode(), FeatureLevel.SUPPORTED))
+                                .setFeatureLevel(levels.getOrDefault(name(self.getNode()), FeatureLevel.SUPPORTED))
                                 .build(),
                 founders,
                 founders.stream().map(NodeRecord::getRegion).distinct().toList(),
@@ -328,7 +357,7 @@ final class TestCluster implements AutoCloseable {
                 catchUpBytesPerSecond,
                 channels,
                 () -> LOOP,
-                metrics.compute(self.getNode(), (node, earlier) -> new MetricRegistry()),
+                metrics.compute(name(self.getNode()), (node, earlier) -> new MetricRegistry()),
                 TimeSource.system(),
                 new Random(),
                 fatal::add,

@@ -72,7 +72,8 @@ final class ShardModelTest {
             List<String> expected = model.apply(entry);
             List<String> found =
                     shard.applyLogged(index).stream().map(this::text).toList();
-            assertEquals(expected, found, "seed " + seed + " entry " + index + ": " + entry);
+            long at = index;
+            assertEquals(expected, found, () -> "seed " + seed + " entry " + at + ": " + entry);
         }
         kinds.merge("forgotten", model.forgotten, Integer::sum);
         model.channels.forEach((name, channel) -> compare(shard, name, channel, "seed " + seed + " " + name));

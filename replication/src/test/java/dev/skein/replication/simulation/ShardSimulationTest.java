@@ -3,70 +3,44 @@ package dev.skein.replication.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.skein.core.testing.OtherJvm;
 import dev.skein.core.testing.Schedules;
-import dev.skein.replication.Mutation;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A shard's replicas live through tens of thousands of seeded schedules: leaders that change at any moment, crashes, snapshots written
+ * A shard's replicas live through seeded schedules: leaders that change at any moment, crashes, snapshots written
  * and installed, answers lost, requests doubled. After each everything that was promised is checked.
  */
 final class ShardSimulationTest {
 
-    private static final int SCHEDULES = 28_000;
+    /** The first few; {@link ShardSimulationIT} runs them all. */
+    private static final int SCHEDULES = 300;
 
     /** A defect that stays unseen for so many schedules would be a gap in the checks. */
-    private static final int SCHEDULES_TO_NOTICE = 2_000;
+    static final int SCHEDULES_TO_NOTICE = 2_000;
 
     private static final int SCHEDULES_TO_REPEAT = 100;
 
-    /** What the checks here throw, and the state's own. Anything else would be trouble of the simulation's. */
-    private static final Pattern BROKEN_PROMISE = Pattern.compile(
-            "schedule \\d+: (java.lang.AssertionError|dev.skein.replication.shard.row.StateBrokenException): ");
-
-    /** Where writes needn't wait for a disk, if the machine has such a place. */
-    private static final Path MEMORY = Path.of("/dev/shm");
-
-    private Path directory;
-
-    @BeforeEach
-    void makeDirectory() throws IOException {
-        directory = Files.isWritable(MEMORY)
-                ? Files.createTempDirectory(MEMORY, "shard-simulation")
-                : Files.createTempDirectory("shard-simulation");
-    }
-
-    @AfterEach
-    void removeDirectory() throws IOException {
-        List<Path> files;
-        try (Stream<Path> found = Files.walk(directory)) {
-            files = found.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path file : files) {
-            Files.delete(file);
-        }
-    }
+    @TempDir(factory = InMemoryDirectory.class)
+    Path directory;
 
     @Test
     void everyScheduleKeepsEveryPromise() {
+        run(SCHEDULES, seed -> true, directory);
+    }
+
+    static void run(int schedules, LongPredicate chosen, Path directory) {
         long[] messages = {0};
         long[] members = {0};
-        Schedules.run(SCHEDULES, seed -> {
+        Schedules.run(schedules, seed -> {
+            if (!chosen.test(seed)) {
+                return;
+            }
             SimulatedWorld world = new SimulatedWorld(seed, Defect.NONE, directory);
             world.run();
             messages[0] += world.messages();
@@ -93,24 +67,6 @@ final class ShardSimulationTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void aDefectBelowTheShardIsNoticed(Defect defect) {
         assertNoticed(defect);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "ack-before-commit",
-                "serial-at-propose",
-                "delivery-before-commit",
-                "condition-at-propose",
-                "dedup-by-connection",
-                "snapshot-without-dedup",
-                "snapshot-lacks-a-run"
-            })
-    void aDefectInTheShardIsNoticed(String mutation, @TempDir Path run) throws Exception {
-        String schedules = Integer.toString(SCHEDULES_TO_NOTICE);
-        String printed =
-                OtherJvm.run(run, Mutation.Switch.class, BrokenShard.class, mutation, schedules, directory.toString());
-        assertTrue(BROKEN_PROMISE.matcher(printed).find(), () -> mutation + " went unseen; printed: " + printed);
     }
 
     private void assertNoticed(Defect defect) {

@@ -1,6 +1,6 @@
 package dev.skein.replication.simulation;
 
-import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.NoopMetricRegistry;
 import com.google.protobuf.ByteString;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.NodeId;
@@ -50,7 +50,7 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
 
     static final ShardId SHARD = new ShardId("default", 3);
 
-    private static final ShardMetrics METRICS = new ShardMetrics(new MetricRegistry());
+    private static final ShardMetrics METRICS = new ShardMetrics(new NoopMetricRegistry());
     private static final long TICK_MILLIS = 100;
     private static final int FAILING_EVERY = 8;
 

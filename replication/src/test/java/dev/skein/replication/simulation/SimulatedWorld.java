@@ -306,10 +306,10 @@ final class SimulatedWorld {
     private boolean isSettled() {
         return publishers.stream().allMatch(SimulatedPublisher::isDone)
                 && replicas.stream().allMatch(each -> each.appliedIndex() == log.committedIndex())
-                && followers.stream().allMatch(this::isAtTheEnd)
                 && holders.stream().allMatch(SimulatedHolder::isDone)
                 && replicas.stream().allMatch(each -> each.machine().holders().keySet().stream()
-                        .allMatch(this::isPresent));
+                        .allMatch(this::isPresent))
+                && followers.stream().allMatch(this::isAtTheEnd);
     }
 
     private boolean isPresent(ByteString holder) {
