@@ -138,7 +138,7 @@ final class ConsolePages {
     }
 
     private void stream(ChannelHandlerContext context, FullHttpRequest request, @Nullable Caller caller) {
-        EndlessResponse response = EndlessResponse.begin(context, request, EVENTS + "; charset=utf-8");
+        EndlessResponse response = EndlessResponse.begin(context, request, Answers.EVENTS);
         Watcher watcher = new Watcher(response, context, caller);
         response.attach(watcher);
         if (!console.watch(watcher)) {

@@ -3,7 +3,6 @@ package dev.skein.server.gateway;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.edge.v1.EmulationRequest;
 import dev.skein.server.access.Usage;
-import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.feed.EventResponse;
 import dev.skein.server.gateway.feed.FeedRequests;
 import dev.skein.server.gateway.http.Answers;
@@ -14,6 +13,7 @@ import dev.skein.server.gateway.http.SameOrigin;
 import dev.skein.server.gateway.http.Targets;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codec;
+import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.gateway.transport.EdgeUpgrade;
@@ -41,12 +41,12 @@ import org.slf4j.LoggerFactory;
  * What a connection asks for: a WebSocket, an endless response, a command of another connection's session, a channel for a client without
  * an SDK. One for a connection; runs on its event loop.
  */
-public final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
+final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private static final Logger log = LoggerFactory.getLogger(EdgeHttp.class);
 
     private static final String OCTETS = "application/octet-stream";
-    public static final String EVENTS = "text/event-stream; charset=utf-8";
+
     private static final String FULL = "this node is draining, unavailable or at its session limit; try another node";
     private static final String CONSOLE_OFF =
             "the console is off: on a port that other machines can reach, it needs node.access";
@@ -157,15 +157,15 @@ public final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest>
                 if (admitted(context, request, HttpMethod.POST)) {
                     byte[] first = connectRequest(request, target);
                     EndlessResponse response = EndlessResponse.begin(context, request, Answers.JSON);
-                    open(StreamTransport.plain(response, EdgeParts.PUSHES), first);
+                    open(StreamTransport.plain(response, Codecs.PUSHES), first);
                 }
             }
             case "/connection/uni_sse" -> {
                 boolean posted = request.method().equals(HttpMethod.POST);
                 if (posted ? admitted(context, request, HttpMethod.POST) : admittedEventSource(context, request)) {
                     byte[] first = connectRequest(request, target);
-                    EndlessResponse response = EndlessResponse.begin(context, request, EVENTS);
-                    open(StreamTransport.events(response, EdgeParts.PUSHES), first);
+                    EndlessResponse response = EndlessResponse.begin(context, request, Answers.EVENTS);
+                    open(StreamTransport.events(response, Codecs.PUSHES), first);
                 }
             }
             case "/emulation" -> {
@@ -266,8 +266,8 @@ public final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private void events(ChannelHandlerContext context, FullHttpRequest request, Optional<byte[]> first) {
         if (first.isPresent()) {
-            EndlessResponse response = EndlessResponse.begin(context, request, EVENTS);
-            open(StreamTransport.events(response, EdgeParts.JSON), first.get());
+            EndlessResponse response = EndlessResponse.begin(context, request, Answers.EVENTS);
+            open(StreamTransport.events(response, Codecs.JSON), first.get());
         } else {
             Answers.send(
                     context,
@@ -291,7 +291,7 @@ public final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest>
         EmulationRequest asked;
         try {
             asked = codec(request).isText()
-                    ? EdgeParts.JSON.emulation(body(request))
+                    ? Codecs.JSON.emulation(body(request))
                     : EmulationRequest.parseFrom(body(request));
         } catch (BadFrameException | InvalidProtocolBufferException malformed) {
             Answers.send(
@@ -358,7 +358,7 @@ public final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private static Codec codec(FullHttpRequest request) {
         String type = request.headers().get(HttpHeaderNames.CONTENT_TYPE, "");
-        return type.startsWith(OCTETS) ? EdgeParts.PROTOBUF : EdgeParts.JSON;
+        return type.startsWith(OCTETS) ? Codecs.PROTOBUF : Codecs.JSON;
     }
 
     private static byte[] body(FullHttpRequest request) {

@@ -21,6 +21,7 @@ import dev.skein.proto.node.v1.UnsubscribeOrder;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
@@ -100,7 +101,7 @@ final class ApiSteering {
                     + " to " + CODE_MAX + ")");
         }
         if (ByteString.copyFromUtf8(reason).size() > Farewell.REASON_BYTES_MAX
-                || EdgeParts.JSON.carries(ByteString.copyFromUtf8(reason).toByteArray())) {
+                || Codecs.JSON.carries(ByteString.copyFromUtf8(reason).toByteArray())) {
             return ApiAnswer.badRequest("disconnect.reason: " + reason + " (expected: at most "
                     + Farewell.REASON_BYTES_MAX + " bytes of text that is not JSON)");
         }

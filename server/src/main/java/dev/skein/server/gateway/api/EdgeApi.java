@@ -21,6 +21,7 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.access.Usage;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.protocol.BadFrameException;
+import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.loop.Loop;
@@ -65,7 +66,7 @@ public final class EdgeApi {
     public EdgeApi(EdgeParts parts) {
         this.parts = parts;
         this.batch = new ApiBatch(parts.loops(), this::call);
-        ApiMethods api = new ApiMethods(parts, EdgeParts.JSON);
+        ApiMethods api = new ApiMethods(parts, Codecs.JSON);
         method("publish", ApiPublishRequest.getDefaultInstance(), api::publish);
         method("broadcast", ApiBroadcastRequest.getDefaultInstance(), api::broadcast);
         method("history", HistoryRequest.getDefaultInstance(), api::history);
@@ -226,7 +227,7 @@ public final class EdgeApi {
     }
 
     static String text(Message message) {
-        return new String(EdgeParts.JSON.write(message), StandardCharsets.UTF_8);
+        return new String(Codecs.JSON.write(message), StandardCharsets.UTF_8);
     }
 
     private static HttpResponseStatus status(int code) {
@@ -244,7 +245,7 @@ public final class EdgeApi {
 
     private static Message read(byte[] text, Message empty) throws BadFrameException {
         Message.Builder request = empty.newBuilderForType();
-        EdgeParts.JSON.read(text, request);
+        Codecs.JSON.read(text, request);
         return request.build();
     }
 

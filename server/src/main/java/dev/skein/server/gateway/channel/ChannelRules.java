@@ -13,7 +13,6 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.ChannelClaims;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.protocol.Refusal;
-import dev.skein.server.gateway.session.SessionCredential;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.messaging.publish.JsonText;
 import java.util.List;
@@ -62,7 +61,7 @@ public record ChannelRules(String channel, EdgeOptions options) {
     public @Nullable Error subscribe(@Nullable Caller caller) {
         return caller != null && isPrivate()
                 ? denied("subscribe", "only clients with a subscription token")
-                : subscribe(SessionCredential.user(caller));
+                : subscribe(caller == null ? "" : caller.user());
     }
 
     private boolean isPrivate() {

@@ -5,10 +5,8 @@ import dev.skein.server.access.AccessControl;
 import dev.skein.server.gateway.EdgeDoor;
 import dev.skein.server.gateway.feed.Feed;
 import dev.skein.server.gateway.protocol.Codec;
-import dev.skein.server.gateway.protocol.JsonCodec;
+import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.MemberPushes;
-import dev.skein.server.gateway.protocol.ProtobufCodec;
-import dev.skein.server.gateway.protocol.PushCodec;
 import dev.skein.server.gateway.protocol.Pushes;
 import dev.skein.server.gateway.session.Audience;
 import dev.skein.server.gateway.session.EdgeSession;
@@ -66,10 +64,6 @@ public record EdgeParts(
     /** What the gateway says its version is. */
     public static final String VERSION = "skein";
 
-    public static final JsonCodec JSON = new JsonCodec();
-    public static final Codec PROTOBUF = new ProtobufCodec();
-    public static final Codec PUSHES = new PushCodec(JSON);
-
     /** The parts of a gateway without sessions. */
     public EdgeParts(
             String node,
@@ -99,12 +93,23 @@ public record EdgeParts(
                 sessionsMax,
                 ConcurrentHashMap.newKeySet(),
                 new ConcurrentHashMap<>(),
-                Map.of(JSON, new Pushes(JSON), PROTOBUF, new Pushes(PROTOBUF), PUSHES, new Pushes(PUSHES)),
+                Map.of(
+                        Codecs.JSON,
+                        new Pushes(Codecs.JSON),
+                        Codecs.PROTOBUF,
+                        new Pushes(Codecs.PROTOBUF),
+                        Codecs.PUSHES,
+                        new Pushes(Codecs.PUSHES)),
                 new Audience());
     }
 
     private static final Map<Codec, MemberPushes> MEMBERS = Map.of(
-            JSON, new MemberPushes(JSON), PROTOBUF, new MemberPushes(PROTOBUF), PUSHES, new MemberPushes(PUSHES));
+            Codecs.JSON,
+            new MemberPushes(Codecs.JSON),
+            Codecs.PROTOBUF,
+            new MemberPushes(Codecs.PROTOBUF),
+            Codecs.PUSHES,
+            new MemberPushes(Codecs.PUSHES));
 
     /** Who comes and goes, as a codec writes it. */
     public MemberPushes memberPushes(Codec codec) {

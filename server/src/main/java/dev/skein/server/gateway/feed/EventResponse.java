@@ -1,7 +1,6 @@
 package dev.skein.server.gateway.feed;
 
 import dev.skein.proto.error.v1.Error;
-import dev.skein.server.gateway.EdgeHttp;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.EndlessResponse;
 import dev.skein.wire.Errors;
@@ -83,7 +82,7 @@ public final class EventResponse {
 
     private EndlessResponse stream() {
         if (stream == null) {
-            stream = EndlessResponse.begin(context, request, EdgeHttp.EVENTS);
+            stream = EndlessResponse.begin(context, request, Answers.EVENTS);
             if (writer != null) {
                 stream.attach(writer);
             }

@@ -5,9 +5,9 @@ import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.TailMessage;
-import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.feed.Feed.FeedPosition;
 import dev.skein.server.gateway.http.EndlessResponse;
+import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
@@ -90,7 +90,7 @@ final class EventSink implements Feed.Sink, EndlessResponse.Writer {
     /** The format turns CR and CR LF into LF. That keeps the meaning of JSON, but would alter any other text. */
     private static boolean isText(ByteString payload) {
         return payload.isValidUtf8()
-                && (payload.toStringUtf8().indexOf('\r') < 0 || EdgeParts.JSON.carries(payload.toByteArray()));
+                && (payload.toStringUtf8().indexOf('\r') < 0 || Codecs.JSON.carries(payload.toByteArray()));
     }
 
     @Override

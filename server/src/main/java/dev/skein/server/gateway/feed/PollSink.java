@@ -8,8 +8,8 @@ import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.TailMessage;
-import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.feed.Feed.FeedPosition;
+import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.wire.Errors;
@@ -100,7 +100,7 @@ final class PollSink implements Feed.Sink {
         out.writeStartObject();
         out.writeNumberField("offset", message.serial());
         out.writeNumberField("time", message.timeMillis());
-        if (EdgeParts.JSON.carries(data)) {
+        if (Codecs.JSON.carries(data)) {
             out.writeFieldName("data");
             out.writeRawValue(publication.getData().toStringUtf8());
         } else {

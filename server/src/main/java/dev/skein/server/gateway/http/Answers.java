@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 public final class Answers {
 
     public static final String JSON = "application/json";
+    public static final String EVENTS = "text/event-stream; charset=utf-8";
     static final String TEXT = "text/plain; charset=utf-8";
 
     private static final String PREFLIGHT_SECONDS = "300";

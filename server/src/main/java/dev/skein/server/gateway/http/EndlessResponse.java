@@ -1,6 +1,5 @@
 package dev.skein.server.gateway.http;
 
-import dev.skein.server.gateway.EdgeHttp;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -61,7 +60,7 @@ public final class EndlessResponse extends ChannelInboundHandlerAdapter {
         }
         context.pipeline().addLast("response", response);
         context.pipeline().remove(RequestDeadline.class);
-        context.pipeline().remove(EdgeHttp.class);
+        context.pipeline().remove(context.handler());
         return response;
     }
 

@@ -10,6 +10,7 @@ import dev.skein.server.gateway.api.EdgeApi;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.Live;
 import dev.skein.server.gateway.feed.Feed;
+import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.loop.Loop;
@@ -47,7 +48,7 @@ public final class EdgeSessions {
     public EdgeSessions(EdgeParts parts) {
         this.parts = parts;
         this.api = new EdgeApi(parts);
-        this.calls = new ApiMethods(parts, EdgeParts.PROTOBUF);
+        this.calls = new ApiMethods(parts, Codecs.PROTOBUF);
         this.startedNanos = parts.time().nanoTime();
         parts.loops().all().forEach(this::sweepLater);
     }

@@ -42,11 +42,6 @@ public final class SessionCredential {
 
     /** Who the client is; empty when nobody asked. */
     String user() {
-        return user(caller);
-    }
-
-    /** Who a caller is; empty when nobody asked. */
-    public static String user(@Nullable Caller caller) {
         return caller == null ? "" : caller.user();
     }
 

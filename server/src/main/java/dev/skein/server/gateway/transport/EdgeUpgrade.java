@@ -1,10 +1,9 @@
 package dev.skein.server.gateway.transport;
 
-import dev.skein.server.gateway.EdgeHttp;
-import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.RequestDeadline;
 import dev.skein.server.gateway.protocol.Codec;
+import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.session.EdgeSessions;
@@ -36,7 +35,7 @@ public final class EdgeUpgrade {
     /** For clients that speak and listen. */
     public static void speaking(
             EdgeSessions sessions, ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target) {
-        String protocols = EdgeParts.JSON.subprotocol() + "," + EdgeParts.PROTOBUF.subprotocol();
+        String protocols = Codecs.JSON.subprotocol() + "," + Codecs.PROTOBUF.subprotocol();
         handshake(context, request, target, protocols, handshaker -> {
             Codec codec = codec(handshaker, target);
             opened(sessions, context, new WebSocketTransport(context.channel(), codec), Optional.empty());
@@ -61,7 +60,7 @@ public final class EdgeUpgrade {
                 target,
                 null,
                 handshaker ->
-                        opened(sessions, context, new WebSocketTransport(context.channel(), EdgeParts.PUSHES), first));
+                        opened(sessions, context, new WebSocketTransport(context.channel(), Codecs.PUSHES), first));
     }
 
     private interface Upgraded {
@@ -106,10 +105,10 @@ public final class EdgeUpgrade {
     }
 
     private static Codec codec(WebSocketServerHandshaker handshaker, QueryStringDecoder target) {
-        boolean protobuf = EdgeParts.PROTOBUF.subprotocol().equals(handshaker.selectedSubprotocol())
+        boolean protobuf = Codecs.PROTOBUF.subprotocol().equals(handshaker.selectedSubprotocol())
                 || target.parameters().getOrDefault("format", List.of()).contains("protobuf")
                 || target.parameters().getOrDefault("cf_protocol", List.of()).contains("protobuf");
-        return protobuf ? EdgeParts.PROTOBUF : EdgeParts.JSON;
+        return protobuf ? Codecs.PROTOBUF : Codecs.JSON;
     }
 
     private static void opened(
@@ -121,7 +120,7 @@ public final class EdgeUpgrade {
                 .addLast("frames", new WebSocketFrameAggregator(EdgeLimits.FRAME_BYTES_MAX))
                 .addLast("session", transport);
         context.pipeline().remove(RequestDeadline.class);
-        context.pipeline().remove(EdgeHttp.class);
+        context.pipeline().remove(context.handler());
         sessions.open(transport)
                 .ifPresentOrElse(
                         session -> {

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.NodeId;
-import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.protocol.Codec;
+import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.loopback.LoopbackReplication;
@@ -237,7 +237,7 @@ class EdgeSessionTest {
 
         @Override
         public Codec codec() {
-            return EdgeParts.JSON;
+            return Codecs.JSON;
         }
 
         @Override
