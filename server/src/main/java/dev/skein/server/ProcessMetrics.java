@@ -16,6 +16,7 @@ import dev.skein.server.metrics.PrometheusText;
 import dev.skein.server.metrics.ReplicaGauges;
 import dev.skein.server.runtime.Cleanup;
 import dev.skein.server.runtime.House;
+import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.startup.PortInUse;
 import dev.skein.server.status.ClusterView;
 import java.io.IOException;

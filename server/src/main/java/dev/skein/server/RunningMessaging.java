@@ -1,7 +1,6 @@
 package dev.skein.server;
 
 import dev.skein.core.tls.CredentialsException;
-import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.Replication;
 import dev.skein.router.RouterNode;
 import dev.skein.server.access.AccessControl;
@@ -9,35 +8,41 @@ import dev.skein.server.config.Address;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.console.Console;
 import dev.skein.server.gateway.EdgePort;
-import dev.skein.server.gateway.channel.EdgeParts;
-import dev.skein.server.grpc.NodeIdentity;
-import dev.skein.server.grpc.SessionLimits;
+import dev.skein.server.gateway.api.ServerApiCalls;
+import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.grpc.MessagingCalls;
+import dev.skein.server.grpc.PresenceCalls;
 import dev.skein.server.health.Readiness;
 import dev.skein.server.locate.RouterNeighbours;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
+import dev.skein.server.messaging.session.SessionLimits;
+import dev.skein.server.messaging.session.SessionRegistry;
+import dev.skein.server.runtime.Cleanup;
+import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.startup.ExitCode;
 import dev.skein.server.startup.PortInUse;
 import dev.skein.server.startup.StartException;
 import dev.skein.server.tls.EdgeTls;
 import io.grpc.BindableService;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 
-/** The services for clients' messages, and what the process needs to know of them. */
-public final class RunningMessaging implements AutoCloseable {
+/** The messaging core with its two front ends. */
+final class RunningMessaging implements AutoCloseable {
 
     private final NodeContext context;
     private final MessagingServices services;
-    private volatile @Nullable EdgePort edge;
-    private volatile @Nullable EdgeTls edgeTls;
+    private final List<BindableService> clientServices;
+    private final Optional<EdgeSessions> gateway;
+    private final Cleanup cleanup = new Cleanup();
 
-    RunningMessaging(NodeContext context, Replication replication, RouterNode router) {
+    /** @param access who may come in; empty: everybody */
+    RunningMessaging(NodeContext context, Replication replication, RouterNode router, Optional<AccessControl> access) {
         this.context = context;
         services = new MessagingServices(
                 new MessagingServices.Parts(
@@ -58,46 +63,46 @@ public final class RunningMessaging implements AutoCloseable {
                         context.loops().io(),
                         context.loops().peers(),
                         context.loops().edge()));
+        cleanup.add(services);
+        MessagingCalls grpc = new MessagingCalls(services);
+        gateway = context.config().node().edge().map(configured -> new EdgeSessions(services, access));
+        clientServices = List.of(grpc, new PresenceCalls(services), new ServerApiCalls(gateway, services.loops()));
     }
 
     /** For the client port. */
     List<BindableService> clientServices() {
-        return List.of(services.clientService(), services.presenceService(), services.serverApi());
+        return clientServices;
     }
 
     /** For the node-to-node port: NodeService. */
     BindableService nodeService() {
-        return services.nodeService();
+        return services.nodeService(gateway);
     }
 
     /**
      * Opens the port for browsers and phones; closed with this.
      *
-     * @param access who may come in; empty: everybody
      * @param console shown there if it is safe: where access is controlled, or only this machine can see it
      * @return where it listens, with the real port
      * @throws StartException when the port is taken
      */
-    String openEdge(EdgeConfig config, Optional<AccessControl> access, Console console, Readiness readiness) {
-        EdgeParts parts = services.edge(access, context.config().node().sessionsMax());
+    String openEdge(EdgeConfig config, Console console, Readiness readiness) {
+        EdgeSessions sessions = gateway.orElseThrow();
+        boolean showsConsole = sessions.parts().access().isPresent() || !config.isReachable();
         try {
-            edgeTls = config.tls().isEmpty()
-                    ? null
-                    : EdgeTls.start(config.tls().get(), context.time(), context.metrics());
+            Optional<EdgeTls> tls = config.tls().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(cleanup.add(EdgeTls.start(config.tls().get(), context.time(), context.metrics())));
             EdgePort opened = EdgePort.open(
                     Address.socket(config.listen()),
-                    Optional.ofNullable(edgeTls),
+                    tls,
                     config.origins(),
-                    access.isPresent() || !config.isReachable() ? Optional.of(console) : Optional.empty(),
+                    showsConsole ? Optional.of(console) : Optional.empty(),
                     readiness,
-                    parts,
+                    sessions,
                     context.loops().edgeAcceptor(),
                     context.loops().edge());
-            context.metrics().gauge("edge.sessions", () -> opened::sessions);
-            context.metrics().gauge("edge.subscriptions", () -> opened::subscriptions);
-            opened.countBeside(services.sessions()::count);
-            services.sessions().countBeside(opened::sessions);
-            edge = opened;
+            cleanup.add(opened);
             return Address.withPort(config.listen(), opened.port());
         } catch (IOException refused) {
             throw PortInUse.orOther("node.edge.listen", config.listen(), refused);
@@ -106,92 +111,14 @@ public final class RunningMessaging implements AutoCloseable {
         }
     }
 
-    /** Client sessions now. */
-    int sessions() {
-        EdgePort present = edge;
-        return services.sessions().count() + (present == null ? 0 : present.sessions());
-    }
-
-    /** Client sessions that haven't been told to go. */
-    public int staying() {
-        EdgePort present = edge;
-        return sessions() - services.sessions().told() - (present == null ? 0 : present.told());
-    }
-
-    /** The same of at least that age. */
-    public int staying(Duration age) {
-        EdgePort present = edge;
-        return services.sessions().staying(age) + (present == null ? 0 : present.staying(age));
-    }
-
-    /** Takes no new sessions, or takes them again; the present ones stay until they are sent away. */
-    public void refuse(boolean on) {
-        EdgePort present = edge;
-        if (on) {
-            services.sessions().refuse();
-            if (present != null) {
-                present.refuse();
-            }
-        } else {
-            services.sessions().undrain();
-            if (present != null) {
-                present.undrain();
-            }
-        }
-    }
-
-    /**
-     * Sends sessions away, in slots spread over the time; of both kinds, in proportion to their numbers.
-     *
-     * @param reason what clients are told
-     * @param stops whether the node takes no more for now
-     * @param age of younger sessions none goes
-     * @param routes for each session that goes, the client addresses to try first
-     */
-    public void shed(Error reason, boolean stops, Duration age, Duration spread, List<List<String>> routes) {
-        EdgePort present = edge;
-        int spoken = services.sessions().staying(age);
-        int ofEdge = present == null ? 0 : present.staying(age);
-        int edgeShare = ofEdge == 0
-                ? 0
-                : (int) Math.min(ofEdge, ((long) routes.size() * ofEdge + spoken / 2) / (spoken + ofEdge));
-        if (present != null && edgeShare > 0) {
-            present.shed(stops, age, spread, edgeShare);
-        }
-        services.sessions().shed(reason, age, spread, routes.subList(0, routes.size() - edgeShare));
-    }
-
-    /** Client addresses that those are told who can't be taken. */
-    public void elsewhere(List<String> endpoints) {
-        services.sessions().elsewhere(endpoints);
-    }
-
-    /**
-     * Sends all sessions to certain nodes at once and takes no new ones, until {@code refuse(false)}.
-     *
-     * @param spread how long the moving may take in all
-     * @param endpoints client addresses to try first
-     */
-    public void sendAway(Duration spread, List<String> endpoints) {
-        services.sessions().drain(spread, endpoints);
-        EdgePort present = edge;
-        if (present != null) {
-            present.drain(spread);
-        }
+    SessionRegistry sessions() {
+        return services.sessions();
     }
 
     /** Ends all sessions. */
     @Override
     public void close() {
-        EdgePort present = edge;
-        if (present != null) {
-            present.close();
-        }
-        EdgeTls protection = edgeTls;
-        if (protection != null) {
-            protection.close();
-        }
-        services.close();
+        cleanup.close();
     }
 
     private static SessionLimits limits(int sessionsMax) {

@@ -34,6 +34,7 @@ import dev.skein.server.runtime.Cleanup;
 import dev.skein.server.runtime.EventLoops;
 import dev.skein.server.runtime.GrpcPort;
 import dev.skein.server.runtime.House;
+import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.runtime.PeerDirectory;
 import dev.skein.server.startup.StartException;
 import dev.skein.server.status.ClusterView;
@@ -121,18 +122,18 @@ public final class SkeinServer implements AutoCloseable {
             Load load = new Load(new LoopLag(List.of(loops.io(), loops.peers(), loops.edge())));
             NodeFacts facts = new NodeFacts(context, replication, load);
             router = cleanup.add(StandardParts.router(context, facts, failed::complete));
-            messaging = cleanup.add(new RunningMessaging(context, replication, router));
-            facts.countSessionsWith(messaging::sessions);
+            messaging = cleanup.add(new RunningMessaging(context, replication, router, access.control()));
+            facts.countSessionsWith(messaging.sessions()::count);
 
             draining = new Draining(
                     self.region(),
                     new Random(context.random().nextLong()),
                     replication,
                     router,
-                    messaging,
+                    messaging.sessions(),
                     facts,
                     readiness);
-            shedder = new Shedder(context, facts, router, messaging);
+            shedder = new Shedder(context, facts, router, messaging.sessions());
             PeerChannels peers =
                     cleanup.add(new PeerChannels(peer -> context.peers().addressOf(peer.value()), context.channels()));
             ControlPlane control =
@@ -166,7 +167,7 @@ public final class SkeinServer implements AutoCloseable {
                 transport.protectClientPort(port);
                 access.count(port);
             }));
-            edgeAddress = config.node().edge().map(edge -> openEdge(edge, access, view, time));
+            edgeAddress = config.node().edge().map(edge -> openEdge(edge, view, time));
             edgeAddress.ifPresent(facts::edgeAt);
             router.start();
             house.every(ISOLATION_CHECK_MILLIS, isolationWatch(time));
@@ -240,10 +241,10 @@ public final class SkeinServer implements AutoCloseable {
                 cleanup);
     }
 
-    private String openEdge(EdgeConfig edge, ClientAccess access, ClusterView view, TimeSource time) {
+    private String openEdge(EdgeConfig edge, ClusterView view, TimeSource time) {
         Console console = new Console(() -> view.status(true), router::members, metrics, time);
         house.every(Console.LOOK_MILLIS, console::look);
-        return messaging.openEdge(edge, access.control(), console, readiness);
+        return messaging.openEdge(edge, console, readiness);
     }
 
     private IsolationWatch isolationWatch(TimeSource time) {
@@ -310,6 +311,6 @@ public final class SkeinServer implements AutoCloseable {
 
     /** Where nobody takes them, sessions end with the process. */
     private boolean hasSessionsToGo() {
-        return messaging.sessions() > 0 && shedder.hasTakers();
+        return messaging.sessions().count() > 0 && shedder.hasTakers();
     }
 }

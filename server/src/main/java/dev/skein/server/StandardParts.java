@@ -19,6 +19,7 @@ import dev.skein.server.config.NodeConfig;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.Timing.Election;
 import dev.skein.server.runtime.ChannelCache;
+import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.startup.ExitCode;
 import dev.skein.server.startup.SoftwareVersion;
 import dev.skein.server.startup.StartException;

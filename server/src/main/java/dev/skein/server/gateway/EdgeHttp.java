@@ -3,6 +3,7 @@ package dev.skein.server.gateway;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.edge.v1.EmulationRequest;
 import dev.skein.server.access.Usage;
+import dev.skein.server.gateway.api.EdgeApi;
 import dev.skein.server.gateway.feed.EventResponse;
 import dev.skein.server.gateway.feed.FeedRequests;
 import dev.skein.server.gateway.http.Answers;
@@ -54,6 +55,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final byte[] PLAIN_CONNECT = {'{', '}'};
 
     private final EdgeSessions sessions;
+    private final EdgeApi api;
     private final Origins origins;
     private final Optional<ConsolePages> console;
     private final Supplier<String> readiness;
@@ -65,9 +67,15 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     /** What an application's server has used by this connection. */
     private @Nullable Usage usage;
 
-    EdgeHttp(EdgeSessions sessions, Origins origins, Optional<ConsolePages> console, Supplier<String> readiness) {
+    EdgeHttp(
+            EdgeSessions sessions,
+            EdgeApi api,
+            Origins origins,
+            Optional<ConsolePages> console,
+            Supplier<String> readiness) {
         this.readiness = readiness;
         this.sessions = sessions;
+        this.api = api;
         this.origins = origins;
         this.console = console;
         this.feeds = new FeedRequests(sessions);
@@ -198,7 +206,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             }
             case "/connection/init" -> Answers.send(context, request, HttpResponseStatus.OK, "{}");
             default -> {
-                if (sessions.api().serves(request.uri())) {
+                if (api.serves(request.uri())) {
                     api(context, request, target);
                 } else if (console.isPresent() && ConsolePages.has(target.path())) {
                     if (ConsolePages.isFile(target.path())
@@ -328,7 +336,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     // ---- applications' servers
 
     private void api(ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target) {
-        Optional<String> missing = sessions.api().missing(target.path());
+        Optional<String> missing = api.missing(target.path());
         if (missing.isPresent()) {
             Answers.send(context, request, HttpResponseStatus.NOT_FOUND, missing.get());
         } else if (allowed(context, request, HttpMethod.POST)) {
@@ -337,7 +345,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             }
             answerLater(
                     context,
-                    sessions.api().ask(request, target, body(request), usage),
+                    api.ask(request, target, body(request), usage),
                     answer -> Answers.send(context, request, answer.status(), answer.text()));
         }
     }

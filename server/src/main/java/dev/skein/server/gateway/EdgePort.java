@@ -4,11 +4,11 @@ import com.google.common.collect.Iterables;
 import dev.skein.core.ByteBudget;
 import dev.skein.server.console.Console;
 import dev.skein.server.gateway.api.BodyLimit;
+import dev.skein.server.gateway.api.EdgeApi;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.http.Origins;
 import dev.skein.server.gateway.http.RequestDeadline;
 import dev.skein.server.gateway.protocol.EdgeLimits;
-import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.tls.EdgeTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -21,10 +21,8 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** The port that browsers and phones connect to. */
@@ -37,11 +35,9 @@ public final class EdgePort implements AutoCloseable {
 
     private static final int CHUNK_BYTES_MAX = 8 << 10;
 
-    private final EdgeSessions sessions;
     private final Channel listening;
 
-    private EdgePort(EdgeSessions sessions, Channel listening) {
-        this.sessions = sessions;
+    private EdgePort(Channel listening) {
         this.listening = listening;
     }
 
@@ -62,12 +58,12 @@ public final class EdgePort implements AutoCloseable {
             List<String> origins,
             Optional<Console> console,
             Supplier<String> readiness,
-            EdgeParts parts,
+            EdgeSessions sessions,
             EventLoopGroup acceptor,
             EventLoopGroup connections)
             throws IOException {
-        EdgeSessions sessions = new EdgeSessions(parts);
-        parts.door().lead(sessions);
+        EdgeParts parts = sessions.parts();
+        EdgeApi api = new EdgeApi(sessions);
         ByteBudget bodies = new ByteBudget(EdgeLimits.API_BUFFER_BYTES_MAX);
         Origins allowed = new Origins(origins);
         Optional<ConsolePages> pages = console.map(shown -> new ConsolePages(shown, parts.access()));
@@ -91,18 +87,19 @@ public final class EdgePort implements AutoCloseable {
                                         "http",
                                         new HttpServerCodec(
                                                 EdgeLimits.FRAME_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX))
-                                .addLast("limit", new BodyLimit(sessions.api(), bodies))
+                                .addLast("limit", new BodyLimit(api, bodies))
                                 .addLast("body", new HttpObjectAggregator(EdgeLimits.API_BODY_BYTES_MAX))
-                                .addLast("edge", new EdgeHttp(sessions, allowed, pages, readiness));
+                                .addLast("edge", new EdgeHttp(sessions, api, allowed, pages, readiness));
                     }
                 });
         EdgeSockets.use(bootstrap);
         var bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            sessions.close();
+
             throw bound.cause() instanceof IOException refused ? refused : new IOException(bound.cause());
         }
-        return new EdgePort(sessions, bound.channel());
+        sessions.started();
+        return new EdgePort(bound.channel());
     }
 
     /** The port, the real one if 0 was asked for. */
@@ -110,61 +107,9 @@ public final class EdgePort implements AutoCloseable {
         return ((InetSocketAddress) listening.localAddress()).getPort();
     }
 
-    /** Sessions open now. */
-    public int sessions() {
-        return sessions.count();
-    }
-
-    /** Subscriptions open now; approximate. */
-    public int subscriptions() {
-        return sessions.subscriptions();
-    }
-
-    /** Ends all sessions, spread evenly over the time, and takes no new ones. */
-    public void drain(Duration spread) {
-        sessions.drain(spread);
-    }
-
-    /** Counts sessions of other protocols, which the limit is for too. */
-    public void countBeside(IntSupplier sessions) {
-        this.sessions.countBeside(sessions);
-    }
-
-    /** Takes no new sessions; the present ones stay. */
-    public void refuse() {
-        sessions.refuse();
-    }
-
-    /** Open sessions that have been told to go. */
-    public int told() {
-        return sessions.told();
-    }
-
-    /** Sessions of at least that age that haven't been told to go. */
-    public int staying(Duration age) {
-        return sessions.staying(age);
-    }
-
-    /**
-     * Ends sessions, in slots spread over the time; their clients come again.
-     *
-     * @param stops whether this node takes no more for now, which is what they are told; else that they are to connect anew
-     * @param age of younger ones none goes
-     * @param count so many at most
-     */
-    public void shed(boolean stops, Duration age, Duration spread, int count) {
-        sessions.shed(stops ? Farewell.SHUTDOWN : Farewell.FORCE_RECONNECT, age, spread, count);
-    }
-
-    /** Takes sessions again. */
-    public void undrain() {
-        sessions.undrain();
-    }
-
-    /** Takes no new connections and ends the present ones. */
+    /** Takes no new connections. */
     @Override
     public void close() {
         listening.close().awaitUninterruptibly(CLOSE_WAIT_MILLIS);
-        sessions.close();
     }
 }

@@ -8,6 +8,7 @@ import dev.skein.server.grpc.wire.FrameMarshaller;
 import dev.skein.server.grpc.wire.Inbound;
 import dev.skein.server.grpc.wire.InboundMarshaller;
 import dev.skein.server.grpc.wire.MessagingSchema;
+import dev.skein.server.messaging.MessagingServices;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
@@ -36,9 +37,10 @@ public final class MessagingCalls implements BindableService {
     private final Sessions sessions;
     private final UnaryCalls unary;
 
-    public MessagingCalls(Sessions sessions, UnaryCalls unary) {
-        this.sessions = sessions;
-        this.unary = unary;
+    public MessagingCalls(MessagingServices messaging) {
+        this.sessions = new Sessions(messaging);
+        this.unary = new UnaryCalls(
+                messaging.shards(), messaging.publishing(), messaging.fanout().reads(), messaging.loops());
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.skein.replication.presence.Member;
 import dev.skein.server.access.Caller;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loops;
+import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.messaging.publish.PublishCheck;
@@ -106,8 +107,8 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
     private final Parts parts;
     private final AtomicInteger opened = new AtomicInteger();
 
-    public PresenceCalls(Parts parts) {
-        this.parts = parts;
+    public PresenceCalls(MessagingServices messaging) {
+        this.parts = new Parts(messaging.shards(), messaging.fanout(), messaging.presence(), messaging.loops());
     }
 
     @Override

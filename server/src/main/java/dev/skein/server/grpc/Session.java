@@ -21,7 +21,6 @@ import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.wire.Errors;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +45,9 @@ final class Session implements ClientStream {
 
     private static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 1);
     private static final int CLIENT_ID_BYTES_MAX = 64;
+
+    /** How long after its slot a client may take to move before its stream is ended. */
+    private static final long MOVE_MILLIS = 5_000;
 
     private final int number;
     private final Sessions.Parts parts;
@@ -142,8 +144,7 @@ final class Session implements ClientStream {
     }
 
     /** The transport takes more. */
-    @Override
-    public void ready() {
+    void ready() {
         if (ended || !transport.isReady()) {
             return;
         }
@@ -164,7 +165,7 @@ final class Session implements ClientStream {
      * @param late the process stood still before this sweep; what the client sent meanwhile may not have been looked at
      */
     @Override
-    public void tick(boolean late) {
+    public void tick(long now, boolean late) {
         if (ended) {
             return;
         }
@@ -173,7 +174,6 @@ final class Session implements ClientStream {
             fail(notGood);
             return;
         }
-        long now = parts.time().nanoTime();
         if (late) {
             lastHeardNanos = now;
             lastReadyNanos = now;
@@ -197,7 +197,9 @@ final class Session implements ClientStream {
 
     /** Asks the client to move, and ends the stream when it hasn't. One that hasn't been welcomed yet is refused instead. */
     @Override
-    public void goAway(Error reason, long slotMillis, long deadlineMillis, List<String> endpoints) {
+    public void goAway(Redirect redirect) {
+        Error reason = redirect.reason();
+        long deadlineMillis = redirect.slotMillis() + MOVE_MILLIS;
         if (ended || hello == null) {
             fail(reason);
             return;
@@ -205,9 +207,9 @@ final class Session implements ClientStream {
         send(ServerFrame.newBuilder()
                 .setGoAway(GoAway.newBuilder()
                         .setReason(reason)
-                        .setSlotMs((int) slotMillis)
+                        .setSlotMs((int) redirect.slotMillis())
                         .setDeadlineMs((int) deadlineMillis)
-                        .addAllEndpoints(endpoints)));
+                        .addAllEndpoints(redirect.endpoints())));
         loop.schedule(deadlineMillis, () -> fail(reason));
     }
 
@@ -267,7 +269,7 @@ final class Session implements ClientStream {
                     Reason.REASON_INVALID_ARGUMENT,
                     Checks.text("hello.client_id bytes", idBytes, "at most " + CLIENT_ID_BYTES_MAX));
         }
-        String cluster = parts.clusterId();
+        String cluster = parts.self().clusterId();
         boolean foreign =
                 !greeting.getClusterId().isEmpty() && !greeting.getClusterId().equals(cluster);
         return foreign
@@ -389,7 +391,7 @@ final class Session implements ClientStream {
         }
         publisher.close();
         subscriptions.close();
-        parts.ended(this);
+        parts.open().remove(this);
     }
 
     private String silenceText(long now) {

@@ -8,7 +8,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.Caller;
 import dev.skein.server.grpc.wire.FrameBytes;
 import dev.skein.server.loop.Loop;
-import java.util.List;
+import dev.skein.server.messaging.session.SessionRegistry;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -87,12 +87,11 @@ final class SubscribeStream implements ClientStream {
     }
 
     @Override
-    public void tick(boolean late) {
+    public void tick(long now, boolean late) {
         if (ended) {
             return;
         }
         Error credentialProblem = caller == null ? null : caller.problem();
-        long now = parts.time().nanoTime();
         boolean ready = transport.isReady();
         if (late || ready || !subscription.areHeldUp()) {
             lastReadyNanos = now;
@@ -112,8 +111,7 @@ final class SubscribeStream implements ClientStream {
                 && now - lastSentNanos >= Math.max(wanted, parts.limits().heartbeatNanos());
     }
 
-    @Override
-    public void ready() {
+    void ready() {
         if (!ended && transport.isReady()) {
             lastReadyNanos = parts.time().nanoTime();
             subscription.go();
@@ -122,8 +120,10 @@ final class SubscribeStream implements ClientStream {
 
     /** A plain stub cannot act on a warning, so the stream ends at its slot with a status that names other nodes. */
     @Override
-    public void goAway(Error reason, long slotMillis, long deadlineMillis, List<String> endpoints) {
-        loop.schedule(slotMillis, () -> fail(Sessions.withEndpoints(reason, endpoints)));
+    public void goAway(Redirect redirect) {
+        loop.schedule(
+                redirect.slotMillis(),
+                () -> fail(SessionRegistry.withEndpoints(redirect.reason(), redirect.endpoints())));
     }
 
     @Override
@@ -162,7 +162,7 @@ final class SubscribeStream implements ClientStream {
             caller.closeStream();
         }
         subscription.close();
-        parts.ended(this);
+        parts.open().remove(this);
         if (error != null) {
             transport.fail(error);
         }

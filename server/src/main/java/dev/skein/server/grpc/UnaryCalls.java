@@ -42,7 +42,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The calls without a session. Thread-safe. */
-public final class UnaryCalls {
+final class UnaryCalls {
 
     private static final int HISTORY_DEFAULT = 100;
 
@@ -63,7 +63,7 @@ public final class UnaryCalls {
     private final ByteBudget unread =
             new ByteBudget(Math.max(UNREAD_BYTES_MIN, Runtime.getRuntime().maxMemory() / UNREAD_HEAP_SHARE));
 
-    public UnaryCalls(ShardMap shards, Publisher.Parts publishing, ChannelReads reads, Loops loops) {
+    UnaryCalls(ShardMap shards, Publisher.Parts publishing, ChannelReads reads, Loops loops) {
         this.shards = shards;
         this.publishing = publishing;
         this.reads = reads;

@@ -4,7 +4,7 @@ import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.replication.Replication;
 import dev.skein.router.RouterNode;
 import dev.skein.router.RouterNode.MemberView;
-import dev.skein.server.RunningMessaging;
+import dev.skein.server.messaging.session.SessionRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,7 +33,7 @@ public final class Draining implements Consumer<Boolean> {
     private final Random random;
     private final Replication replication;
     private final RouterNode router;
-    private final RunningMessaging messaging;
+    private final SessionRegistry sessions;
     private final NodeFacts facts;
     private final Readiness readiness;
     private boolean wished;
@@ -56,14 +56,14 @@ public final class Draining implements Consumer<Boolean> {
             Random random,
             Replication replication,
             RouterNode router,
-            RunningMessaging messaging,
+            SessionRegistry sessions,
             NodeFacts facts,
             Readiness readiness) {
         this.region = region;
         this.random = random;
         this.replication = replication;
         this.router = router;
-        this.messaging = messaging;
+        this.sessions = sessions;
         this.facts = facts;
         this.readiness = readiness;
     }
@@ -152,9 +152,9 @@ public final class Draining implements Consumer<Boolean> {
         boolean quick = isolated || stalled;
         boolean refuse = draining || quick || unfit;
         if (quick && !sentAway) {
-            messaging.sendAway(QUICK_SPREAD, isolated ? elsewhere(region, router.members(), random) : List.of());
+            sessions.drain(QUICK_SPREAD, isolated ? elsewhere(region, router.members(), random) : List.of());
         } else if (refuse != refusing) {
-            messaging.refuse(refuse);
+            sessions.refuse(refuse);
         }
         sentAway = quick;
         refusing = refuse;

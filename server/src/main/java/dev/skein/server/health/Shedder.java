@@ -9,13 +9,13 @@ import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.router.RouterNode;
 import dev.skein.router.RouterNode.MemberState;
 import dev.skein.router.RouterNode.MemberView;
-import dev.skein.server.NodeContext;
-import dev.skein.server.RunningMessaging;
 import dev.skein.server.elastic.Fleet;
 import dev.skein.server.elastic.NodeLoad;
 import dev.skein.server.elastic.ShedOrder;
 import dev.skein.server.elastic.ShedPlanner;
 import dev.skein.server.elastic.ShedRules;
+import dev.skein.server.messaging.session.SessionRegistry;
+import dev.skein.server.runtime.NodeContext;
 import dev.skein.wire.Errors;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,24 +42,24 @@ public final class Shedder implements Runnable {
     private final ShedPlanner planner;
     private final NodeFacts facts;
     private final RouterNode router;
-    private final RunningMessaging messaging;
+    private final SessionRegistry sessions;
     private final MetricRegistry metrics;
     private final TimeSource time;
     private final Random random;
     private volatile boolean shedding;
     private volatile boolean hasTakers;
 
-    public Shedder(NodeContext context, NodeFacts facts, RouterNode router, RunningMessaging messaging) {
+    public Shedder(NodeContext context, NodeFacts facts, RouterNode router, SessionRegistry sessions) {
         this.node = context.id().value();
         this.rules = context.config().node().shedding();
         this.random = new Random(context.random().nextLong());
         this.planner = new ShedPlanner(rules, random);
         this.facts = facts;
         this.router = router;
-        this.messaging = messaging;
+        this.sessions = sessions;
         this.metrics = context.metrics();
         this.time = context.time();
-        metrics.gauge("shed.waiting", () -> () -> shedding ? messaging.staying() : 0);
+        metrics.gauge("shed.waiting", () -> () -> shedding ? sessions.staying() : 0);
     }
 
     /** Whether some node takes sessions. */
@@ -72,9 +72,9 @@ public final class Shedder implements Runnable {
         Fleet fleet = fleet();
         List<NodeLoad> takers = takers(fleet);
         hasTakers = !takers.isEmpty();
-        messaging.elsewhere(
+        sessions.elsewhere(
                 takers.stream().map(NodeLoad::endpoint).limit(ENDPOINTS_MAX).toList());
-        ShedOrder order = planner.turn(fleet, () -> messaging.staying(rules.settled()), time.nanoTime());
+        ShedOrder order = planner.turn(fleet, () -> sessions.staying(rules.settled()), time.nanoTime());
         tell(order.isShedding());
         if (!order.targets().isEmpty()) {
             carryOut(order, takers);
@@ -100,8 +100,8 @@ public final class Shedder implements Runnable {
         metrics.meter("shed.sessions{cause=" + order.cause().name().toLowerCase(Locale.ROOT) + "}")
                 .mark(routes.size());
         Duration age = order.sparesNewcomers() ? rules.settled() : Duration.ZERO;
-        boolean stops = order.cause() == ShedOrder.Cause.DRAIN;
-        messaging.shed(reason(order.cause()), stops, age, Duration.ofMillis(TURN_MILLIS), routes);
+
+        sessions.shed(reason(order.cause()), age, Duration.ofMillis(TURN_MILLIS), routes);
     }
 
     private Error reason(ShedOrder.Cause cause) {
@@ -120,7 +120,7 @@ public final class Shedder implements Runnable {
 
     private Fleet fleet() {
         MemberRecord mine = facts.get();
-        NodeLoad self = load(mine, true, mine.getDraining(), messaging.staying());
+        NodeLoad self = load(mine, true, mine.getDraining(), sessions.staying());
         List<NodeLoad> others = new ArrayList<>();
         Map<String, Long> rtts = new HashMap<>();
         for (MemberView member : router.members()) {

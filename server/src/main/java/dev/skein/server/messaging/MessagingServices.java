@@ -4,16 +4,6 @@ import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.Replication;
-import dev.skein.server.access.AccessControl;
-import dev.skein.server.gateway.EdgeDoor;
-import dev.skein.server.gateway.api.ServerApiCalls;
-import dev.skein.server.gateway.channel.EdgeParts;
-import dev.skein.server.grpc.MessagingCalls;
-import dev.skein.server.grpc.NodeIdentity;
-import dev.skein.server.grpc.PresenceCalls;
-import dev.skein.server.grpc.SessionLimits;
-import dev.skein.server.grpc.Sessions;
-import dev.skein.server.grpc.UnaryCalls;
 import dev.skein.server.locate.LeaderDirectory;
 import dev.skein.server.locate.Neighbours;
 import dev.skein.server.locate.PeerChannels;
@@ -21,12 +11,15 @@ import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.fanout.FanoutLimits;
+import dev.skein.server.messaging.peer.GatewayCalls;
 import dev.skein.server.messaging.peer.NodeCalls;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.messaging.publish.NodeProposals;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.PublishMetrics;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.messaging.session.SessionLimits;
+import dev.skein.server.messaging.session.SessionRegistry;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.messaging.source.Sources;
 import io.grpc.BindableService;
@@ -51,12 +44,10 @@ public final class MessagingServices implements AutoCloseable {
     private final Sources sources;
     private final Fanout fanout;
     private final PresenceDesk presence;
-    private final Sessions sessions;
+    private final SessionRegistry sessions;
     private final Publisher.Parts publishing;
-    private final EdgeDoor door = new EdgeDoor();
+
     private final Parts parts;
-    private final BindableService clientService;
-    private final BindableService nodeService;
 
     /**
      * Starts the threads; serves as soon as its services are offered.
@@ -93,58 +84,45 @@ public final class MessagingServices implements AutoCloseable {
                 parts.fanoutLimits,
                 parts.metrics);
         presence = new PresenceDesk(self, parts.replication, leaders, channels, shards, loops, parts.time);
-        sessions = new Sessions(parts.self, publishing, fanout, loops, parts.time, parts.random, parts.sessionLimits);
-        clientService = new MessagingCalls(sessions, new UnaryCalls(shards, publishing, fanout.reads(), loops));
-        nodeService = new NodeCalls(parts.replication, shards, readers, loops, door);
-        parts.metrics.gauge("sessions.open", () -> sessions::count);
-        parts.metrics.gauge("sessions.subscriptions", () -> sessions::subscriptions);
+        sessions = new SessionRegistry(self, parts.sessionLimits.sessionsMax(), loops, parts.time, parts.random);
         parts.metrics.gauge("deliver.readsQueued", () -> readers::queued);
     }
 
-    /** For the client port: Messaging. */
-    public BindableService clientService() {
-        return clientService;
+    /** For the node-to-node port: NodeService. The gateway is empty on a node without one. */
+    public BindableService nodeService(Optional<? extends GatewayCalls> gateway) {
+        return new NodeCalls(parts.replication, shards, readers, loops, gateway);
     }
 
-    /** For the client port: who is in a channel. */
-    public BindableService presenceService() {
-        return new PresenceCalls(new PresenceCalls.Parts(shards, fanout, presence, loops));
+    public Parts parts() {
+        return parts;
     }
 
-    /** For the client port: what applications' servers ask of the edge. */
-    public BindableService serverApi() {
-        return new ServerApiCalls(door);
+    public Loops loops() {
+        return loops;
     }
 
-    /** For the node-to-node port: NodeService. */
-    public BindableService nodeService() {
-        return nodeService;
+    public ShardMap shards() {
+        return shards;
     }
 
-    /**
-     * What a gateway of another protocol needs.
-     *
-     * @param access who may come in; empty: everybody
-     * @param sessionsMax sessions it may have
-     */
-    public EdgeParts edge(Optional<AccessControl> access, int sessionsMax) {
-        return new EdgeParts(
-                parts.self.node().value(),
-                door,
-                channels,
-                access,
-                publishing.ofGateway(),
-                fanout,
-                presence,
-                shards,
-                loops,
-                parts.time,
-                parts.random,
-                sessionsMax);
+    public PeerChannels peers() {
+        return channels;
+    }
+
+    public Publisher.Parts publishing() {
+        return publishing;
+    }
+
+    public Fanout fanout() {
+        return fanout;
+    }
+
+    public PresenceDesk presence() {
+        return presence;
     }
 
     /** The sessions of this node. */
-    public Sessions sessions() {
+    public SessionRegistry sessions() {
         return sessions;
     }
 

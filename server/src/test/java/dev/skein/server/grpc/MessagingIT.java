@@ -30,6 +30,7 @@ import dev.skein.server.loopback.LoopbackNode;
 import dev.skein.server.loopback.LoopbackShard;
 import dev.skein.server.loopback.ScriptedClient;
 import dev.skein.server.messaging.fanout.FanoutLimits;
+import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.wire.ResumeTokens;
 import java.time.Duration;
 import java.util.List;
@@ -738,7 +739,7 @@ class MessagingIT {
             assertEquals(Reason.REASON_DRAINING, cluster.stranger(0).endReason());
             client.publish(1, 1, "still served");
             assertEquals(1, serial(client, 1));
-            cluster.node(0).messaging().sessions().undrain();
+            cluster.node(0).messaging().sessions().refuse(false);
             cluster.connect(0);
         }
     }

@@ -17,6 +17,8 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.loopback.LoopbackCluster;
 import dev.skein.server.loopback.ScriptedClient;
 import dev.skein.server.messaging.fanout.FanoutLimits;
+import dev.skein.server.messaging.session.SessionLimits;
+import dev.skein.server.messaging.session.SessionRegistry;
 import dev.skein.wire.Errors;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
@@ -122,7 +124,7 @@ class SubscribeStreamIT {
         return LoopbackCluster.start(1, 1, limits, FanoutLimits.DEFAULT);
     }
 
-    private static Sessions sessions(LoopbackCluster cluster) {
+    private static SessionRegistry sessions(LoopbackCluster cluster) {
         return cluster.node(0).messaging().sessions();
     }
 

@@ -4,12 +4,14 @@ import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
-import dev.skein.server.grpc.NodeIdentity;
-import dev.skein.server.grpc.SessionLimits;
+import dev.skein.server.grpc.MessagingCalls;
+import dev.skein.server.grpc.PresenceCalls;
 import dev.skein.server.locate.Neighbours;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
+import dev.skein.server.messaging.session.SessionLimits;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -60,8 +62,8 @@ public final class LoopbackNode implements AutoCloseable {
                         sessions,
                         fanout),
                 new Loops(THREADS));
-        client = serve(messaging.clientService(), messaging.presenceService());
-        peer = serve(messaging.nodeService());
+        client = serve(new MessagingCalls(messaging), new PresenceCalls(messaging));
+        peer = serve(messaging.nodeService(Optional.empty()));
         channel = NettyChannelBuilder.forAddress("127.0.0.1", client.getPort())
                 .usePlaintext()
                 .build();

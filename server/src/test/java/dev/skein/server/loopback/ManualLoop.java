@@ -1,15 +1,16 @@
 package dev.skein.server.loopback;
 
 import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.Timer;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.Replication;
-import dev.skein.server.grpc.NodeIdentity;
-import dev.skein.server.grpc.SessionLimits;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
+import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.source.ReaderPool;
 import io.grpc.netty.NettyChannelBuilder;
 import java.util.ArrayDeque;
@@ -19,6 +20,8 @@ import java.util.Random;
 
 /** A loop and a clock that the test turns by hand. */
 public final class ManualLoop implements Loop, TimeSource {
+
+    private static final int SESSIONS_MAX = 3;
 
     private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
     private final PriorityQueue<Waiting> waiting =
@@ -48,7 +51,7 @@ public final class ManualLoop implements Loop, TimeSource {
                 this,
                 new Random(5),
                 new MetricRegistry(),
-                SessionLimits.DEFAULT,
+                new SessionLimits(SESSIONS_MAX, 10, 500, 3, 30_000),
                 limits);
         return new MessagingServices(parts, new Loops(this), new ReaderPool(this::execute));
     }

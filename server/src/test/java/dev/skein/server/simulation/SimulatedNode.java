@@ -9,12 +9,13 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ShardReplica;
-import dev.skein.server.grpc.NodeIdentity;
-import dev.skein.server.grpc.SessionLimits;
+import dev.skein.server.grpc.MessagingCalls;
 import dev.skein.server.locate.Neighbours;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
+import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.source.ReaderPool;
 import io.grpc.BindableService;
 import io.grpc.ServerMethodDefinition;
@@ -98,8 +99,8 @@ final class SimulatedNode implements Replication, Neighbours {
                 SessionLimits.DEFAULT,
                 FANOUT);
         MessagingServices messaging = new MessagingServices(parts, new Loops(fresh), new ReaderPool(fresh::execute));
-        ServerServiceDefinition client = messaging.clientService().bindService();
-        ServerServiceDefinition peer = messaging.nodeService().bindService();
+        ServerServiceDefinition client = new MessagingCalls(messaging).bindService();
+        ServerServiceDefinition peer = messaging.nodeService(Optional.empty()).bindService();
         network.listen(id.value(), new SimulatedNetwork.Place(fresh, name -> method(client, peer, name)));
         return fresh;
     }

@@ -21,6 +21,7 @@ import dev.skein.server.gateway.channel.Histories;
 import dev.skein.server.gateway.channel.MemberReads;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Publications;
+import dev.skein.server.gateway.session.EdgeSessions;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,12 +37,13 @@ public final class ApiMethods {
     private final ApiSteering steering;
 
     /** @param codec of who asks: what bytes it can be told */
-    public ApiMethods(EdgeParts parts, Codec codec) {
+    public ApiMethods(EdgeSessions sessions, Codec codec) {
+        EdgeParts parts = sessions.parts();
         this.codec = codec;
         this.histories = new Histories(parts);
         this.members = new MemberReads(parts);
         this.publishes = new ApiPublishes(parts);
-        this.steering = new ApiSteering(parts);
+        this.steering = new ApiSteering(sessions);
     }
 
     CompletableFuture<ApiAnswer> publish(Caller caller, ApiPublishRequest request) {

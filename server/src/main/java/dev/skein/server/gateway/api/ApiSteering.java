@@ -25,6 +25,7 @@ import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.messaging.publish.PublishCheck;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,9 +41,9 @@ final class ApiSteering {
     private final EdgeParts parts;
     private final Steering steering;
 
-    ApiSteering(EdgeParts parts) {
-        this.parts = parts;
-        this.steering = new Steering(parts);
+    ApiSteering(EdgeSessions sessions) {
+        this.parts = sessions.parts();
+        this.steering = new Steering(sessions);
     }
 
     CompletableFuture<ApiAnswer> subscribe(ApiSubscribeRequest request) {

@@ -24,6 +24,7 @@ import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.publish.JsonText;
 import dev.skein.wire.Errors;
@@ -63,10 +64,10 @@ public final class EdgeApi {
     private final ApiBatch batch;
     private final AtomicInteger unanswered = new AtomicInteger();
 
-    public EdgeApi(EdgeParts parts) {
-        this.parts = parts;
+    public EdgeApi(EdgeSessions sessions) {
+        this.parts = sessions.parts();
         this.batch = new ApiBatch(parts.loops(), this::call);
-        ApiMethods api = new ApiMethods(parts, Codecs.JSON);
+        ApiMethods api = new ApiMethods(sessions, Codecs.JSON);
         method("publish", ApiPublishRequest.getDefaultInstance(), api::publish);
         method("broadcast", ApiBroadcastRequest.getDefaultInstance(), api::broadcast);
         method("history", HistoryRequest.getDefaultInstance(), api::history);

@@ -22,24 +22,29 @@ import dev.skein.proto.edge.v1.PresenceRequest;
 import dev.skein.proto.edge.v1.PresenceStatsRequest;
 import dev.skein.proto.edge.v1.ServerApiGrpc;
 import dev.skein.server.access.Caller;
-import dev.skein.server.gateway.EdgeDoor;
+import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.loop.Loop;
+import dev.skein.server.loop.Loops;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The server API over gRPC. Thread-safe. */
 public final class ServerApiCalls extends ServerApiGrpc.ServerApiImplBase {
 
-    private final EdgeDoor door;
+    private final Optional<ApiMethods> methods;
+    private final Loops loops;
     private final AtomicInteger unanswered = new AtomicInteger();
 
-    public ServerApiCalls(EdgeDoor door) {
-        this.door = door;
+    /** The gateway is empty on a node without one. */
+    public ServerApiCalls(Optional<EdgeSessions> gateway, Loops loops) {
+        this.methods = gateway.map(sessions -> new ApiMethods(sessions, Codecs.PROTOBUF));
+        this.loops = loops;
     }
 
     @Override
@@ -103,13 +108,13 @@ public final class ServerApiCalls extends ServerApiGrpc.ServerApiImplBase {
 
     /** Asks on an event loop. */
     private <Q, A extends Message> void answer(Method<Q> method, Q request, A empty, StreamObserver<A> out) {
-        EdgeSessions sessions = door.sessions();
+
         Caller caller = Caller.ofCall();
-        if (sessions == null || caller == null) {
+        if (methods.isEmpty() || caller == null) {
             fail(
                     out,
                     Status.UNIMPLEMENTED.withDescription(
-                            sessions == null
+                            methods.isEmpty()
                                     ? "node.edge: none (expected: a node with an edge)"
                                     : "node.access: none (expected: a node that controls access)"));
         } else if (unanswered.incrementAndGet() > EdgeLimits.API_CALLS_MAX) {
@@ -119,9 +124,9 @@ public final class ServerApiCalls extends ServerApiGrpc.ServerApiImplBase {
                     Status.RESOURCE_EXHAUSTED.withDescription(
                             "unanswered calls: " + EdgeLimits.API_CALLS_MAX + " (expected: fewer; try another node)"));
         } else {
-            Loop loop = sessions.parts().loops().here(request.hashCode());
+            Loop loop = loops.here(request.hashCode());
             // Composed, so that a call that throws is answered, too.
-            loop.execute(() -> CompletableFuture.completedFuture(sessions.calls())
+            loop.execute(() -> CompletableFuture.completedFuture(methods.get())
                     .thenCompose(api -> method.call(api, caller, request))
                     .exceptionally(failure -> new ApiAnswer.Refused(Refusal.INTERNAL.error(failure.toString())))
                     .thenAccept(answer -> {

@@ -8,6 +8,7 @@ import dev.skein.proto.node.v1.NodeServiceGrpc.NodeServiceStub;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.proto.node.v1.SteerSessionsResponse;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.session.EdgeSessions;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -30,10 +31,12 @@ final class Steering {
 
     private static final int NODE_SECONDS_MAX = 3;
 
+    private final EdgeSessions sessions;
     private final EdgeParts parts;
 
-    Steering(EdgeParts parts) {
-        this.parts = parts;
+    Steering(EdgeSessions sessions) {
+        this.sessions = sessions;
+        this.parts = sessions.parts();
     }
 
     /**
@@ -47,13 +50,13 @@ final class Steering {
     CompletableFuture<Everywhere<SteerSessionsResponse>> steer(SteerSessionsRequest request) {
         return ask(
                 () -> SteerSessionsResponse.newBuilder()
-                        .setSessions(parts.door().steer(request))
+                        .setSessions(sessions.steer(request))
                         .build(),
                 (there, out) -> there.steerSessions(request, out));
     }
 
     CompletableFuture<Everywhere<DescribeEdgeResponse>> describe(DescribeEdgeRequest request) {
-        return ask(() -> parts.door().describe(request), (there, out) -> there.describeEdge(request, out));
+        return ask(() -> sessions.describe(request), (there, out) -> there.describeEdge(request, out));
     }
 
     private <T> CompletableFuture<Everywhere<T>> ask(

@@ -13,9 +13,10 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
-import dev.skein.server.gateway.channel.Live;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
+import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.gateway.session.Live;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.fanout.Outlet;
@@ -58,6 +59,7 @@ public final class Feed implements Outlet, Live {
         void ended();
     }
 
+    private final EdgeSessions sessions;
     private final EdgeParts parts;
     private final Loop loop;
     private final Sink sink;
@@ -69,8 +71,9 @@ public final class Feed implements Outlet, Live {
     private boolean closed;
     private boolean started;
 
-    public Feed(EdgeParts parts, Loop loop, Sink sink, @Nullable Caller caller, String channel) {
-        this.parts = parts;
+    Feed(EdgeSessions sessions, Loop loop, Sink sink, @Nullable Caller caller, String channel) {
+        this.sessions = sessions;
+        this.parts = sessions.parts();
         this.loop = loop;
         this.sink = sink;
         this.caller = caller;
@@ -142,7 +145,7 @@ public final class Feed implements Outlet, Live {
     }
 
     @Override
-    public void tick(long nowNanos) {
+    public void tick(long nowNanos, boolean late) {
         Error problem = caller == null ? null : caller.problem();
         if (problem != null) {
             refuse(problem);
@@ -186,7 +189,7 @@ public final class Feed implements Outlet, Live {
         if (caller != null) {
             caller.closeStream();
         }
-        parts.ended(this);
+        sessions.ended(this);
     }
 
     private void refuse(Error error) {

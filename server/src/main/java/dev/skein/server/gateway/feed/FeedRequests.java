@@ -52,7 +52,7 @@ public final class FeedRequests {
                 new EventResponse(context, request, sessions.parts().random());
         checked(context, request, target, after, response::refuse, (caller, channel, position) -> {
             EventSink sink = new EventSink(response, sessions.parts().time());
-            Feed feed = sessions.feed(sink, caller, channel);
+            Feed feed = sessions.add(loop -> new Feed(sessions, loop, sink, caller, channel));
             polling = feed;
             sink.attach(feed);
             feed.open(position);
@@ -114,7 +114,7 @@ public final class FeedRequests {
                 },
                 position,
                 sessions.parts().time());
-        Feed feed = sessions.feed(sink, caller, channel);
+        Feed feed = sessions.add(loop -> new Feed(sessions, loop, sink, caller, channel));
         polling = feed;
         sink.attach(feed);
         feed.open(position);

@@ -15,7 +15,7 @@ public record Farewell(int code, String reason) {
     public static final int REASON_BYTES_MAX = 123;
 
     public static final Farewell SHUTDOWN = new Farewell(3001, "shutdown");
-    static final Farewell INTERNAL = new Farewell(3004, "internal server error");
+    public static final Farewell INTERNAL = new Farewell(3004, "internal server error");
     public static final Farewell EXPIRED = new Farewell(3005, "connection expired");
     public static final Farewell SUBSCRIPTION_EXPIRED = new Farewell(3006, "subscription expired");
     public static final Farewell SLOW = new Farewell(3008, "slow");

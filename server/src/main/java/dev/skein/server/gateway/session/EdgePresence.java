@@ -121,7 +121,7 @@ final class EdgePresence {
         if (channels.get(channel) != being) {
             return;
         }
-        MemberPushes encoded = parts.memberPushes(session.codec());
+        MemberPushes encoded = session.sessions().memberPushes(session.codec());
         List<byte[]> pushes = new ArrayList<>(events.size());
         for (PresenceEvent each : events) {
             if (each.kind() != PresenceEvent.Kind.UPDATED) {

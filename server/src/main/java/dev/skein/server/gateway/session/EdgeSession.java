@@ -14,7 +14,6 @@ import dev.skein.proto.edge.v1.UnsubscribeResult;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.server.access.token.ConnectionClaims;
 import dev.skein.server.gateway.channel.EdgeParts;
-import dev.skein.server.gateway.channel.Live;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
@@ -38,6 +37,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class EdgeSession implements Live {
 
+    private final EdgeSessions sessions;
     private final EdgeParts parts;
     private final Loop loop;
     private final Transport transport;
@@ -101,8 +101,9 @@ public final class EdgeSession implements Live {
         ENDED
     }
 
-    EdgeSession(EdgeParts parts, Loop loop, Transport transport) {
-        this.parts = parts;
+    EdgeSession(EdgeSessions sessions, Loop loop, Transport transport) {
+        this.sessions = sessions;
+        this.parts = sessions.parts();
         this.loop = loop;
         this.transport = transport;
         this.credential = new SessionCredential(parts, this);
@@ -122,8 +123,11 @@ public final class EdgeSession implements Live {
         this.starts = new StartPace(EdgeLimits.CHANNELS_MAX, openedNanos);
     }
 
-    @Override
-    public String secret() {
+    EdgeSessions sessions() {
+        return sessions;
+    }
+
+    String secret() {
         return secret;
     }
 
@@ -247,7 +251,7 @@ public final class EdgeSession implements Live {
     }
 
     @Override
-    public void tick(long now) {
+    public void tick(long now, boolean late) {
         switch (state) {
             case OPENING, REFUSED -> {
                 if (now - openedNanos > EdgeLimits.STALE_NANOS) {
@@ -409,7 +413,7 @@ public final class EdgeSession implements Live {
 
     private void connected(int commandId, Map<String, SubscribeResult> subscriptions) {
         state = State.CONNECTED;
-        parts.audience().arrived(info.getUser(), this);
+        sessions.audience().arrived(info.getUser(), this);
         long interval = TimeUnit.SECONDS.toNanos(EdgeLimits.PING_SECONDS);
         pingDueNanos = parts.time().nanoTime() + interval / 2 + parts.random().nextLong(interval / 2);
         ConnectResult.Builder result = ConnectResult.newBuilder()
@@ -544,7 +548,7 @@ public final class EdgeSession implements Live {
             return;
         }
         if (state == State.CONNECTED) {
-            parts.audience().left(info.getUser(), this);
+            sessions.audience().left(info.getUser(), this);
         }
         state = State.ENDED;
         credential.close();
@@ -554,6 +558,6 @@ public final class EdgeSession implements Live {
         served.close();
         channels.close();
         presence.close();
-        parts.ended(this);
+        sessions.ended(this);
     }
 }

@@ -4,70 +4,62 @@ import dev.skein.proto.node.v1.DescribeEdgeRequest;
 import dev.skein.proto.node.v1.DescribeEdgeResponse;
 import dev.skein.proto.node.v1.EdgeChannel;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
-import dev.skein.server.access.Caller;
-import dev.skein.server.gateway.api.ApiMethods;
-import dev.skein.server.gateway.api.EdgeApi;
+import dev.skein.server.access.AccessControl;
 import dev.skein.server.gateway.channel.EdgeParts;
-import dev.skein.server.gateway.channel.Live;
-import dev.skein.server.gateway.feed.Feed;
-import dev.skein.server.gateway.protocol.Codecs;
+import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
-import dev.skein.server.gateway.protocol.Farewell;
+import dev.skein.server.gateway.protocol.MemberPushes;
+import dev.skein.server.gateway.protocol.Pushes;
 import dev.skein.server.loop.Loop;
-import java.time.Duration;
+import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.messaging.peer.GatewayCalls;
+import dev.skein.server.messaging.session.SessionRegistry;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntSupplier;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The edge's sessions of this node: admits, sweeps and drains them. Thread-safe. */
-public final class EdgeSessions {
+/** Admits the gateway's sessions and feeds into the node's {@link SessionRegistry}, and finds them again. Thread-safe. */
+public final class EdgeSessions implements GatewayCalls {
 
     private static final long SWEEP_MILLIS = 500;
 
     private final EdgeParts parts;
-    private final EdgeApi api;
-    private final ApiMethods calls;
-    private final long startedNanos;
+    private final SessionRegistry registry;
+    private final SessionRegistry.Group open;
     private final AtomicInteger opened = new AtomicInteger();
+    private final Audience audience = new Audience();
 
-    /** Those that have been told to go, or will be in a moment. */
-    private final Set<Live> told = ConcurrentHashMap.newKeySet();
+    /** Those whose commands come by other connections, by their secrets. */
+    private final Map<String, EdgeSession> emulated = new ConcurrentHashMap<>();
 
-    /** Sessions of other protocols, which the limit is for too. */
-    private volatile IntSupplier beside = () -> 0;
+    private final Map<Codec, Pushes> pushes = new ConcurrentHashMap<>();
+    private final Map<Codec, MemberPushes> memberPushes = new ConcurrentHashMap<>();
 
-    private volatile boolean draining;
-    private volatile boolean closed;
+    /** Null until the port is open. */
+    private volatile @Nullable Long startedNanos;
 
-    public EdgeSessions(EdgeParts parts) {
-        this.parts = parts;
-        this.api = new EdgeApi(parts);
-        this.calls = new ApiMethods(parts, Codecs.PROTOBUF);
-        this.startedNanos = parts.time().nanoTime();
-        parts.loops().all().forEach(this::sweepLater);
+    /** @param access who may come in; empty: everybody */
+    public EdgeSessions(MessagingServices messaging, Optional<AccessControl> access) {
+        parts = new EdgeParts(messaging, access);
+        registry = messaging.sessions();
+        open = registry.newGroup(SWEEP_MILLIS);
+        messaging.parts().metrics().gauge("edge.sessions", () -> open::count);
+        messaging.parts().metrics().gauge("edge.subscriptions", () -> open::subscriptions);
     }
 
-    public int count() {
-        return parts.open().size();
-    }
-
-    public void countBeside(IntSupplier sessions) {
-        beside = sessions;
-    }
-
-    public int subscriptions() {
-        return parts.open().stream().mapToInt(Live::subscriptionCount).sum();
+    /** The port is open. */
+    public void started() {
+        startedNanos = parts.time().nanoTime();
     }
 
     /** Whether a connection would be refused now; it is told before it becomes one. */
     public boolean isFull() {
-        return draining || closed || count() + beside.getAsInt() >= parts.sessionsMax();
+        return registry.refusal().isPresent();
     }
 
     /** A session on the calling event loop; empty when there is no room. */
@@ -75,35 +67,47 @@ public final class EdgeSessions {
         if (isFull()) {
             return Optional.empty();
         }
-        Loop loop = parts.loops().here(opened.incrementAndGet());
-        EdgeSession session = new EdgeSession(parts, loop, transport);
-        parts.began(session);
+        EdgeSession session = add(loop -> new EdgeSession(this, loop, transport));
+        if (session.isEmulated()) {
+            emulated.put(session.secret(), session);
+        }
         return Optional.of(session);
+    }
+
+    /** Creates a session or feed on the calling event loop, and registers it. */
+    public <L extends Live> L add(Function<Loop, L> create) {
+        L live = create.apply(parts.loops().here(opened.incrementAndGet()));
+        open.add(live);
+        return live;
+    }
+
+    public void ended(Live live) {
+        open.remove(live);
+        if (live instanceof EdgeSession session) {
+            emulated.remove(session.secret());
+        }
     }
 
     public EdgeParts parts() {
         return parts;
     }
 
-    public EdgeApi api() {
-        return api;
+    Audience audience() {
+        return audience;
     }
 
-    /** What the API does for who speaks gRPC. */
-    public ApiMethods calls() {
-        return calls;
+    Pushes pushes(Codec codec) {
+        return pushes.computeIfAbsent(codec, Pushes::new);
     }
 
-    /** A feed on the calling event loop, not open yet. */
-    public Feed feed(Feed.Sink sink, @Nullable Caller caller, String channel) {
-        Feed feed = new Feed(parts, parts.loops().here(opened.incrementAndGet()), sink, caller, channel);
-        parts.began(feed);
-        return feed;
+    MemberPushes memberPushes(Codec codec) {
+        return memberPushes.computeIfAbsent(codec, MemberPushes::new);
     }
 
     /** A frame of a session that another connection brought; false when there is no such session here. */
+    @Override
     public boolean emulate(String secret, byte[] frame) {
-        EdgeSession session = parts.emulated().get(secret);
+        EdgeSession session = emulated.get(secret);
         if (session == null) {
             return false;
         }
@@ -112,8 +116,9 @@ public final class EdgeSessions {
     }
 
     /** Has the sessions of a user that are meant do something; answers how many. */
+    @Override
     public int steer(SteerSessionsRequest request) {
-        List<EdgeSession> meant = parts.audience().of(request.getUser()).stream()
+        List<EdgeSession> meant = audience.of(request.getUser()).stream()
                 .filter(session ->
                         request.getClient().isEmpty() || request.getClient().equals(session.id()))
                 .filter(session ->
@@ -123,15 +128,19 @@ public final class EdgeSessions {
         return meant.size();
     }
 
+    @Override
     public DescribeEdgeResponse describe(DescribeEdgeRequest request) {
-        Audience audience = parts.audience();
+        Long started = startedNanos;
+        if (started == null) {
+            return DescribeEdgeResponse.getDefaultInstance();
+        }
         DescribeEdgeResponse.Builder answer = DescribeEdgeResponse.newBuilder()
                 .setOpen(true)
                 .setSessions(audience.sessions())
                 .setUsers(audience.users())
-                .setSubscriptions(subscriptions())
+                .setSubscriptions(open.subscriptions())
                 .setChannelCount(audience.channelCount())
-                .setUptimeSeconds(TimeUnit.NANOSECONDS.toSeconds(parts.time().nanoTime() - startedNanos));
+                .setUptimeSeconds(TimeUnit.NANOSECONDS.toSeconds(parts.time().nanoTime() - started));
         if (request.getChannels()) {
             List<EdgeChannel> found = audience.channels(request.getPattern())
                     .limit(EdgeLimits.CHANNELS_TOLD_MAX + 1)
@@ -140,72 +149,5 @@ public final class EdgeSessions {
             answer.setCut(cut).addAllChannels(cut ? List.of() : found);
         }
         return answer.build();
-    }
-
-    public String node() {
-        return parts.node();
-    }
-
-    /** Takes no new sessions and ends the present ones, spread evenly over the time; their clients come again elsewhere. */
-    public void drain(Duration spread) {
-        draining = true;
-        for (Live live : parts.open()) {
-            long slot = parts.random().nextLong(Math.max(1, spread.toMillis()));
-            told.add(live);
-            live.loop().schedule(slot, () -> live.close(Farewell.SHUTDOWN));
-        }
-    }
-
-    /** Takes no new ones; the present ones stay. */
-    public void refuse() {
-        draining = true;
-    }
-
-    /** Open ones that have been told to go. */
-    public int told() {
-        told.retainAll(parts.open());
-        return told.size();
-    }
-
-    /** Of at least that age, and not told to go. */
-    public int staying(Duration age) {
-        return (int) staying(parts.time().nanoTime(), age).count();
-    }
-
-    private Stream<Live> staying(long now, Duration age) {
-        return parts.open().stream()
-                .filter(live -> now - live.openedNanos() >= age.toNanos())
-                .filter(live -> !told.contains(live));
-    }
-
-    /** Ends so many of at least that age with the reason, in slots spread over the time. */
-    public void shed(Farewell farewell, Duration age, Duration spread, int count) {
-        List<Live> going = staying(parts.time().nanoTime(), age).limit(count).toList();
-        for (int i = 0; i < going.size(); i++) {
-            Live live = going.get(i);
-            long slot = (long) ((i + parts.random().nextDouble()) * spread.toMillis() / going.size());
-            told.add(live);
-            live.loop().schedule(slot, () -> live.leave(farewell));
-        }
-    }
-
-    /** Takes sessions again. */
-    public void undrain() {
-        draining = false;
-    }
-
-    public void close() {
-        closed = true;
-        parts.open().forEach(live -> live.loop().execute(() -> live.close(Farewell.SHUTDOWN)));
-    }
-
-    private void sweepLater(Loop loop) {
-        loop.schedule(SWEEP_MILLIS, () -> {
-            if (!closed) {
-                sweepLater(loop);
-                long now = parts.time().nanoTime();
-                parts.open().stream().filter(live -> live.loop() == loop).forEach(live -> live.tick(now));
-            }
-        });
     }
 }

@@ -271,7 +271,7 @@ final class EdgeSubscription {
             return;
         }
         List<byte[]> pushes = new ArrayList<>(messages.size());
-        Pushes encoded = parts.pushes(session.codec());
+        Pushes encoded = session.sessions().pushes(session.codec());
         for (TailMessage each : messages) {
             byte[] push = granted.differences()
                     ? encoded.difference(channel(), epoch, each, before)
@@ -325,7 +325,7 @@ final class EdgeSubscription {
 
     private void answer(SubscribeResult.Builder result) {
         phase = Phase.LIVE;
-        parts.audience().follows(channel());
+        session.sessions().audience().follows(channel());
         ByteString data = terms.claims().data();
         if (!data.isEmpty() && !session.codec().carries(data.toByteArray())) {
             session.close(Farewell.INAPPROPRIATE_PROTOCOL);
@@ -426,7 +426,7 @@ final class EdgeSubscription {
     void close() {
         if (phase == Phase.LIVE) {
             session.presence().ended(channel());
-            parts.audience().followsNoLonger(channel());
+            session.sessions().audience().followsNoLonger(channel());
         }
         phase = Phase.CLOSED;
         endSource();

@@ -26,7 +26,7 @@ public final class Emulation {
 
     /** Whether there is such a session; completes on any thread. */
     public static CompletionStage<Boolean> emulate(EdgeSessions sessions, EmulationRequest asked) {
-        if (asked.getNode().equals(sessions.node())) {
+        if (asked.getNode().equals(sessions.parts().node())) {
             return CompletableFuture.completedFuture(
                     sessions.emulate(asked.getSession(), asked.getData().toByteArray()));
         }

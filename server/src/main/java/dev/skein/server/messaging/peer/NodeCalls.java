@@ -35,7 +35,6 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
-import dev.skein.server.gateway.EdgeDoor;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.source.ChannelReads;
@@ -43,6 +42,7 @@ import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,10 +55,15 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     private final ShardMap shards;
     private final ReaderPool readers;
     private final Loops loops;
-    private final EdgeDoor edge;
+    private final Optional<? extends GatewayCalls> edge;
     private final AtomicInteger streams = new AtomicInteger();
 
-    public NodeCalls(Replication replication, ShardMap shards, ReaderPool readers, Loops loops, EdgeDoor edge) {
+    public NodeCalls(
+            Replication replication,
+            ShardMap shards,
+            ReaderPool readers,
+            Loops loops,
+            Optional<? extends GatewayCalls> edge) {
         this.replication = replication;
         this.shards = shards;
         this.readers = readers;
@@ -117,7 +122,8 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void emulate(EmulateRequest request, StreamObserver<EmulateResponse> out) {
-        boolean found = edge.emulate(request.getSession(), request.getFrame().toByteArray());
+        boolean found = edge.isPresent()
+                && edge.get().emulate(request.getSession(), request.getFrame().toByteArray());
         out.onNext(EmulateResponse.newBuilder().setFound(found).build());
         out.onCompleted();
     }
@@ -146,14 +152,14 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     @Override
     public void steerSessions(SteerSessionsRequest request, StreamObserver<SteerSessionsResponse> out) {
         out.onNext(SteerSessionsResponse.newBuilder()
-                .setSessions(edge.steer(request))
+                .setSessions(edge.isPresent() ? edge.get().steer(request) : 0)
                 .build());
         out.onCompleted();
     }
 
     @Override
     public void describeEdge(DescribeEdgeRequest request, StreamObserver<DescribeEdgeResponse> out) {
-        out.onNext(edge.describe(request));
+        out.onNext(edge.isPresent() ? edge.get().describe(request) : DescribeEdgeResponse.getDefaultInstance());
         out.onCompleted();
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.NodeId;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
@@ -13,10 +14,12 @@ import dev.skein.server.loopback.LoopbackReplication;
 import dev.skein.server.loopback.ManualLoop;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.fanout.FanoutLimits;
+import dev.skein.wire.Errors;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -33,12 +36,12 @@ class EdgeSessionTest {
     private final ManualLoop loop = new ManualLoop();
     private final MessagingServices messaging =
             loop.messaging(SELF, new LoopbackReplication(SELF, List.of()), FanoutLimits.DEFAULT);
-    private final EdgeSessions sessions = new EdgeSessions(messaging.edge(Optional.empty(), 3));
+    private final EdgeSessions sessions = new EdgeSessions(messaging, Optional.empty());
     private final Client client = new Client(false);
 
     @AfterEach
     void stop() {
-        sessions.close();
+
         messaging.close();
     }
 
@@ -49,7 +52,7 @@ class EdgeSessionTest {
         assertEquals(0, client.code);
         loop.advance(700);
         assertEquals(3502, client.code);
-        assertEquals(0, sessions.count());
+        assertEquals(0, messaging.sessions().count());
     }
 
     @Test
@@ -182,13 +185,24 @@ class EdgeSessionTest {
     void aDrainEndsAllSessionsOverItsTimeSoThatTheyComeAgainElsewhere() {
         List<Client> clients = new ArrayList<>();
         IntStream.range(0, 3).forEach(i -> clients.add(new Client(false).open().says(CONNECT)));
-        sessions.drain(Duration.ofSeconds(4));
+        messaging.sessions().drain(Duration.ofSeconds(4), List.of());
         assertTrue(sessions.isFull());
         loop.advance(4_000);
         clients.forEach(each -> assertEquals(3001, each.code));
-        assertEquals(0, sessions.count());
-        sessions.undrain();
+        assertEquals(0, messaging.sessions().count());
+        messaging.sessions().refuse(false);
         assertFalse(sessions.isFull());
+    }
+
+    @Test
+    void aShedSessionIsToldWhetherTheNodeDrains() {
+        Map<Reason, Integer> codes = Map.of(Reason.REASON_DRAINING, 3001, Reason.REASON_OVERLOADED, 3011);
+        codes.forEach((reason, code) -> {
+            Client shed = new Client(false).open().says(CONNECT);
+            messaging.sessions().shed(Errors.of(reason, ""), Duration.ZERO, Duration.ofMillis(500), List.of(List.of()));
+            loop.advance(500);
+            assertEquals(code, shed.code);
+        });
     }
 
     private long millisToPing() {

@@ -13,7 +13,6 @@ import dev.skein.server.loopback.ManualLoop;
 import dev.skein.server.messaging.MessagingServices;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +32,7 @@ class PumpTest {
     private final ManualLoop loop = new ManualLoop();
     private final MessagingServices messaging =
             loop.messaging(cluster.node(0).id(), cluster.node(0).replication(), LIMITS);
-    private final Fanout fanout = messaging.edge(Optional.empty(), 1).fanout();
+    private final Fanout fanout = messaging.fanout();
     private final List<Subscription> subscriptions = new ArrayList<>();
 
     /** Serials, of all subscriptions. */

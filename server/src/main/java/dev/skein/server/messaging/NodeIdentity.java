@@ -1,4 +1,4 @@
-package dev.skein.server.grpc;
+package dev.skein.server.messaging;
 
 import dev.skein.core.NodeId;
 

@@ -1,4 +1,4 @@
-package dev.skein.server.grpc;
+package dev.skein.server.messaging.session;
 
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
@@ -22,20 +22,20 @@ public record SessionLimits(
     public static final SessionLimits DEFAULT =
             new SessionLimits(Limits.SESSIONS_MAX, Limits.SUBSCRIPTIONS_PER_SESSION_MAX, 500, 3, 30_000);
 
-    long heartbeatNanos() {
+    public long heartbeatNanos() {
         return TimeUnit.MILLISECONDS.toNanos(heartbeatMillis);
     }
 
-    long silenceNanosMax() {
+    public long silenceNanosMax() {
         return heartbeatNanos() * heartbeatsMissedMax;
     }
 
-    long stallNanosMax() {
+    public long stallNanosMax() {
         return TimeUnit.MILLISECONDS.toNanos(stallMillisMax);
     }
 
     /** The error that ends a stream whose client has not read for this long. */
-    Error slowConsumer(long stalledNanos) {
+    public Error slowConsumer(long stalledNanos) {
         return Errors.of(
                 Reason.REASON_SLOW_CONSUMER,
                 Checks.text(

@@ -1,13 +1,10 @@
-package dev.skein.server;
+package dev.skein.server.runtime;
 
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
-import dev.skein.server.runtime.Cleanup;
-import dev.skein.server.runtime.EventLoops;
-import dev.skein.server.runtime.PeerDirectory;
 import io.grpc.ManagedChannel;
 import java.util.Random;
 import java.util.function.Function;

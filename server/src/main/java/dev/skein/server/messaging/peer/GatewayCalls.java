@@ -1,0 +1,17 @@
+package dev.skein.server.messaging.peer;
+
+import dev.skein.proto.node.v1.DescribeEdgeRequest;
+import dev.skein.proto.node.v1.DescribeEdgeResponse;
+import dev.skein.proto.node.v1.SteerSessionsRequest;
+
+/** What other nodes may ask of this node's gateway. Thread-safe. */
+public interface GatewayCalls {
+
+    /** Hands a frame of commands to the session with this secret; false if there is none. */
+    boolean emulate(String secret, byte[] frame);
+
+    /** Passes an order to a user's sessions, and returns how many got it. */
+    int steer(SteerSessionsRequest request);
+
+    DescribeEdgeResponse describe(DescribeEdgeRequest request);
+}
