@@ -63,6 +63,11 @@ public final class ManualLoop implements Loop, TimeSource {
         }
     }
 
+    /** Time passes while nothing runs, as in a paused process. */
+    public void pause(long millis) {
+        nowNanos += millis * 1_000_000;
+    }
+
     /** Time passes; what falls due runs in order. */
     public void advance(long millis) {
         long until = nowNanos + millis * 1_000_000;

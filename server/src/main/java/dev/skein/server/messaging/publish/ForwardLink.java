@@ -10,12 +10,11 @@ import dev.skein.proto.node.v1.ForwardFrame;
 import dev.skein.proto.node.v1.ForwardResult;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.server.locate.WatchedStream;
 import dev.skein.server.loop.Loop;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,9 +45,6 @@ final class ForwardLink {
     /** What a frame counts besides its section. */
     private static final int FRAME_OVERHEAD_BYTES = 64;
 
-    private static final long TICK_MILLIS = 500;
-    private static final long SILENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1_500);
-
     /** An idle stream may be silent for this long: several calls of {@link #keepWarm}. */
     private static final long WARM_SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
@@ -72,7 +68,7 @@ final class ForwardLink {
     private @Nullable Stream stream;
     private long lastCall;
     private long bytes;
-    private long tickDueNanos;
+
     private long brokenNanos;
     private boolean wasBroken;
 
@@ -80,7 +76,7 @@ final class ForwardLink {
     private long connectingNanos;
 
     private int connectionsInVain;
-    private boolean ticking;
+
     private boolean closed;
 
     ForwardLink(NodeId peer, ManagedChannel channel, Loop loop, TimeSource time) {
@@ -116,7 +112,7 @@ final class ForwardLink {
                 return;
             }
             if (present != null && calls.isEmpty()) {
-                boolean unanswered = time.nanoTime() - present.lastHeardNanos > WARM_SILENCE_NANOS_MAX;
+                boolean unanswered = present.silenceNanos() > WARM_SILENCE_NANOS_MAX;
                 silent = unanswered ? present : null;
                 present.sayHello();
             }
@@ -153,14 +149,14 @@ final class ForwardLink {
         Stream present = Objects.requireNonNull(stream);
         Call call = new Call(frame.setCallId(++lastCall).build(), size, whenDone);
         if (calls.isEmpty()) {
-            present.lastHeardNanos = time.nanoTime();
+            present.resetSilence();
         }
         calls.put(lastCall, call);
         bytes += size;
         if (present.established) {
             call.send(present);
         }
-        startTicking();
+        present.watch();
         return null;
     }
 
@@ -170,11 +166,9 @@ final class ForwardLink {
         }
         Stream fresh = new Stream();
         stream = fresh;
-        fresh.lastHeardNanos = time.nanoTime();
+
         channel.resetConnectBackoff();
-        fresh.out = NodeServiceGrpc.newStub(channel)
-                .withExecutor(MoreExecutors.directExecutor())
-                .forward(fresh);
+        fresh.start(NodeServiceGrpc.newStub(channel).withExecutor(MoreExecutors.directExecutor())::forward);
         if (stream == fresh) {
             fresh.sayHello();
         }
@@ -188,7 +182,7 @@ final class ForwardLink {
             if (from != stream) {
                 return;
             }
-            from.lastHeardNanos = time.nanoTime();
+
             if (result.getCallId() == HELLO_CALL) {
                 establish(from);
                 return;
@@ -240,14 +234,6 @@ final class ForwardLink {
                 "the stream to node " + peer + " broke")));
     }
 
-    /** A tick that comes late means that this process stood still; the peer is not to blame. */
-    private void forgiveOwnPause(Stream present) {
-        long now = time.nanoTime();
-        if (now - tickDueNanos > TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS)) {
-            present.lastHeardNanos = now;
-        }
-    }
-
     /**
      * The connection under a silent stream is as good as dead: the next stream shall get a new one. But one that is only being made may take longer than a
      * call waits, between busy machines or over a lossy way, and beginning anew each time it would never be there.
@@ -257,7 +243,7 @@ final class ForwardLink {
         synchronized (this) {
             long now = time.nanoTime();
             int doublings = Math.min(connectionsInVain, PATIENCE_DOUBLINGS_MAX);
-            dead = silent.established || now - connectingNanos > SILENCE_NANOS_MAX << doublings;
+            dead = silent.established || now - connectingNanos > WatchedStream.SILENCE_NANOS_MAX << doublings;
             if (dead) {
                 connectionsInVain += silent.established ? 0 : 1;
                 connectingNanos = now;
@@ -269,33 +255,20 @@ final class ForwardLink {
         broken(silent);
     }
 
-    private void startTicking() {
-        if (!ticking) {
-            ticking = true;
-            tickDueNanos = time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
-            loop.schedule(TICK_MILLIS, this::tick);
-        }
-    }
-
-    private void tick() {
-        Stream silent = null;
+    private void check(Stream watched) {
         synchronized (this) {
-            ticking = false;
-            Stream present = stream;
-            if (present == null || calls.isEmpty()) {
+            if (watched != stream || calls.isEmpty()) {
                 return;
             }
-            forgiveOwnPause(present);
-            if (time.nanoTime() - present.lastHeardNanos > SILENCE_NANOS_MAX) {
-                silent = present;
-            } else if (present.established) {
-                present.sayHello();
+            if (!watched.isSilent()) {
+                if (watched.established) {
+                    watched.sayHello();
+                }
+                watched.watch();
+                return;
             }
-            startTicking();
         }
-        if (silent != null) {
-            giveUp(silent);
-        }
+        giveUp(watched);
     }
 
     /** An unanswered frame. */
@@ -314,44 +287,35 @@ final class ForwardLink {
 
         void send(Stream stream) {
             sent = true;
-            stream.out.onNext(frame);
+            stream.send(frame);
         }
     }
 
     /** One life of the stream. */
-    private final class Stream implements StreamObserver<ForwardResult> {
-
-        @SuppressWarnings("NullAway.Init") // set right after construction, before anything can arrive for it
-        private StreamObserver<ForwardFrame> out;
-
+    private final class Stream extends WatchedStream<ForwardFrame, ForwardResult> {
         private boolean established;
-        private long lastHeardNanos;
 
-        @Override
-        public void onNext(ForwardResult result) {
-            heard(this, result);
+        Stream() {
+            super(loop, time);
         }
 
         @Override
-        public void onError(Throwable failure) {
+        protected void received(ForwardResult response) {
+            heard(this, response);
+        }
+
+        @Override
+        protected void ended() {
             broken(this);
         }
 
         @Override
-        public void onCompleted() {
-            broken(this);
+        protected void tick() {
+            check(this);
         }
 
         void sayHello() {
-            out.onNext(ForwardFrame.newBuilder().setCallId(HELLO_CALL).build());
-        }
-
-        void cancel() {
-            try {
-                out.onError(Status.CANCELLED.asRuntimeException());
-            } catch (RuntimeException alreadyEnded) {
-                // nothing is left to cancel
-            }
+            send(ForwardFrame.newBuilder().setCallId(HELLO_CALL).build());
         }
     }
 }

@@ -12,17 +12,15 @@ import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.TailBatch;
 import dev.skein.replication.TailMessage;
+import dev.skein.server.locate.WatchedStream;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.source.ChannelSource.Follow;
 import dev.skein.server.messaging.source.ChannelSource.SourceListener;
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class FollowLink {
 
-    private static final long TICK_MILLIS = 500;
-    private static final long SILENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1_500);
     private static final long ECHO = 0;
 
     private final ManagedChannel channel;
@@ -44,8 +40,6 @@ final class FollowLink {
     private final Map<Long, Entry> follows = new HashMap<>();
     private @Nullable Stream stream;
     private long lastId;
-    private long tickDueNanos;
-    private boolean ticking;
 
     FollowLink(ManagedChannel channel, Loop loop, TimeSource time) {
         this.channel = channel;
@@ -61,8 +55,8 @@ final class FollowLink {
         Stream present = stream == null ? open() : stream;
         long id = ++lastId;
         follows.put(id, new Entry(name, listener));
-        present.send(FollowRequest.newBuilder().setFollowId(id).setChannel(name));
-        startTicking();
+        present.send(FollowRequest.newBuilder().setFollowId(id).setChannel(name).build());
+        present.watch();
         return () -> unfollow(id);
     }
 
@@ -73,15 +67,16 @@ final class FollowLink {
     private Stream open() {
         Stream fresh = new Stream();
         stream = fresh;
-        fresh.lastHeardNanos = time.nanoTime();
+
         channel.resetConnectBackoff();
-        fresh.out = NodeServiceGrpc.newStub(channel).follow(fresh);
+        fresh.start(NodeServiceGrpc.newStub(channel)::follow);
         return fresh;
     }
 
     private synchronized void unfollow(long id) {
         if (follows.remove(id) != null && stream != null) {
-            stream.send(FollowRequest.newBuilder().setFollowId(id).setUnfollow(true));
+            stream.send(
+                    FollowRequest.newBuilder().setFollowId(id).setUnfollow(true).build());
         }
     }
 
@@ -91,7 +86,7 @@ final class FollowLink {
             if (from != stream) {
                 return;
             }
-            from.lastHeardNanos = time.nanoTime();
+
             entry = event.hasEnded() ? follows.remove(event.getFollowId()) : follows.get(event.getFollowId());
         }
         if (entry != null) {
@@ -141,77 +136,39 @@ final class FollowLink {
         orphans.forEach(entry -> entry.listener.lost());
     }
 
-    private void tick() {
-        Stream silent = null;
+    private void check(Stream watched) {
         synchronized (this) {
-            ticking = false;
-            if (stream == null) {
+            if (watched == stream && !follows.isEmpty() && !watched.isSilent()) {
+                watched.send(FollowRequest.newBuilder().setFollowId(ECHO).build());
+                watched.watch();
                 return;
             }
-            forgiveOwnPause(stream);
-            if (follows.isEmpty() || time.nanoTime() - stream.lastHeardNanos > SILENCE_NANOS_MAX) {
-                silent = stream;
-            } else {
-                stream.send(FollowRequest.newBuilder().setFollowId(ECHO));
-                startTicking();
-            }
         }
-        if (silent != null) {
-            broken(silent);
-        }
-    }
-
-    private void startTicking() {
-        if (!ticking) {
-            ticking = true;
-            tickDueNanos = time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
-            loop.schedule(TICK_MILLIS, this::tick);
-        }
-    }
-
-    /** A tick that comes late means that this process stood still; the peer is not to blame. */
-    private void forgiveOwnPause(Stream present) {
-        long now = time.nanoTime();
-        if (now - tickDueNanos > TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS)) {
-            present.lastHeardNanos = now;
-        }
+        broken(watched);
     }
 
     private record Entry(String channel, SourceListener listener) {}
 
     /** One life of the stream. */
-    private final class Stream implements StreamObserver<FollowEvent> {
+    private final class Stream extends WatchedStream<FollowRequest, FollowEvent> {
 
-        @SuppressWarnings("NullAway.Init") // set right after construction, before anything can arrive for it
-        private StreamObserver<FollowRequest> out;
-
-        private long lastHeardNanos;
-
-        void send(FollowRequest.Builder request) {
-            out.onNext(request.build());
-        }
-
-        void cancel() {
-            try {
-                out.onError(Status.CANCELLED.asRuntimeException());
-            } catch (RuntimeException alreadyEnded) {
-                // nothing is left to cancel
-            }
+        Stream() {
+            super(loop, time);
         }
 
         @Override
-        public void onNext(FollowEvent event) {
-            heard(this, event);
+        protected void received(FollowEvent response) {
+            heard(this, response);
         }
 
         @Override
-        public void onError(Throwable failure) {
+        protected void ended() {
             broken(this);
         }
 
         @Override
-        public void onCompleted() {
-            broken(this);
+        protected void tick() {
+            check(this);
         }
     }
 }
