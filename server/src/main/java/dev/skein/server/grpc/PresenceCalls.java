@@ -1,7 +1,5 @@
 package dev.skein.server.grpc;
 
-import dev.skein.core.ChannelName;
-import dev.skein.core.ShardId;
 import dev.skein.proto.client.v1.ChannelMember;
 import dev.skein.proto.client.v1.CountMembersRequest;
 import dev.skein.proto.client.v1.CountMembersResponse;
@@ -11,16 +9,12 @@ import dev.skein.proto.client.v1.PresenceFrame;
 import dev.skein.proto.client.v1.PresenceGrpc;
 import dev.skein.proto.client.v1.PresenceNews;
 import dev.skein.proto.error.v1.Error;
-import dev.skein.proto.error.v1.Reason;
-import dev.skein.replication.ReplicationException;
 import dev.skein.replication.presence.Member;
+import dev.skein.replication.presence.MemberPage;
 import dev.skein.server.access.Caller;
-import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.MessagingServices;
-import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.presence.PresenceDesk;
-import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -29,48 +23,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The Presence service. Thread-safe. */
 public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
 
     private static final int PAGE_MAX = 1_000;
-
-    /** What a stream needs. */
-    public record Parts(ShardMap shards, Fanout fanout, PresenceDesk desk, Loops loops, Owners owners) {
-
-        public Parts(ShardMap shards, Fanout fanout, PresenceDesk desk, Loops loops) {
-            this(shards, fanout, desk, loops, new Owners());
-        }
-
-        /**
-         * Where a channel's members are.
-         *
-         * @throws ReplicationException when there is no such channel, or presence is switched off for it
-         */
-        Place place(String written) {
-            ChannelName name;
-            try {
-                name = ChannelName.parse(written);
-            } catch (IllegalArgumentException invalid) {
-                throw refused(Reason.REASON_INVALID_CHANNEL, String.valueOf(invalid.getMessage()));
-            }
-            ShardId shard = shards.shardOf(name)
-                    .orElseThrow(
-                            () -> new ReplicationException(PublishCheck.unknownNamespace(shards, name.namespace())));
-            if (shards.presence(name.namespace()).isEmpty()) {
-                throw refused(
-                        Reason.REASON_PRESENCE_OFF,
-                        "namespace: " + name.namespace()
-                                + " (expected: one with presence enabled; see skein namespaces alter --presence)");
-            }
-            return new Place(shard, name.full());
-        }
-
-        private static ReplicationException refused(Reason reason, String text) {
-            return new ReplicationException(Errors.of(reason, text));
-        }
-    }
 
     /**
      * Which stream speaks for a client in a channel: the one that entered last. What others still want to say of it, because they were its streams
@@ -101,14 +59,14 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
         }
     }
 
-    /** A channel with presence. */
-    record Place(ShardId shard, String channel) {}
-
-    private final Parts parts;
+    private final PresenceDesk desk;
+    private final Loops loops;
+    private final Owners owners = new Owners();
     private final AtomicInteger opened = new AtomicInteger();
 
     public PresenceCalls(MessagingServices messaging) {
-        this.parts = new Parts(messaging.shards(), messaging.fanout(), messaging.presence(), messaging.loops());
+        this.desk = messaging.presence();
+        this.loops = messaging.loops();
     }
 
     @Override
@@ -116,7 +74,7 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
         ServerCallStreamObserver<PresenceNews> out = (ServerCallStreamObserver<PresenceNews>) observer;
         out.disableAutoRequest();
         Caller caller = Caller.ofCall();
-        PresenceStream stream = new PresenceStream(parts, parts.loops().here(opened.incrementAndGet()), out, caller);
+        PresenceStream stream = new PresenceStream(desk, owners, loops.here(opened.incrementAndGet()), out, caller);
         out.setOnCancelHandler(stream::gone);
         stream.begin();
         return stream;
@@ -125,10 +83,10 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
     @Override
     public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> out) {
         int limit = request.getLimit() <= 0 ? PAGE_MAX : Math.min(PAGE_MAX, request.getLimit());
-        ask(request.getChannel(), out, place -> parts.fanout()
-                .reads()
-                .members(place.shard(), place.channel(), request.getAfter(), limit)
-                .thenApply(page -> {
+        ask(request.getChannel(), out, () -> desk.members(
+                        request.getChannel(), request.getAfter(), limit, pages -> true)
+                .thenApply(pages -> {
+                    MemberPage page = pages.get(0);
                     ListMembersResponse.Builder response =
                             ListMembersResponse.newBuilder().setMore(page.more());
                     page.members().forEach(member -> response.addMembers(written(member)));
@@ -138,31 +96,21 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
 
     @Override
     public void countMembers(CountMembersRequest request, StreamObserver<CountMembersResponse> out) {
-        ask(request.getChannel(), out, place -> parts.fanout()
-                .reads()
-                .memberCounts(place.shard(), place.channel())
+        ask(request.getChannel(), out, () -> desk.counts(request.getChannel())
                 .thenApply(counts -> CountMembersResponse.newBuilder()
                         .setMembers(counts.members())
                         .setUsers(counts.users())
                         .build()));
     }
 
-    private <T> void ask(String channel, StreamObserver<T> out, Function<Place, CompletableFuture<T>> question) {
+    private <T> void ask(String channel, StreamObserver<T> out, Supplier<CompletableFuture<T>> question) {
         Caller caller = Caller.ofCall();
         Error denied = caller == null ? null : caller.mayAsk(channel);
         if (denied != null) {
             out.onError(Errors.toStatus(denied));
             return;
         }
-        CompletableFuture<T> answer;
-        try {
-            Place place = parts.place(channel);
-            // What clients of this node did is known here at once.
-            answer = parts.desk().told(place.shard()).thenCompose(told -> question.apply(place));
-        } catch (ReplicationException refused) {
-            answer = CompletableFuture.failedFuture(refused);
-        }
-        answer.whenComplete((value, failure) -> {
+        question.get().whenComplete((value, failure) -> {
             if (failure == null) {
                 out.onNext(value);
                 out.onCompleted();

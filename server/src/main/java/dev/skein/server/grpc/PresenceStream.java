@@ -16,9 +16,10 @@ import dev.skein.proto.replication.v1.PresenceEnter;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.presence.PresenceEvent;
 import dev.skein.server.access.Caller;
-import dev.skein.server.grpc.PresenceCalls.Place;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.presence.MemberFeeds;
+import dev.skein.server.messaging.presence.PresenceDesk;
+import dev.skein.server.messaging.presence.PresenceDesk.Place;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -59,7 +60,8 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     /** How long a client whose stream broke may take to come again, here or elsewhere, before it leaves. */
     private static final long GRACE_MILLIS = 5_000;
 
-    private final PresenceCalls.Parts parts;
+    private final PresenceDesk desk;
+    private final PresenceCalls.Owners owners;
     private final Loop loop;
     private final ServerCallStreamObserver<PresenceNews> out;
 
@@ -75,8 +77,13 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     private boolean ended;
 
     PresenceStream(
-            PresenceCalls.Parts parts, Loop loop, ServerCallStreamObserver<PresenceNews> out, @Nullable Caller caller) {
-        this.parts = parts;
+            PresenceDesk desk,
+            PresenceCalls.Owners owners,
+            Loop loop,
+            ServerCallStreamObserver<PresenceNews> out,
+            @Nullable Caller caller) {
+        this.desk = desk;
+        this.owners = owners;
         this.loop = loop;
         this.out = out;
         this.caller = caller;
@@ -201,8 +208,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
                 .setUser(caller == null ? "" : caller.user())
                 .setChannelInfo(request.getData())
                 .build();
-        parts.owners().take(place.channel(), client, this, () -> parts.desk()
-                .enter(place.shard(), enter)
+        owners.take(place.channel(), client, this, () -> desk.enter(place.shard(), enter)
                 .ifPresent(malformed -> {
                     throw new ReplicationException(malformed);
                 }));
@@ -211,7 +217,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     }
 
     private void leave(long requestId, String written) {
-        Place place = parts.place(written);
+        Place place = desk.require(written);
         checkHeard();
         if (entered.remove(place.channel()) != null) {
             leave(place);
@@ -231,7 +237,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     }
 
     private void unwatch(long requestId, String written) {
-        Watch watch = watched.remove(parts.place(written).channel());
+        Watch watch = watched.remove(desk.require(written).channel());
         if (watch != null) {
             watch.end();
         }
@@ -243,7 +249,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         if (denied != null) {
             throw new ReplicationException(denied);
         }
-        return parts.place(written);
+        return desk.require(written);
     }
 
     private void checkHeard() {
@@ -271,8 +277,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
 
     private void answerWhenTold(long requestId, Place place) {
         unheard++;
-        parts.desk()
-                .heard(place.shard())
+        desk.heard(place.shard())
                 .thenRun(() -> loop.execute(() -> {
                     unheard--;
                     answer(requestId, null);
@@ -365,8 +370,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     }
 
     private void leave(Place place) {
-        parts.owners()
-                .leave(place.channel(), client, this, () -> parts.desk().leave(place.shard(), place.channel(), client));
+        owners.leave(place.channel(), client, this, () -> desk.leave(place, client));
     }
 
     /** The client hears of a channel's members. Whoever asks for it is answered when nothing will be missed any more. */
@@ -379,7 +383,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
 
         Watch(Place place) {
             channel = place.channel();
-            feed = parts.fanout().members().watch(place.shard(), channel, loop, this);
+            feed = desk.watch(place, loop, this);
         }
 
         void answerWhenItStands(long requestId) {

@@ -25,7 +25,6 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.loop.Loops;
-import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.wire.Errors;
@@ -138,8 +137,7 @@ final class UnaryCalls {
                                         .setMessageBytesMax(facts.messageBytesMax())
                                         .build(),
                                 out),
-                        () -> out.onError(
-                                Errors.toStatus(PublishCheck.unknownNamespace(shards, request.getNamespace()))));
+                        () -> out.onError(Errors.toStatus(shards.unknown(request.getNamespace()))));
     }
 
     void describeChannel(DescribeChannelRequest request, StreamObserver<DescribeChannelResponse> out) {
@@ -173,23 +171,18 @@ final class UnaryCalls {
 
     private <T> void onChannel(
             String name, StreamObserver<T> out, BiFunction<ChannelName, ShardId, CompletableFuture<T>> call) {
-        ChannelName channel;
         try {
-            channel = ChannelName.parse(name);
-        } catch (IllegalArgumentException invalid) {
-            out.onError(Errors.toStatus(Errors.of(Reason.REASON_INVALID_CHANNEL, invalid.getMessage())));
-            return;
+            ShardMap.Located channel = shards.locate(name);
+            call.apply(channel.name(), channel.shard()).whenComplete((value, failure) -> {
+                if (failure == null) {
+                    answer(value, out);
+                } else {
+                    out.onError(Errors.toStatus(ChannelReads.errorOf(failure)));
+                }
+            });
+        } catch (ReplicationException refused) {
+            out.onError(Errors.toStatus(refused.error()));
         }
-        shards.shardOf(channel)
-                .ifPresentOrElse(
-                        shard -> call.apply(channel, shard).whenComplete((value, failure) -> {
-                            if (failure == null) {
-                                answer(value, out);
-                            } else {
-                                out.onError(Errors.toStatus(ChannelReads.errorOf(failure)));
-                            }
-                        }),
-                        () -> out.onError(Errors.toStatus(PublishCheck.unknownNamespace(shards, channel.namespace()))));
     }
 
     /** An answer that may be large: it takes room until the caller has it. */

@@ -1,6 +1,7 @@
 package dev.skein.server.locate;
 
 import dev.skein.core.ChannelName;
+import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -9,11 +10,15 @@ import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.ShardPlacement;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.locate.NamespaceFacts.Placement;
 import dev.skein.wire.ChannelHash;
+import dev.skein.wire.Errors;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -54,11 +59,6 @@ public final class ShardMap {
                 Map.copyOf(edge));
     }
 
-    /** Whether any control state has arrived; before that nothing can be said about namespaces. */
-    public boolean known() {
-        return now.known;
-    }
-
     /** A namespace, if it exists. */
     public Optional<NamespaceFacts> namespace(String name) {
         return Optional.ofNullable(now.namespaces.get(name));
@@ -78,6 +78,33 @@ public final class ShardMap {
     public Optional<ShardId> shardOf(ChannelName channel) {
         return namespace(channel.namespace())
                 .map(facts -> new ShardId(channel.namespace(), ChannelHash.shardOf(channel.full(), facts.shards())));
+    }
+
+    /** A channel with its shard. */
+    public record Located(ChannelName name, ShardId shard) {}
+
+    /**
+     * Finds a channel by the name that a client wrote.
+     *
+     * @throws ReplicationException when the name is invalid or its namespace does not exist
+     */
+    public Located locate(String written) {
+        ChannelName name;
+        try {
+            name = ChannelName.parse(written);
+        } catch (IllegalArgumentException invalid) {
+            throw new ReplicationException(Errors.of(Reason.REASON_INVALID_CHANNEL, invalid.getMessage()));
+        }
+        return new Located(name, shardOf(name).orElseThrow(() -> new ReplicationException(unknown(name.namespace()))));
+    }
+
+    /** The refusal for a namespace that is not in this map. */
+    public Error unknown(String namespace) {
+        return now.known
+                ? Errors.of(
+                        Reason.REASON_UNKNOWN_NAMESPACE,
+                        Checks.text("namespace", namespace, "the name of an existing namespace"))
+                : Errors.of(Reason.REASON_STARTING, "the node is starting and has not received the namespaces yet");
     }
 
     /** Nodes that should hold a replica of the shard, voters first. */

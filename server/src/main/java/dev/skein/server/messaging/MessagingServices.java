@@ -14,6 +14,7 @@ import dev.skein.server.messaging.fanout.FanoutLimits;
 import dev.skein.server.messaging.peer.GatewayCalls;
 import dev.skein.server.messaging.peer.NodeCalls;
 import dev.skein.server.messaging.presence.PresenceDesk;
+import dev.skein.server.messaging.presence.PresenceProposals;
 import dev.skein.server.messaging.publish.NodeProposals;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.PublishMetrics;
@@ -83,7 +84,8 @@ public final class MessagingServices implements AutoCloseable {
                 parts.random,
                 parts.fanoutLimits,
                 parts.metrics);
-        presence = new PresenceDesk(self, parts.replication, leaders, channels, shards, loops, parts.time);
+        presence = new PresenceDesk(
+                new PresenceProposals(self, parts.replication, leaders, channels), shards, sources, loops, parts.time);
         sessions = new SessionRegistry(self, parts.sessionLimits.sessionsMax(), loops, parts.time, parts.random);
         parts.metrics.gauge("deliver.readsQueued", () -> readers::queued);
     }

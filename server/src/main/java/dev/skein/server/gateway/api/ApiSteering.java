@@ -1,7 +1,6 @@
 package dev.skein.server.gateway.api;
 
 import com.google.protobuf.ByteString;
-import dev.skein.core.ChannelName;
 import dev.skein.proto.edge.v1.ApiChannel;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
 import dev.skein.proto.edge.v1.ApiChannelsResult;
@@ -18,6 +17,7 @@ import dev.skein.proto.node.v1.RefreshOrder;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.proto.node.v1.SubscribeOrder;
 import dev.skein.proto.node.v1.UnsubscribeOrder;
+import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
@@ -26,7 +26,6 @@ import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
-import dev.skein.server.messaging.publish.PublishCheck;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -184,12 +183,10 @@ final class ApiSteering {
                     "channel: " + bytes + " bytes (expected: 1 to " + EdgeLimits.CHANNEL_BYTES_MAX + ")");
         }
         try {
-            ChannelName name = ChannelName.parse(PrivateChannels.normalize(channel));
-            return parts.shards().shardOf(name).isPresent()
-                    ? null
-                    : ApiAnswer.refused(PublishCheck.unknownNamespace(parts.shards(), name.namespace()));
-        } catch (IllegalArgumentException invalid) {
-            return ApiAnswer.badRequest(String.valueOf(invalid.getMessage()));
+            parts.shards().locate(PrivateChannels.normalize(channel));
+            return null;
+        } catch (ReplicationException unknown) {
+            return ApiAnswer.refused(unknown.error());
         }
     }
 }

@@ -8,14 +8,14 @@ import dev.skein.proto.edge.v1.Publication;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
+import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
-import dev.skein.server.messaging.publish.PublishCheck;
+import dev.skein.server.locate.ShardMap;
 import dev.skein.server.messaging.source.ChannelReads;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -40,15 +40,11 @@ public final class Histories {
 
     /** Reads; whether it may be read was asked before. Never fails. */
     public CompletableFuture<Answer> read(HistoryRequest request) {
-        ChannelName channel;
+        ShardMap.Located channel;
         try {
-            channel = ChannelName.parse(PrivateChannels.normalize(request.getChannel()));
-        } catch (IllegalArgumentException invalid) {
-            return refused(Refusal.BAD_REQUEST.error(String.valueOf(invalid.getMessage())));
-        }
-        Optional<ShardId> shard = parts.shards().shardOf(channel);
-        if (shard.isEmpty()) {
-            return refused(Refusal.of(PublishCheck.unknownNamespace(parts.shards(), channel.namespace())));
+            channel = parts.shards().locate(PrivateChannels.normalize(request.getChannel()));
+        } catch (ReplicationException unknown) {
+            return refused(Refusal.of(unknown.error()));
         }
         ChannelRules rules = ChannelRules.of(parts.shards(), request.getChannel());
         if (!rules.hasHistory()) {
@@ -58,7 +54,7 @@ public final class Histories {
                 request.getReverse() && request.hasSince() && request.getSince().getOffset() == 0;
         return beforeFirst
                 ? refused(Refusal.BAD_REQUEST.error("since.offset: 0 (expected: 1 or more, with reverse)"))
-                : read(request, channel, shard.get())
+                : read(request, channel.name(), channel.shard())
                         .exceptionally(failure -> new Answer.Refused(Refusal.of(ChannelReads.errorOf(failure))));
     }
 

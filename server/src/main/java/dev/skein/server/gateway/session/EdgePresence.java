@@ -9,14 +9,15 @@ import dev.skein.proto.replication.v1.PresenceEnter;
 import dev.skein.replication.presence.PresenceEvent;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.ChannelClaims;
+import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.MemberReads;
-import dev.skein.server.gateway.channel.MemberReads.Place;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.MemberPushes;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.loop.Loop;
+import dev.skein.server.messaging.presence.PresenceDesk.Place;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,17 +60,15 @@ final class EdgePresence {
      * @param claims an issuer's word, which stands above the namespace's
      */
     void began(String channel, boolean wantsEvents, ChannelClaims claims) {
-        Place place = reads.place(channel);
-        if (closed || place == null || place.presence().isEmpty()) {
+        Place place = parts.presence().find(PrivateChannels.normalize(channel)).orElse(null);
+        if (closed || place == null) {
             return;
         }
         Being being = new Being(place, !Boolean.FALSE.equals(claims.member()));
         channels.put(channel, being);
         Boolean watches = claims.watches();
-        if (watches == null ? tells(place.presence().get(), wantsEvents) && maySee(channel) : watches) {
-            being.watch = parts.fanout()
-                    .members()
-                    .watch(place.shard(), place.full(), loop, events -> push(channel, being, events));
+        if (watches == null ? tells(place.options(), wantsEvents) && maySee(channel) : watches) {
+            being.watch = parts.presence().watch(place, loop, events -> push(channel, being, events));
         }
         if (being.member) {
             enter(channel, place);
@@ -79,14 +78,14 @@ final class EdgePresence {
     private void enter(String channel, Place place) {
         ClientInfo info = session.info(channel);
         PresenceEnter.Builder enter = PresenceEnter.newBuilder()
-                .setChannel(place.full())
+                .setChannel(place.channel())
                 .setClient(info.getClient())
                 .setUser(info.getUser())
                 .setInfo(info.getConnInfo())
                 .setChannelInfo(info.getChanInfo());
         parts.presence().enter(place.shard(), enter.build()).ifPresent(malformed -> {
             // Better seen without what its token says of it than not at all.
-            log.debug("{} joined {} without its info: {}", info.getClient(), place.full(), malformed.getText());
+            log.debug("{} joined {} without its info: {}", info.getClient(), place.channel(), malformed.getText());
             parts.presence()
                     .enter(place.shard(), enter.clearInfo().clearChannelInfo().build());
         });
@@ -102,19 +101,15 @@ final class EdgePresence {
         if (being != null) {
             being.end();
         }
-        if (being != null && being.member && !isStillIn(being.place.full())) {
-            parts.presence()
-                    .leave(
-                            being.place.shard(),
-                            being.place.full(),
-                            session.info().getClient());
+        if (being != null && being.member && !isStillIn(being.place.channel())) {
+            parts.presence().leave(being.place, session.info().getClient());
         }
     }
 
     /** A channel of the default namespace has two names. */
     private boolean isStillIn(String full) {
         return channels.values().stream()
-                .anyMatch(being -> being.member && being.place.full().equals(full));
+                .anyMatch(being -> being.member && being.place.channel().equals(full));
     }
 
     private void push(String channel, Being being, List<PresenceEvent> events) {
@@ -177,8 +172,8 @@ final class EdgePresence {
 
     /** Where presence is off nobody is refused here: there is nothing to see, and whoever asks hears that. */
     private dev.skein.proto.edge.v1.@Nullable Error unruly(String channel) {
-        Place place = reads.place(channel);
-        return place == null || place.presence().isEmpty()
+        Place place = parts.presence().find(PrivateChannels.normalize(channel)).orElse(null);
+        return place == null
                 ? null
                 : ChannelRules.of(parts.shards(), channel)
                         .presence(session.credential().user(), () -> session.channels()

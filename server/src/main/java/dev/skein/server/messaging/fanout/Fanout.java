@@ -1,21 +1,15 @@
 package dev.skein.server.messaging.fanout;
 
 import com.codahale.metrics.MetricRegistry;
-import dev.skein.core.ChannelName;
-import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.Subscribe;
 import dev.skein.proto.error.v1.Error;
-import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.ReplicationException;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.loop.Loops;
-import dev.skein.server.messaging.presence.MemberFeeds;
-import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.Sources;
-import dev.skein.wire.Errors;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
@@ -25,7 +19,7 @@ public final class Fanout implements AutoCloseable {
     private final ShardMap shards;
     private final ChannelTails tails;
     private final ChannelReads reads;
-    private final MemberFeeds members;
+
     private final Subscription.Parts parts;
 
     public Fanout(
@@ -40,7 +34,7 @@ public final class Fanout implements AutoCloseable {
         this.shards = shards;
         tails = new ChannelTails(sources, loops, time, random, limits);
         reads = new ChannelReads(sources, loops.of(0), time);
-        members = new MemberFeeds(sources, loops);
+
         StartResolver starts = new StartResolver(reads, clusterId);
         parts = new Subscription.Parts(tails, reads, starts, limits, new FanoutMetrics(registry, time));
         registry.gauge("deliver.ringBytes", () -> tails::ringBytes);
@@ -50,11 +44,6 @@ public final class Fanout implements AutoCloseable {
     /** Reads of channels, wherever their replicas are. */
     public ChannelReads reads() {
         return reads;
-    }
-
-    /** Who comes and goes in channels. */
-    public MemberFeeds members() {
-        return members;
     }
 
     /** What lets the subscriptions of one session send in turn. */
@@ -77,19 +66,16 @@ public final class Fanout implements AutoCloseable {
      * @return what opened, or why not
      */
     public Opening open(Subscribe request, Loop loop, Outlet outlet) {
-        ChannelName channel;
+        ShardMap.Located channel;
         try {
-            channel = ChannelName.parse(request.getChannel());
-        } catch (IllegalArgumentException invalid) {
-            return new Refused(Errors.of(Reason.REASON_INVALID_CHANNEL, invalid.getMessage()));
+            channel = shards.locate(request.getChannel());
+        } catch (ReplicationException refused) {
+            return new Refused(refused.error());
         }
-        Optional<ShardId> shard = shards.shardOf(channel);
-        if (shard.isEmpty()) {
-            return new Refused(PublishCheck.unknownNamespace(shards, channel.namespace()));
-        }
-        return tails.acquire(channel.full(), shard.get())
+        return tails.acquire(channel.name().full(), channel.shard())
                 .<Opening>map(tail -> {
-                    Subscription opened = new Subscription(parts, loop, outlet, request, channel, shard.get(), tail);
+                    Subscription opened =
+                            new Subscription(parts, loop, outlet, request, channel.name(), channel.shard(), tail);
                     opened.start(request.getStart());
                     return new Opened(opened);
                 })

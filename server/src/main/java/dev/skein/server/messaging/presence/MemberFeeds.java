@@ -40,7 +40,7 @@ public final class MemberFeeds {
     /** By loop, so that only that loop touches it. */
     private final Map<Loop, Map<String, Feed>> feeds = new HashMap<>();
 
-    public MemberFeeds(Sources sources, Loops loops) {
+    MemberFeeds(Sources sources, Loops loops) {
         this.sources = sources;
         this.loops = loops;
         loops.all().forEach(loop -> feeds.put(loop, new HashMap<>()));
@@ -52,7 +52,7 @@ public final class MemberFeeds {
      * @param listener called on the loop
      * @return ends it
      */
-    public Runnable watch(ShardId shard, String channel, Loop loop, Listener listener) {
+    Runnable watch(ShardId shard, String channel, Loop loop, Listener listener) {
         Loop home = loops.of(channel.hashCode());
         Map<String, Feed> mine = Objects.requireNonNull(feeds.get(home));
         Watcher watcher = new Watcher(loop, listener);

@@ -1,18 +1,25 @@
 package dev.skein.server.messaging.presence;
 
+import com.google.common.collect.Iterables;
 import dev.skein.core.Limits;
-import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PresenceEnter;
-import dev.skein.replication.Replication;
+import dev.skein.replication.ReplicationException;
+import dev.skein.replication.presence.MemberCounts;
+import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.shard.presence.PresenceShape;
-import dev.skein.server.locate.LeaderDirectory;
-import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.loop.Loops;
+import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.messaging.source.Sources;
+import dev.skein.wire.Errors;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -20,8 +27,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
-/** Which of this node's clients are in which channels; the shards hear of it by and by. Thread-safe. */
+/**
+ * Presence for both front ends: enters and removes this node's clients, and reads and watches a channel's members. The
+ * shards get changes asynchronously, so a read first waits for this node's own changes. Thread-safe.
+ */
 public final class PresenceDesk implements AutoCloseable {
 
     /** How long an answer waits for what this node's own clients did. */
@@ -31,6 +43,8 @@ public final class PresenceDesk implements AutoCloseable {
 
     private final PresenceProposals proposals;
     private final ShardMap shards;
+    private final ChannelReads reads;
+    private final MemberFeeds feeds;
     private final Loops loops;
     private final TimeSource time;
     private final long life = UUID.randomUUID().getMostSignificantBits();
@@ -38,18 +52,71 @@ public final class PresenceDesk implements AutoCloseable {
     // Keyed by shards that exist, so their number is limited.
     private final Map<ShardId, ShardDesk> desks = new ConcurrentHashMap<>();
 
-    public PresenceDesk(
-            NodeId self,
-            Replication replication,
-            LeaderDirectory leaders,
-            PeerChannels channels,
-            ShardMap shards,
-            Loops loops,
-            TimeSource time) {
-        this.proposals = new PresenceProposals(self, replication, leaders, channels);
+    public PresenceDesk(PresenceProposals proposals, ShardMap shards, Sources sources, Loops loops, TimeSource time) {
+        this.proposals = proposals;
+        this.reads = new ChannelReads(sources, loops.of(0), time);
+        this.feeds = new MemberFeeds(sources, loops);
         this.shards = shards;
         this.loops = loops;
         this.time = time;
+    }
+
+    /** A channel with presence, by its full name. */
+    public record Place(ShardId shard, String channel, Presence options) {}
+
+    /** Empty when there is no such channel, or its namespace has presence off. */
+    public Optional<Place> find(String written) {
+        try {
+            return place(shards.locate(written));
+        } catch (ReplicationException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /** @throws ReplicationException when there is no such channel, or its namespace has presence off */
+    public Place require(String written) {
+        ShardMap.Located channel = shards.locate(written);
+        return place(channel)
+                .orElseThrow(() -> new ReplicationException(Errors.of(
+                        Reason.REASON_PRESENCE_OFF,
+                        "namespace: " + channel.name().namespace()
+                                + " (expected: one with presence enabled; see skein namespaces alter --presence)")));
+    }
+
+    private Optional<Place> place(ShardMap.Located channel) {
+        return shards.presence(channel.name().namespace())
+                .map(options -> new Place(channel.shard(), channel.name().full(), options));
+    }
+
+    /** Reads pages of up to {@code max} members after that client, until there are no more or there are enough. */
+    public CompletableFuture<List<MemberPage>> members(
+            String written, String after, int max, Predicate<List<MemberPage>> enough) {
+        return read(written, place -> pages(place, after, max, enough, new ArrayList<>()));
+    }
+
+    private CompletableFuture<List<MemberPage>> pages(
+            Place place, String after, int max, Predicate<List<MemberPage>> enough, List<MemberPage> pages) {
+        return reads.members(place.shard(), place.channel(), after, max).thenCompose(page -> {
+            pages.add(page);
+            return page.more() && !page.members().isEmpty() && !enough.test(pages)
+                    ? pages(place, Iterables.getLast(page.members()).client(), max, enough, pages)
+                    : CompletableFuture.completedFuture(pages);
+        });
+    }
+
+    public CompletableFuture<MemberCounts> counts(String written) {
+        return read(written, place -> reads.memberCounts(place.shard(), place.channel()));
+    }
+
+    private <T> CompletableFuture<T> read(String written, Function<Place, CompletableFuture<T>> read) {
+        return CompletableFuture.completedFuture(written)
+                .thenApply(this::require)
+                .thenCompose(place -> told(place.shard()).thenCompose(told -> read.apply(place)));
+    }
+
+    /** Reports joins and leaves to the listener, on the loop, until the result is run. */
+    public Runnable watch(Place place, Loop loop, MemberFeeds.Listener listener) {
+        return feeds.watch(place.shard(), place.channel(), loop, listener);
     }
 
     /** A client is in a channel from now on, or looks like this; empty, or why it can't be. */
@@ -62,8 +129,8 @@ public final class PresenceDesk implements AutoCloseable {
     }
 
     /** A client is in a channel no more. */
-    public void leave(ShardId shard, String channel, String client) {
-        desk(shard).leave(channel, client);
+    public void leave(Place place, String client) {
+        desk(place.shard()).leave(place.channel(), client);
     }
 
     /** Completes when the shard has heard of what clients here did so far, however long that takes. */
@@ -73,7 +140,7 @@ public final class PresenceDesk implements AutoCloseable {
     }
 
     /** Completes when the shard has heard of what clients here did so far, or when that takes too long. */
-    public CompletableFuture<Void> told(ShardId shard) {
+    private CompletableFuture<Void> told(ShardId shard) {
         ShardDesk desk = desks.get(shard);
         if (desk == null) {
             return CompletableFuture.completedFuture(null);

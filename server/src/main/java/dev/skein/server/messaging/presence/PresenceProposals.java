@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Takes changes of presence to a shard's leader, wherever that is. Tries once; thread-safe. */
-final class PresenceProposals {
+public final class PresenceProposals {
 
     /** A commit over continents, and some. */
     static final long TIMEOUT_MILLIS = 2_000;
@@ -34,7 +34,7 @@ final class PresenceProposals {
     private final LeaderDirectory leaders;
     private final PeerChannels channels;
 
-    PresenceProposals(NodeId self, Replication replication, LeaderDirectory leaders, PeerChannels channels) {
+    public PresenceProposals(NodeId self, Replication replication, LeaderDirectory leaders, PeerChannels channels) {
         this.self = self;
         this.replication = replication;
         this.leaders = leaders;

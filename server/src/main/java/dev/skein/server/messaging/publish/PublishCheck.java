@@ -9,13 +9,11 @@ import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Error;
-import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.server.locate.NamespaceFacts;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.ChannelKey;
-import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -66,15 +64,6 @@ public final class PublishCheck {
     public Verdict check(SectionView section, int timeoutMs) {
         Error wrong = wrongShape(section);
         return wrong == null ? checkChannels(section, timeoutMs) : new Refused(wrong);
-    }
-
-    /** The refusal for a namespace that isn't in the control state. */
-    public static Error unknownNamespace(ShardMap shards, String namespace) {
-        return shards.known()
-                ? Errors.of(
-                        Reason.REASON_UNKNOWN_NAMESPACE,
-                        Checks.text("namespace", namespace, "the name of an existing namespace"))
-                : Errors.of(Reason.REASON_STARTING, "the node is starting and has not received the namespaces yet");
     }
 
     private static @Nullable Error wrongShape(SectionView section) {
@@ -145,7 +134,7 @@ public final class PublishCheck {
     private @Nullable Error wrongPlace(ChannelName name, String written, int part, Place place) {
         NamespaceFacts facts = shards.namespace(name.namespace()).orElse(null);
         if (facts == null) {
-            return unknownNamespace(shards, name.namespace());
+            return shards.unknown(name.namespace());
         }
         if (place.facts == null) {
             place.facts = facts;
