@@ -1,5 +1,6 @@
 package dev.skein.server.admin;
 
+import dev.skein.core.Backoff;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
@@ -29,7 +30,7 @@ public final class Bootstrap {
     private static final Logger log = LoggerFactory.getLogger(Bootstrap.class);
 
     private static final long PAUSE_MILLIS_MIN = 100;
-    private static final long PAUSE_MILLIS_MAX = 2_000;
+
     private static final int LEVEL_WAITS_MAX = 30;
 
     private final ClusterConfig cluster;
@@ -37,7 +38,7 @@ public final class Bootstrap {
     private final ControlPlane control;
     private final ScheduledExecutorService house;
     private final CountDownLatch complete = new CountDownLatch(1);
-    private long pauseMillis = PAUSE_MILLIS_MIN;
+    private final Backoff backoff = Backoff.withoutJitter(Duration.ofMillis(200), Duration.ofSeconds(2));
     private String lastTold = "";
     private int levelWaits;
 
@@ -100,7 +101,7 @@ public final class Bootstrap {
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) {
                         log.info("created namespace {}", namespace.name());
-                        pauseMillis = PAUSE_MILLIS_MIN;
+                        backoff.reset();
                         again(0);
                     } else {
                         failed(namespace, ControlPlane.errorOf(failure));
@@ -113,8 +114,7 @@ public final class Bootstrap {
             tell("namespace " + namespace.name() + " cannot be created yet: " + Errors.shortName(error.getReason())
                     + ": " + error.getText());
         }
-        pauseMillis = Math.min(PAUSE_MILLIS_MAX, pauseMillis * 2);
-        again(pauseMillis);
+        again(backoff.next().toMillis());
     }
 
     /** The same reason is told once, not at every attempt. */

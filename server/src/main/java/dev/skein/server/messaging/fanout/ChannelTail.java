@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.fanout;
 
+import dev.skein.core.Backoff;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.replication.ChannelExtent;
@@ -9,6 +10,7 @@ import dev.skein.server.messaging.source.ChannelSource;
 import dev.skein.server.messaging.source.ChannelSource.Follow;
 import dev.skein.server.messaging.source.ChannelSource.SourceListener;
 import dev.skein.server.messaging.source.Sources;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,15 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChannelTail {
 
-    private static final long PAUSE_MILLIS_MIN = 20;
-    private static final long PAUSE_MILLIS_MAX = 1_000;
-
     private final String channel;
     private final ShardId shard;
     private final TailRing ring;
     private final Sources sources;
     private final Loop loop;
-    private final RandomGenerator random;
+    private final Backoff backoff;
 
     /** Of the loops that have had subscriptions. */
     private final Map<Loop, TailReaders> readers = new ConcurrentHashMap<>();
@@ -39,7 +38,7 @@ final class ChannelTail {
     // Owned by the loop.
     private @Nullable Follow follow;
     private @Nullable NodeId source;
-    private int failures;
+
     private boolean closed;
 
     /** Tells a listener of an earlier follow from the present one. Written by the loop. */
@@ -51,7 +50,7 @@ final class ChannelTail {
         this.ring = ring;
         this.sources = sources;
         this.loop = loop;
-        this.random = random;
+        this.backoff = Backoff.withEqualJitter(Duration.ofMillis(20), Duration.ofSeconds(1), random);
     }
 
     TailRing ring() {
@@ -127,8 +126,7 @@ final class ChannelTail {
             return;
         }
         int expected = generation;
-        long whole = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures++, 10));
-        loop.schedule(whole / 2 + random.nextLong(whole / 2 + 1), () -> {
+        loop.schedule(backoff.next().toMillis(), () -> {
             if (expected == generation) {
                 followNearest();
             }
@@ -152,7 +150,7 @@ final class ChannelTail {
             if (ofGeneration == generation) {
                 ring.started(extent);
                 wakeReaders();
-                loop.execute(() -> failures = 0);
+                loop.execute(backoff::reset);
             }
         }
 

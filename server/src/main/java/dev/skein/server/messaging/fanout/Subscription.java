@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.fanout;
 
+import dev.skein.core.Backoff;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.ShardId;
@@ -16,6 +17,7 @@ import dev.skein.replication.TailMessage;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.wire.Errors;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Subscription {
 
-    private static final long PAUSE_MILLIS_MIN = 50;
-    private static final long PAUSE_MILLIS_MAX = 1_000;
+    private static final Backoff PAUSES = Backoff.withoutJitter(Duration.ofMillis(50), Duration.ofSeconds(1));
 
     /** Subscriptions that catch up together go through the log in steps of this size, and so find its entries still in memory. */
     private static final long PAGE_LOG_BYTES_MAX = 2 << 20;
@@ -278,8 +279,7 @@ public final class Subscription {
         } else if (!failed && !ring.isStarted()) {
             readers.await(this);
         } else {
-            long pause = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(fruitless++, 10));
-            loop.schedule(pause, () -> outlet.wantsToSend(this));
+            loop.schedule(PAUSES.delay(fruitless++).toMillis(), () -> outlet.wantsToSend(this));
         }
     }
 

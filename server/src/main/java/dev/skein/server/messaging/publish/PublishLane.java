@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.publish;
 
+import dev.skein.core.Backoff;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -12,6 +13,7 @@ import dev.skein.replication.PublishOutcome.Refused;
 import dev.skein.server.locate.LeaderDirectory;
 import dev.skein.server.loop.Loop;
 import dev.skein.wire.Errors;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,8 +43,8 @@ final class PublishLane {
     /** Looking whether somebody here knows a leader by now costs next to nothing. */
     private static final long LOOK_MILLIS = 25;
 
-    private static final long PAUSE_MILLIS_MIN = 20;
-    private static final long PAUSE_MILLIS_MAX = 200;
+    private static final Duration PAUSE_MIN = Duration.ofMillis(20);
+    private static final Duration PAUSE_MAX = Duration.ofMillis(200);
 
     /** An attempt younger than this isn't recalled for a new leader: its refusal is likely under way. */
     private static final long RECALL_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
@@ -214,8 +216,9 @@ final class PublishLane {
     }
 
     private long pauseMillis() {
-        long whole = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, 10));
-        return whole / 2 + random.nextLong(whole / 2 + 1);
+        return Backoff.withEqualJitter(PAUSE_MIN, PAUSE_MAX, random)
+                .delay(failures)
+                .toMillis();
     }
 
     private boolean waitsForEarlier(PendingPublish each) {
