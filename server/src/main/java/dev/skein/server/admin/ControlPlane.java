@@ -16,6 +16,7 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.locate.PeerChannels;
+import dev.skein.server.locate.UnaryAnswer;
 import dev.skein.wire.Errors;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
@@ -166,15 +167,10 @@ public final class ControlPlane {
                         "control leader: " + node + " (expected: a node whose address is known)"));
                 return;
             }
-            UnaryAnswer<ProposeControlResponse> answer = new UnaryAnswer<>();
-            NodeServiceGrpc.newStub(channel.get())
-                    .withDeadlineAfter(RPC_MILLIS, TimeUnit.MILLISECONDS)
-                    .proposeControl(
-                            ProposeControlRequest.newBuilder()
-                                    .setCommand(command)
-                                    .build(),
-                            answer);
-            answer.future().whenComplete(this::answered);
+            var stub = NodeServiceGrpc.newStub(channel.get()).withDeadlineAfter(RPC_MILLIS, TimeUnit.MILLISECONDS);
+            var request = ProposeControlRequest.newBuilder().setCommand(command).build();
+            UnaryAnswer.<ProposeControlResponse>of(out -> stub.proposeControl(request, out))
+                    .whenComplete(this::answered);
         }
 
         private void answered(@Nullable ProposeControlResponse response, @Nullable Throwable failure) {

@@ -2,6 +2,8 @@ package dev.skein.server.admin;
 
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.replication.ReplicationException;
+import dev.skein.server.locate.UnaryAnswer;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -10,7 +12,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /** Marks admin calls that one node passes on to another, so that two nodes of different opinion don't pass one to and fro. */
 public final class Forwarded {
@@ -39,12 +44,16 @@ public final class Forwarded {
         return MARK.get();
     }
 
-    /** A stub whose calls carry the mark. */
-    static AdminGrpc.AdminStub stub(Channel channel, NodeId self) {
+    /** Makes a call that carries the mark; fails with {@link ReplicationException}. */
+    static <T> CompletableFuture<T> call(
+            Channel channel, NodeId self, BiConsumer<AdminGrpc.AdminStub, StreamObserver<T>> call) {
         Metadata headers = new Metadata();
         headers.put(HEADER, self.value());
-        return AdminGrpc.newStub(channel)
+        AdminGrpc.AdminStub stub = AdminGrpc.newStub(channel)
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .withDeadlineAfter(RPC_MILLIS, TimeUnit.MILLISECONDS);
+        return UnaryAnswer.<T>of(out -> call.accept(stub, out)).exceptionally(failure -> {
+            throw new ReplicationException(ControlPlane.errorOf(failure));
+        });
     }
 }

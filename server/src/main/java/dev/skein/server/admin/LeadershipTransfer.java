@@ -66,9 +66,9 @@ public final class LeadershipTransfer {
                 .setShard(shard.number())
                 .setNode(node.value())
                 .build();
-        UnaryAnswer<TransferLeadershipResponse> answer = new UnaryAnswer<>();
-        Forwarded.stub(channel.get(), self).transferLeadership(request, answer);
-        return answer.future().thenApply(done -> null);
+        return Forwarded.<TransferLeadershipResponse>call(
+                        channel.get(), self, (stub, out) -> stub.transferLeadership(request, out))
+                .thenApply(done -> null);
     }
 
     private static Error notLeader(ShardId shard, String leader) {

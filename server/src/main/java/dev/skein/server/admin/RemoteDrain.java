@@ -41,9 +41,7 @@ public final class RemoteDrain {
         }
         ManagedChannel channel = peers.to(new NodeId(node))
                 .orElseThrow(() -> refusal(Checks.text("node", node, "a node whose address is known")));
-        UnaryAnswer<DrainResponse> answer = new UnaryAnswer<>();
-        Forwarded.stub(channel, self).drain(request, answer);
-        return answer.future();
+        return Forwarded.call(channel, self, (stub, out) -> stub.drain(request, out));
     }
 
     private static ReplicationException refusal(String text) {

@@ -9,15 +9,14 @@ import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.proto.node.v1.SteerSessionsResponse;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.session.EdgeSessions;
-import io.grpc.ManagedChannel;
+import dev.skein.server.locate.UnaryAnswer;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -61,78 +60,31 @@ final class Steering {
 
     private <T> CompletableFuture<Everywhere<T>> ask(
             Supplier<T> here, BiConsumer<NodeServiceStub, StreamObserver<T>> there) {
-        Set<NodeId> members = parts.shards().members();
-        Gathering<T> gathering = new Gathering<>(members.size() + 1);
-        gathering.answered(parts.node(), here.get());
-        for (NodeId node : members) {
-            Optional<ManagedChannel> channel = node.value().equals(parts.node())
-                    ? Optional.empty()
-                    : parts.peers().to(node);
-            channel.ifPresentOrElse(
-                    present -> there.accept(
-                            NodeServiceGrpc.newStub(present).withDeadlineAfter(NODE_SECONDS_MAX, TimeUnit.SECONDS),
-                            gathering.of(node.value())),
-                    gathering::left);
+        Map<String, CompletableFuture<T>> calls = new TreeMap<>();
+        calls.put(parts.node(), CompletableFuture.completedFuture(here.get()));
+        for (NodeId node : parts.shards().members()) {
+            if (!node.value().equals(parts.node())) {
+                parts.peers()
+                        .to(node)
+                        .map(channel ->
+                                NodeServiceGrpc.newStub(channel).withDeadlineAfter(NODE_SECONDS_MAX, TimeUnit.SECONDS))
+                        .ifPresent(stub -> calls.put(node.value(), UnaryAnswer.of(out -> there.accept(stub, out))));
+            }
         }
-        return gathering.whole;
+        return CompletableFuture.allOf(calls.values().toArray(CompletableFuture[]::new))
+                .handle((done, anyFailure) -> gather(calls));
     }
 
-    private static final class Gathering<T> {
-
-        private final CompletableFuture<Everywhere<T>> whole = new CompletableFuture<>();
-        private final Map<String, T> answers = new TreeMap<>();
-        private final List<String> unreached = new ArrayList<>();
-        private int missing;
-
-        Gathering(int asked) {
-            missing = asked;
-        }
-
-        StreamObserver<T> of(String node) {
-            return new StreamObserver<>() {
-                @Override
-                public void onNext(T answer) {
-                    answered(node, answer);
-                }
-
-                @Override
-                public void onError(Throwable failure) {
-                    log.debug("the edge of {} was not reached: {}", node, failure.toString());
-                    failed(node);
-                }
-
-                @Override
-                public void onCompleted() {}
-            };
-        }
-
-        void answered(String node, T answer) {
-            synchronized (this) {
-                answers.put(node, answer);
+    private static <T> Everywhere<T> gather(Map<String, CompletableFuture<T>> calls) {
+        Everywhere<T> all = new Everywhere<>(new TreeMap<>(), new ArrayList<>());
+        calls.forEach((node, call) -> {
+            try {
+                all.answers().put(node, call.join());
+            } catch (CompletionException failure) {
+                log.debug("the edge of {} was not reached: {}", node, String.valueOf(failure.getCause()));
+                all.unreached().add(node);
             }
-            left();
-        }
-
-        private void failed(String node) {
-            synchronized (this) {
-                if (answers.containsKey(node)) {
-                    return;
-                }
-                unreached.add(node);
-            }
-            left();
-        }
-
-        /** One less to wait for. */
-        void left() {
-            boolean done;
-            synchronized (this) {
-                done = --missing == 0;
-            }
-            if (done) {
-                whole.complete(
-                        new Everywhere<>(answers, unreached.stream().sorted().toList()));
-            }
-        }
+        });
+        return all;
     }
 }

@@ -6,8 +6,8 @@ import dev.skein.proto.node.v1.EmulateRequest;
 import dev.skein.proto.node.v1.EmulateResponse;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.locate.UnaryAnswer;
 import io.grpc.ManagedChannel;
-import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,29 +37,19 @@ public final class Emulation {
 
     /** The session is another node's: a balancer stands before the nodes. */
     private static CompletableFuture<Boolean> forward(ManagedChannel there, EmulationRequest asked) {
-        CompletableFuture<Boolean> found = new CompletableFuture<>();
+
         EmulateRequest forwarded = EmulateRequest.newBuilder()
                 .setSession(asked.getSession())
                 .setFrame(asked.getData())
                 .build();
-        NodeServiceGrpc.newStub(there)
-                .withDeadlineAfter(FORWARD_SECONDS_MAX, TimeUnit.SECONDS)
-                .emulate(forwarded, new StreamObserver<>() {
-                    @Override
-                    public void onNext(EmulateResponse answer) {
-                        found.complete(answer.getFound());
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
+        var stub = NodeServiceGrpc.newStub(there).withDeadlineAfter(FORWARD_SECONDS_MAX, TimeUnit.SECONDS);
+        return UnaryAnswer.<EmulateResponse>of(out -> stub.emulate(forwarded, out))
+                .handle((answer, failure) -> {
+                    if (failure != null) {
                         log.debug("{} was not reached: {}", asked.getNode(), failure.toString());
-                        found.complete(false);
                     }
-
-                    @Override
-                    public void onCompleted() {}
+                    return failure == null && answer.getFound();
                 });
-        return found;
     }
 
     private static Optional<ManagedChannel> peer(EdgeSessions sessions, String node) {

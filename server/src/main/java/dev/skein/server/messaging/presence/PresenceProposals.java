@@ -1,8 +1,5 @@
 package dev.skein.server.messaging.presence;
 
-import com.google.common.util.concurrent.FutureCallback;
-import com.google.common.util.concurrent.Futures;
-import com.google.common.util.concurrent.MoreExecutors;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Reason;
@@ -16,6 +13,7 @@ import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.presence.PresenceOutcome.RefusedMember;
 import dev.skein.server.locate.LeaderDirectory;
 import dev.skein.server.locate.PeerChannels;
+import dev.skein.server.locate.UnaryAnswer;
 import dev.skein.server.messaging.publish.Refusals;
 import dev.skein.wire.Errors;
 import io.grpc.ManagedChannel;
@@ -80,25 +78,18 @@ public final class PresenceProposals {
                 .setGroup(shard.group())
                 .setChange(change)
                 .build();
-        Futures.addCallback(
-                NodeServiceGrpc.newFutureStub(channel.get())
-                        .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
-                        .changePresence(request),
-                new FutureCallback<ChangePresenceResponse>() {
-                    @Override
-                    public void onSuccess(ChangePresenceResponse response) {
-                        if (response.hasError() && response.getError().getReason() == Reason.REASON_NOT_LEADER) {
-                            leaders.refused(shard, target, Refusals.leader(response.getError()));
-                        }
-                        whenDone.accept(outcome(response));
-                    }
-
-                    @Override
-                    public void onFailure(Throwable failure) {
+        var stub = NodeServiceGrpc.newStub(channel.get()).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
+        UnaryAnswer.<ChangePresenceResponse>of(out -> stub.changePresence(request, out))
+                .whenComplete((response, failure) -> {
+                    if (failure != null) {
                         whenDone.accept(refused(Reason.REASON_OUTCOME_UNKNOWN, String.valueOf(failure.getMessage())));
+                        return;
                     }
-                },
-                MoreExecutors.directExecutor());
+                    if (response.hasError() && response.getError().getReason() == Reason.REASON_NOT_LEADER) {
+                        leaders.refused(shard, target, Refusals.leader(response.getError()));
+                    }
+                    whenDone.accept(outcome(response));
+                });
     }
 
     private static PresenceOutcome outcome(ChangePresenceResponse response) {

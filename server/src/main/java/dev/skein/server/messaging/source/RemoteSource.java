@@ -1,9 +1,5 @@
 package dev.skein.server.messaging.source;
 
-import com.google.common.util.concurrent.FutureCallback;
-import com.google.common.util.concurrent.Futures;
-import com.google.common.util.concurrent.ListenableFuture;
-import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
 import dev.skein.proto.client.v1.StoredMessage;
@@ -23,9 +19,12 @@ import dev.skein.replication.TailMessage;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.ShardPresence;
+import dev.skein.server.locate.UnaryAnswer;
 import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +59,9 @@ final class RemoteSource implements ChannelSource {
                 .setBytesMax(query.bytesMax())
                 .setLinearizable(linearizable);
         query.sinceMillis().ifPresent(request::setSinceMs);
-        return call(stub().readChannel(request.build()), response -> response.hasError() ? response.getError() : null)
+        return call(
+                        out -> stub().readChannel(request.build(), out),
+                        (ReadChannelResponse it) -> it.hasError() ? it.getError() : null)
                 .thenApply(RemoteSource::page);
     }
 
@@ -70,7 +71,9 @@ final class RemoteSource implements ChannelSource {
                 .setChannel(name)
                 .setLinearizable(linearizable)
                 .build();
-        return call(stub().channelHead(request), response -> response.hasError() ? response.getError() : null)
+        return call(
+                        out -> stub().channelHead(request, out),
+                        (ChannelHeadResponse it) -> it.hasError() ? it.getError() : null)
                 .thenApply(RemoteSource::extent);
     }
 
@@ -97,7 +100,8 @@ final class RemoteSource implements ChannelSource {
                 .setMax(max)
                 .setLinearizable(true)
                 .build();
-        return call(stub().readMembers(request), response -> response.hasError() ? response.getError() : null);
+        return call(
+                out -> stub().readMembers(request, out), response -> response.hasError() ? response.getError() : null);
     }
 
     @Override
@@ -110,8 +114,8 @@ final class RemoteSource implements ChannelSource {
         return link.follow(name, listener);
     }
 
-    private NodeServiceGrpc.NodeServiceFutureStub stub() {
-        return NodeServiceGrpc.newFutureStub(channel).withDeadlineAfter(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    private NodeServiceGrpc.NodeServiceStub stub() {
+        return NodeServiceGrpc.newStub(channel).withDeadlineAfter(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static ChannelPage page(ReadChannelResponse response) {
@@ -135,27 +139,14 @@ final class RemoteSource implements ChannelSource {
         return new TailMessage(stored.getSerial(), stored.getTimeMs(), stored.getEphemeral(), encoded, expires);
     }
 
-    private static <T> CompletableFuture<T> call(ListenableFuture<T> response, Function<T, @Nullable Error> errorOf) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        Futures.addCallback(
-                response,
-                new FutureCallback<T>() {
-                    @Override
-                    public void onSuccess(T answer) {
-                        Error error = errorOf.apply(answer);
-                        if (error == null) {
-                            result.complete(answer);
-                        } else {
-                            result.completeExceptionally(new ReplicationException(error));
-                        }
-                    }
-
-                    @Override
-                    public void onFailure(Throwable failure) {
-                        result.completeExceptionally(failure);
-                    }
-                },
-                MoreExecutors.directExecutor());
-        return result;
+    private static <T> CompletableFuture<T> call(
+            Consumer<StreamObserver<T>> call, Function<T, @Nullable Error> errorOf) {
+        return UnaryAnswer.of(call).thenApply(answer -> {
+            Error error = errorOf.apply(answer);
+            if (error != null) {
+                throw new ReplicationException(error);
+            }
+            return answer;
+        });
     }
 }
