@@ -82,7 +82,7 @@ public final class MessagingCalls implements BindableService {
         ServerCallStreamObserver<FrameBytes> out = (ServerCallStreamObserver<FrameBytes>) observer;
         AtomicReference<Optional<SubscribeStream>> opened = new AtomicReference<>(Optional.empty());
         out.setOnCancelHandler(
-                () -> opened.get().ifPresent(stream -> stream.loop().execute(stream::gone)));
+                () -> opened.get().ifPresent(stream -> stream.loop().execute(stream::end)));
         out.setOnReadyHandler(
                 () -> opened.get().ifPresent(stream -> stream.loop().execute(stream::ready)));
         opened.set(sessions.open(

@@ -14,10 +14,7 @@ import dev.skein.proto.client.v1.SubscriptionClosed;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
-import dev.skein.server.access.Caller;
-import dev.skein.server.grpc.wire.FrameBytes;
 import dev.skein.server.grpc.wire.Inbound;
-import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.wire.Errors;
 import java.util.HashSet;
@@ -32,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Frames are let in a few at a time as they are handled. When the client takes nothing and answers pile up, no more are let
  * in, so that a client that only talks can't fill the memory.
  */
-final class Session implements ClientStream {
+final class Session extends ClientStream {
 
     /** Frames let in ahead of being handled. */
     static final int FRAMES_AHEAD = 64;
@@ -49,55 +46,25 @@ final class Session implements ClientStream {
     /** How long after its slot a client may take to move before its stream is ended. */
     private static final long MOVE_MILLIS = 5_000;
 
-    private final int number;
-    private final Sessions.Parts parts;
-    private final Loop loop;
-    private final StreamTransport transport;
     private final Publisher publisher;
-
-    /** Null: access isn't controlled. */
-    private final @Nullable Caller caller;
 
     private final SessionSubscriptions subscriptions;
     private final Set<Long> requests = new HashSet<>();
 
-    private final long openedNanos;
-
     private @Nullable Hello hello;
-    private boolean ended;
+
     private boolean finishing;
     private int answersAhead;
     private int framesHandled;
     private int framesHeld;
     private long lastHeardNanos;
-    private long lastSentNanos;
-    private long lastReadyNanos;
 
     Session(Sessions.Admission admission) {
-        number = admission.number();
-        parts = admission.parts();
-        loop = admission.loop();
-        transport = admission.transport();
-        caller = admission.caller();
+        super(admission);
         publisher = new Publisher(parts.publishing(), loop);
         subscriptions =
                 new SessionSubscriptions(parts, this, caller, parts.fanout().pump(loop, transport::isReady));
-        long now = parts.time().nanoTime();
-        openedNanos = now;
-        lastHeardNanos = now;
-        lastSentNanos = now;
-        lastReadyNanos = now;
-    }
-
-    /** By its number, so that the sessions of a node are gone through in the same order in every run of the same events. */
-    @Override
-    public int hashCode() {
-        return number;
-    }
-
-    @Override
-    public Loop loop() {
-        return loop;
+        lastHeardNanos = openedNanos();
     }
 
     @Override
@@ -106,12 +73,7 @@ final class Session implements ClientStream {
     }
 
     @Override
-    public long openedNanos() {
-        return openedNanos;
-    }
-
-    @Override
-    public void begin() {
+    void begin() {
         transport.request(FRAMES_AHEAD);
     }
 
@@ -135,12 +97,6 @@ final class Session implements ClientStream {
     void finished() {
         finishing = true;
         completeWhenAnswered();
-    }
-
-    /** The stream is gone. */
-    @Override
-    public void gone() {
-        end();
     }
 
     /** The transport takes more. */
@@ -211,24 +167,6 @@ final class Session implements ClientStream {
                         .setDeadlineMs((int) deadlineMillis)
                         .addAllEndpoints(redirect.endpoints())));
         loop.schedule(deadlineMillis, () -> fail(reason));
-    }
-
-    /** Ends the session with a refusal. */
-    @Override
-    public void fail(Error error) {
-        if (!ended) {
-            parts.publishing().metrics().rejected(error.getReason());
-            end();
-            transport.fail(error);
-        }
-    }
-
-    @Override
-    public void send(FrameBytes frame) {
-        if (!ended) {
-            lastSentNanos = parts.time().nanoTime();
-            transport.send(frame);
-        }
     }
 
     // ---- the grammar
@@ -372,7 +310,7 @@ final class Session implements ClientStream {
     }
 
     @Override
-    public void subscriptionClosed(int id, @Nullable Error error) {
+    void subscriptionClosed(int id, @Nullable Error error) {
         SubscriptionClosed.Builder closed = SubscriptionClosed.newBuilder().setSubscriptionId(id);
         if (error != null) {
             closed.setError(error);
@@ -384,14 +322,10 @@ final class Session implements ClientStream {
         return framesHeld > 0 || subscriptions.areHeldUp();
     }
 
-    private void end() {
-        ended = true;
-        if (caller != null) {
-            caller.closeStream();
-        }
+    @Override
+    void release() {
         publisher.close();
         subscriptions.close();
-        parts.open().remove(this);
     }
 
     private String silenceText(long now) {

@@ -38,7 +38,7 @@ final class SessionInlet implements StreamObserver<Inbound> {
     }
 
     void gone() {
-        onLoop(Session::gone);
+        onLoop(Session::end);
     }
 
     private void onLoop(Consumer<Session> event) {

@@ -5,9 +5,7 @@ import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.proto.client.v1.Subscribe;
 import dev.skein.proto.client.v1.SubscribeRequest;
 import dev.skein.proto.error.v1.Error;
-import dev.skein.server.access.Caller;
 import dev.skein.server.grpc.wire.FrameBytes;
-import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.session.SessionRegistry;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,50 +17,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code SubscribeResponse} has the field numbers of {@code ServerFrame}, so a session's frames are sent unchanged.
  */
-final class SubscribeStream implements ClientStream {
+final class SubscribeStream extends ClientStream {
 
-    private final int number;
-    private final Sessions.Parts parts;
-    private final Loop loop;
-    private final StreamTransport transport;
-    private final @Nullable Caller caller;
     private final SubscribeRequest request;
     private final SessionSubscriptions subscription;
-    private final long openedNanos;
 
-    private boolean ended;
     private boolean started;
-    private long lastSentNanos;
-    private long lastReadyNanos;
 
     SubscribeStream(Sessions.Admission admission, SubscribeRequest request) {
-        this.number = admission.number();
-        this.parts = admission.parts();
-        this.loop = admission.loop();
-        this.transport = admission.transport();
-        this.caller = admission.caller();
+        super(admission);
         this.request = request;
-        this.openedNanos = parts.time().nanoTime();
-        this.lastSentNanos = openedNanos;
-        this.lastReadyNanos = openedNanos;
+
         this.subscription =
                 new SessionSubscriptions(parts, this, caller, parts.fanout().pump(loop, transport::isReady));
-    }
-
-    /** By number, like a session, so that a node sweeps its streams in a reproducible order. */
-    @Override
-    public int hashCode() {
-        return number;
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return this == other;
-    }
-
-    @Override
-    public Loop loop() {
-        return loop;
     }
 
     @Override
@@ -71,12 +38,7 @@ final class SubscribeStream implements ClientStream {
     }
 
     @Override
-    public long openedNanos() {
-        return openedNanos;
-    }
-
-    @Override
-    public void begin() {
+    void begin() {
         if (!ended) {
             subscription.subscribe(Subscribe.newBuilder()
                     .setChannel(request.getChannel())
@@ -127,44 +89,22 @@ final class SubscribeStream implements ClientStream {
     }
 
     @Override
-    public void fail(Error error) {
-        if (!ended) {
-            parts.publishing().metrics().rejected(error.getReason());
-            end(error);
-        }
+    void send(FrameBytes frame) {
+        started = true;
+        super.send(frame);
     }
 
     @Override
-    public void gone() {
-        end(null);
-    }
-
-    @Override
-    public void send(FrameBytes frame) {
-        if (!ended) {
-            started = true;
-            lastSentNanos = parts.time().nanoTime();
-            transport.send(frame);
-        }
-    }
-
-    @Override
-    public void subscriptionClosed(int id, @Nullable Error error) {
-        end(error);
-    }
-
-    private void end(@Nullable Error error) {
-        if (ended) {
-            return;
-        }
-        ended = true;
-        if (caller != null) {
-            caller.closeStream();
-        }
-        subscription.close();
-        parts.open().remove(this);
-        if (error != null) {
+    void subscriptionClosed(int id, @Nullable Error error) {
+        boolean wasOpen = !ended;
+        end();
+        if (wasOpen && error != null) {
             transport.fail(error);
         }
+    }
+
+    @Override
+    void release() {
+        subscription.close();
     }
 }
