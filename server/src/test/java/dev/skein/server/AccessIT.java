@@ -87,7 +87,7 @@ class AccessIT {
 
     @AfterAll
     static void stop() {
-        servers.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(servers);
     }
 
     @Test

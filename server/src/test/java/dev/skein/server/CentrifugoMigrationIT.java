@@ -68,7 +68,7 @@ class CentrifugoMigrationIT {
 
     @AfterAll
     static void stop() {
-        nodes.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(nodes);
         jwks.close();
     }
 

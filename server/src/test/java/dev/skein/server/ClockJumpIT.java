@@ -22,8 +22,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Three real nodes, each with a wall clock that an operator sets wrong while clients publish and subscribe. */
+@Execution(ExecutionMode.CONCURRENT)
 class ClockJumpIT {
 
     private static final long HOUR = Duration.ofHours(1).toMillis();
@@ -64,7 +67,7 @@ class ClockJumpIT {
     void stop() {
         client.close();
         channel.shutdownNow();
-        servers.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(servers);
     }
 
     @Test

@@ -71,7 +71,7 @@ class ClusterAdminIT {
     @AfterAll
     static void stop() {
         channels.forEach(ManagedChannel::shutdownNow);
-        servers.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(servers);
     }
 
     @Test

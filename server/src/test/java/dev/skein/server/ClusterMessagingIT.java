@@ -41,7 +41,7 @@ class ClusterMessagingIT {
     void stop() {
         clients.forEach(ScriptedClient::close);
         channels.forEach(ManagedChannel::shutdownNow);
-        servers.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(servers);
     }
 
     @Test

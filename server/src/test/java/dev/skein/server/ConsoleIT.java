@@ -40,7 +40,7 @@ class ConsoleIT {
 
     @AfterAll
     static void stop() {
-        nodes.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(nodes);
     }
 
     @Test

@@ -43,7 +43,7 @@ class EdgeAccessIT {
 
     @AfterAll
     static void stop() {
-        nodes.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(nodes);
     }
 
     @ParameterizedTest

@@ -87,7 +87,7 @@ class EdgeApiIT {
 
     @AfterAll
     static void stop() {
-        nodes.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(nodes);
     }
 
     @Test

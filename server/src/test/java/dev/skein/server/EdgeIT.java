@@ -47,7 +47,7 @@ class EdgeIT {
 
     @AfterAll
     static void stopNodes() {
-        NODES.values().forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(NODES.values());
     }
 
     @Test

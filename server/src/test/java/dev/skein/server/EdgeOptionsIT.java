@@ -74,6 +74,7 @@ class EdgeOptionsIT {
         nodes.create("objects", false, options().setPayload(EdgePayload.EDGE_PAYLOAD_JSON_OBJECT));
         nodes.create("dialogs", false, options().setUserLimited(true));
         nodes.create("changing", false, options());
+        nodes.awaitLeaders();
     }
 
     @AfterAll

@@ -92,7 +92,7 @@ class GatewayIT {
     @AfterAll
     static void stop() {
         grpc.shutdownNow();
-        nodes.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(nodes);
     }
 
     @Test
@@ -369,7 +369,7 @@ class GatewayIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void anIsolatedNodeIsNotReadyAndReportsItsGoalsAsUnmet() {
-        nodes.subList(1, 3).forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(nodes.subList(1, 3));
         nodes = nodes.subList(0, 1);
 
         assertReady("isolated");

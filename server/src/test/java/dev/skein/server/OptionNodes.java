@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,7 @@ final class OptionNodes implements AutoCloseable {
     private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
 
     private final TestNodes recipe;
+    private final List<String> created = new ArrayList<>();
     private List<SkeinServer> nodes;
 
     OptionNodes(Path directory) {
@@ -51,7 +53,7 @@ final class OptionNodes implements AutoCloseable {
         nodes = recipe.startAll();
     }
 
-    /** A namespace with presence, led, and known to the first node. */
+    /** A namespace with presence. Its election runs in the background: see {@link #awaitLeaders}. */
     void create(String name, boolean pushesToAll, EdgeOptions.Builder options) {
         NamespaceSpec spec = NamespaceSpec.newBuilder()
                 .setName(name)
@@ -64,7 +66,14 @@ final class OptionNodes implements AutoCloseable {
                 .build();
         admin(stub -> stub.createNamespace(
                 CreateNamespaceRequest.newBuilder().setSpec(spec).build()));
-        eventually(name + " has a leader", () -> code(api("presence_stats", channel(name + ":probe"))) == 0);
+        created.add(name);
+    }
+
+    /** Waits until every created namespace is led, and known to the first node. */
+    void awaitLeaders() {
+        for (String name : created) {
+            eventually(name + " has a leader", () -> code(api("presence_stats", channel(name + ":probe"))) == 0);
+        }
     }
 
     void alter(String name, EdgeOptions.Builder options) {
@@ -137,6 +146,6 @@ final class OptionNodes implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(nodes);
     }
 }

@@ -79,7 +79,7 @@ class PresenceIT {
 
     @AfterAll
     static void stopNodes() {
-        NODES.values().forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(NODES.values());
     }
 
     @Test

@@ -36,7 +36,7 @@ class RetentionIT {
 
     @AfterEach
     void stop() {
-        nodes.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(nodes);
     }
 
     @Test

@@ -70,7 +70,7 @@ class RudeClientIT {
 
     @AfterAll
     static void stop() {
-        nodes.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(nodes);
     }
 
     @Test

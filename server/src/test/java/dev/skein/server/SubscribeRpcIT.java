@@ -71,7 +71,7 @@ class SubscribeRpcIT {
 
     @AfterAll
     static void stop() {
-        servers.forEach(SkeinServer::closeAtOnce);
+        TestNodes.stopAll(servers);
     }
 
     @Test

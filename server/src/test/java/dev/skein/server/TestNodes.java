@@ -5,6 +5,7 @@ import dev.skein.core.testing.FreePorts;
 import dev.skein.server.config.SkeinConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -62,6 +63,15 @@ final class TestNodes {
                 }))
                 .toList();
         return starting.stream().map(CompletableFuture::join).toList();
+    }
+
+    /** Stops the nodes without a handover, all at the same time, because each waits for its connections to close. */
+    static void stopAll(Collection<SkeinServer> nodes) {
+        nodes.stream()
+                .map(node -> CompletableFuture.runAsync(
+                        node::closeAtOnce, task -> new Thread(task, "stop-" + node.id()).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     private SkeinServer start(String region, Function<String, TimeSource> clockOf) {

@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Nodes with a planner each and clients that go where they are sent, on a clock of milliseconds that the test turns. News of a node reach
@@ -59,9 +62,10 @@ final class ShedWorld {
         private final String region;
         private final int sessionsMax;
         private final ShedPlanner planner = new ShedPlanner(rules, new Random(random.nextLong()));
-        private final List<Client> clients = new ArrayList<>();
+        private final Set<Client> clients = new LinkedHashSet<>();
         private final Map<String, NodeLoad> heard = new HashMap<>();
         private final Map<String, Long> heardAt = new HashMap<>();
+        private int told;
         private boolean draining;
         private boolean busy;
         private boolean shedding;
@@ -127,16 +131,22 @@ final class ShedWorld {
                     said.sessions(),
                     said.sessionsMax(),
                     said.takesPerSecond())));
-            List<Client> here = clients.stream().filter(client -> !client.told).toList();
-            List<Client> old = here.stream()
-                    .filter(client -> now - client.since >= rules.settled().toMillis())
-                    .toList();
-            Fleet fleet =
-                    new Fleet(load(true, here.size()), others, Map.of("eu", 80_000L, "us", 80_000L, "ap", 200_000L));
-            ShedOrder order = planner.turn(fleet, old::size, TimeUnit.MILLISECONDS.toNanos(now));
+            Fleet fleet = new Fleet(
+                    load(true, clients.size() - told), others, Map.of("eu", 80_000L, "us", 80_000L, "ap", 200_000L));
+            ShedOrder order =
+                    planner.turn(fleet, () -> (int) staying(true).count(), TimeUnit.MILLISECONDS.toNanos(now));
             shedding = order.isShedding();
-            send(order, order.sparesNewcomers() ? old : here);
+            send(
+                    order,
+                    staying(order.sparesNewcomers())
+                            .limit(order.targets().size())
+                            .toList());
             later(TURN_MILLIS, this::turn);
+        }
+
+        private Stream<Client> staying(boolean settledOnly) {
+            long latest = settledOnly ? now - rules.settled().toMillis() : now;
+            return clients.stream().filter(client -> !client.told && client.since <= latest);
         }
 
         private void send(ShedOrder order, List<Client> from) {
@@ -144,6 +154,7 @@ final class ShedWorld {
             for (int i = 0; i < count; i++) {
                 Client client = from.get(i);
                 client.told = true;
+                told++;
                 if (order.cause() != Cause.DRAIN) {
                     assertTrue(now >= client.sparedUntil, "moved twice");
                     client.sparedUntil = now + rules.settled().toMillis();
@@ -154,6 +165,7 @@ final class ShedWorld {
                 given.computeIfAbsent(target, any -> new ArrayList<>()).add(now + slot);
                 later(slot + random.nextInt(200), () -> {
                     if (clients.remove(client)) {
+                        told--;
                         arrive(client, nodes.get(target));
                     }
                 });
