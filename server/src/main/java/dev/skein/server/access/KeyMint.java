@@ -1,14 +1,13 @@
 package dev.skein.server.access;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.replication.v1.StoredKey;
 import dev.skein.replication.control.AccessRules;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Random;
 
@@ -66,13 +65,9 @@ public final class KeyMint {
     }
 
     static ByteString hash(ByteString salt, String secret) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(salt.toByteArray());
-            return ByteString.copyFrom(digest.digest(secret.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java platform has SHA-256", impossible);
-        }
+        return ByteString.copyFrom(Hashing.sha256()
+                .hashBytes(salt.concat(ByteString.copyFromUtf8(secret)).toByteArray())
+                .asBytes());
     }
 
     private String id() {

@@ -1,5 +1,6 @@
 package dev.skein.server.grpc;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
@@ -23,8 +24,6 @@ import dev.skein.server.messaging.presence.PresenceDesk.Place;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -183,12 +182,8 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
 
     /** Whoever sees the name doesn't know the secret. */
     private static String nameOf(ByteString secret) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret.toByteArray());
-            return HexFormat.of().formatHex(hash, 0, ID_BYTES);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java platform has SHA-256", impossible);
-        }
+        return HexFormat.of()
+                .formatHex(Hashing.sha256().hashBytes(secret.toByteArray()).asBytes(), 0, ID_BYTES);
     }
 
     private void enter(long requestId, EnterChannel request) {

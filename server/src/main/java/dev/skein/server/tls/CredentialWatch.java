@@ -1,5 +1,6 @@
 package dev.skein.server.tls;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.skein.core.TimeSource;
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.core.tls.ReloadingCredentials;
@@ -27,11 +28,10 @@ final class CredentialWatch implements AutoCloseable {
         this.credentials = credentials;
         this.name = name;
         this.time = time;
-        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread created = new Thread(task, "skein-tls-" + name);
-            created.setDaemon(true);
-            return created;
-        });
+        this.thread = Executors.newSingleThreadScheduledExecutor(new ThreadFactoryBuilder()
+                .setDaemon(true)
+                .setNameFormat("skein-tls-" + name)
+                .build());
         thread.scheduleWithFixedDelay(this::look, every.toMillis(), every.toMillis(), TimeUnit.MILLISECONDS);
     }
 

@@ -1,5 +1,6 @@
 package dev.skein.server.access.keys;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.skein.core.TimeSource;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -28,11 +29,10 @@ public final class RemoteKeys implements KeyProvider {
     private final long refreshNanos;
     private final TimeSource time;
     private final CurrentKeys keys;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-        Thread created = new Thread(task, "skein-jwks");
-        created.setDaemon(true);
-        return created;
-    });
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(new ThreadFactoryBuilder()
+            .setDaemon(true)
+            .setNameFormat("skein-jwks")
+            .build());
 
     /** For each unknown id, how many fetches had begun when it first appeared. The oldest entry is dropped. */
     private final Map<String, Long> unknownIds = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.source;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
 import dev.skein.wire.Errors;
@@ -7,6 +8,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -22,12 +24,12 @@ public final class ReaderPool implements AutoCloseable {
     private final Runnable close;
 
     public ReaderPool(int threads) {
+        ThreadFactory named = new ThreadFactoryBuilder()
+                .setDaemon(true)
+                .setNameFormat("store-reader")
+                .build();
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads, threads, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), task -> {
-                    Thread thread = new Thread(task, "store-reader");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                threads, threads, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), named);
         pool.allowCoreThreadTimeOut(true);
         executor = pool;
         queued = () -> pool.getQueue().size();
