@@ -177,8 +177,8 @@ public final class AccessControl implements AutoCloseable {
         boolean limited = !grant.quota().equals(Quota.getDefaultInstance());
         return limited && grant.source() instanceof Grant.ApiKey key
                 ? usage.computeIfAbsent(
-                        key.stored().getKey().getId(), id -> Usage.of(grant.holder(), grant.quota(), time))
-                : Usage.of(grant.holder(), Quota.getDefaultInstance(), time);
+                        key.stored().getKey().getId(), id -> new Usage(grant.holder(), grant.quota(), time))
+                : new Usage(grant.holder(), Quota.getDefaultInstance(), time);
     }
 
     /** Why a grant given earlier isn't good any more, or null. */

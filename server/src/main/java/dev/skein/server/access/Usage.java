@@ -22,15 +22,11 @@ public final class Usage {
     private final @Nullable RateBucket bytes;
     private final AtomicInteger streams = new AtomicInteger();
 
-    private Usage(String of, Quota quota, TimeSource time) {
+    Usage(String of, Quota quota, TimeSource time) {
         this.of = of;
         this.quota = quota;
         messages = bucket(quota.getMessagesPerSecond(), time);
         bytes = bucket(quota.getBytesPerSecond(), time);
-    }
-
-    static Usage of(String holder, Quota quota, TimeSource time) {
-        return new Usage(holder, quota, time);
     }
 
     static Usage ofConnection(ConnectionQuota quota, TimeSource time) {

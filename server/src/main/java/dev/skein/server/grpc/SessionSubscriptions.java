@@ -15,7 +15,6 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.access.Caller;
 import dev.skein.server.grpc.wire.FrameBytes;
-import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.fanout.Outlet;
 import dev.skein.server.messaging.fanout.Pump;
 import dev.skein.server.messaging.fanout.StartPace;
@@ -75,11 +74,9 @@ final class SessionSubscriptions implements Outlet {
             refuse(id, refused);
             return;
         }
-        Fanout.Opening opening = parts.fanout().open(subscribe, session.loop(), this);
-        if (opening instanceof Fanout.Opened opened) {
-            open.put(id, opened.subscription());
-        } else if (opening instanceof Fanout.Refused no) {
-            refuse(id, no.error());
+        Subscription opened = parts.fanout().open(subscribe, session.loop(), this, error -> refuse(id, error));
+        if (opened != null) {
+            open.put(id, opened);
         }
     }
 

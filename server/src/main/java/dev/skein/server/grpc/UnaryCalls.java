@@ -71,14 +71,10 @@ final class UnaryCalls {
 
     void publish(PublishRequest request, StreamObserver<PublishResponse> out) {
         Publish publish = request.getPublish();
-        Caller caller = Caller.ofCall();
         try {
             SectionView section = SectionView.of(publish.getSection().toByteString());
-            Error denied = caller == null ? null : caller.mayPublish(section);
-            if (denied == null) {
+            if (!isDenied(caller -> caller.mayPublish(section), out)) {
                 publish(section, publish.getTimeoutMs(), out);
-            } else {
-                refuse(denied, out);
             }
         } catch (InvalidProtocolBufferException malformed) {
             String text = Checks.text("section", malformed.getMessage(), "a serialised Section");
@@ -105,10 +101,7 @@ final class UnaryCalls {
     }
 
     private void history(HistoryRequest request, Page out) {
-        Caller caller = Caller.ofCall();
-        Error denied = caller == null ? null : caller.mayRead(request.getChannel());
-        if (denied != null) {
-            refuse(denied, out);
+        if (isDenied(caller -> caller.mayRead(request.getChannel()), out)) {
             return;
         }
         onChannel(request.getChannel(), out, (channel, shard) -> {
@@ -121,10 +114,7 @@ final class UnaryCalls {
     }
 
     void describeNamespace(DescribeNamespaceRequest request, StreamObserver<DescribeNamespaceResponse> out) {
-        Caller caller = Caller.ofCall();
-        Error denied = caller == null ? null : caller.mayKnow(request.getNamespace());
-        if (denied != null) {
-            refuse(denied, out);
+        if (isDenied(caller -> caller.mayKnow(request.getNamespace()), out)) {
             return;
         }
         shards.namespace(request.getNamespace())
@@ -141,10 +131,7 @@ final class UnaryCalls {
     }
 
     void describeChannel(DescribeChannelRequest request, StreamObserver<DescribeChannelResponse> out) {
-        Caller caller = Caller.ofCall();
-        Error denied = caller == null ? null : caller.mayRead(request.getChannel());
-        if (denied != null) {
-            refuse(denied, out);
+        if (isDenied(caller -> caller.mayRead(request.getChannel()), out)) {
             return;
         }
         onChannel(request.getChannel(), out, (channel, shard) -> reads.head(shard, channel.full(), true)
@@ -227,9 +214,15 @@ final class UnaryCalls {
         }
     }
 
-    private void refuse(Error denied, StreamObserver<?> out) {
-        publishing.metrics().rejected(denied.getReason());
-        out.onError(Errors.toStatus(denied));
+    /** Whether the call's credential fails the check; if so, the call has been answered. */
+    private boolean isDenied(Function<Caller, @Nullable Error> check, StreamObserver<?> out) {
+        Caller caller = Caller.ofCall();
+        Error denied = caller == null ? null : check.apply(caller);
+        if (denied != null) {
+            publishing.metrics().rejected(denied.getReason());
+            out.onError(Errors.toStatus(denied));
+        }
+        return denied != null;
     }
 
     private static <T> void answer(T value, StreamObserver<T> out) {

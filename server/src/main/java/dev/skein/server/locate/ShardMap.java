@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** The control state as this node knows it, arranged for look-ups. Thread-safe: readers get one immutable snapshot. */
 public final class ShardMap {
 
-    private volatile Snapshot now = new Snapshot(false, Map.of(), Map.of(), Map.of(), Map.of());
+    private volatile Snapshot now = new Snapshot(false, Map.of(), Map.of(), Map.of());
 
     /** Takes over a newer control state. */
     public void update(ControlState state) {
@@ -41,22 +41,10 @@ public final class ShardMap {
         // In order, so that whoever goes through them does the same in every run.
         Map<NodeId, NodeRecord> nodes = new TreeMap<>();
         state.getNodesList().forEach(each -> nodes.put(new NodeId(each.getNode()), each));
-        Map<String, Presence> presence = new HashMap<>();
-        state.getNamespacesList().stream()
-                .map(Namespace::getSpec)
-                .filter(spec -> spec.getPresence().getEnabled())
-                .forEach(spec -> presence.put(spec.getName(), spec.getPresence()));
-        Map<String, EdgeOptions> edge = new HashMap<>();
-        state.getNamespacesList().stream()
-                .map(Namespace::getSpec)
-                .filter(NamespaceSpec::hasEdge)
-                .forEach(spec -> edge.put(spec.getName(), spec.getEdge()));
+        Map<String, NamespaceSpec> specs = new HashMap<>();
+        state.getNamespacesList().forEach(each -> specs.put(each.getSpec().getName(), each.getSpec()));
         now = new Snapshot(
-                state.getVersion() > 0,
-                Map.copyOf(namespaces),
-                Collections.unmodifiableMap(nodes),
-                Map.copyOf(presence),
-                Map.copyOf(edge));
+                state.getVersion() > 0, Map.copyOf(namespaces), Collections.unmodifiableMap(nodes), Map.copyOf(specs));
     }
 
     /** A namespace, if it exists. */
@@ -66,12 +54,16 @@ public final class ShardMap {
 
     /** How a namespace keeps presence; empty when it exists without, or not at all. */
     public Optional<Presence> presence(String namespace) {
-        return Optional.ofNullable(now.presence.get(namespace));
+        return Optional.ofNullable(now.specs.get(namespace))
+                .map(NamespaceSpec::getPresence)
+                .filter(Presence::getEnabled);
     }
 
     /** What clients of the edge may do in a namespace; nothing but defaults when it says nothing, or doesn't exist. */
     public EdgeOptions edge(String namespace) {
-        return now.edge.getOrDefault(namespace, EdgeOptions.getDefaultInstance());
+        return now.specs
+                .getOrDefault(namespace, NamespaceSpec.getDefaultInstance())
+                .getEdge();
     }
 
     /** The shard of a channel, if its namespace exists. */
@@ -178,6 +170,5 @@ public final class ShardMap {
             boolean known,
             Map<String, NamespaceFacts> namespaces,
             Map<NodeId, NodeRecord> nodes,
-            Map<String, Presence> presence,
-            Map<String, EdgeOptions> edge) {}
+            Map<String, NamespaceSpec> specs) {}
 }

@@ -2,7 +2,6 @@ package dev.skein.server.status;
 
 import dev.skein.proto.admin.v1.LossForecast;
 import dev.skein.proto.admin.v1.SurvivalGoal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -88,9 +87,7 @@ public final class SurvivalForecast {
 
     /** For each zone with a voter, written region/zone, what its loss would mean. */
     public List<LossForecast> zones() {
-        return zoneNames(voter -> true).stream()
-                .map(zone -> forecast(zone, inZone(zone)))
-                .toList();
+        return zoneNames().stream().map(zone -> forecast(zone, inZone(zone))).toList();
     }
 
     /** Whether the goal is met now; if not, why. */
@@ -110,7 +107,7 @@ public final class SurvivalForecast {
                     "survives nothing: each shard has a single voter; add nodes in three zones of " + homeRegion);
         }
         return goal == SurvivalGoal.SURVIVAL_GOAL_ZONE
-                ? verdict(zoneNames(voter -> true), "any zone of " + homeRegion, this::inZone)
+                ? verdict(zoneNames(), "any zone of " + homeRegion, this::inZone)
                 : verdict(regions, "any region", this::inRegion);
     }
 
@@ -163,16 +160,13 @@ public final class SurvivalForecast {
         return voter -> zoneName(voter).equals(zone);
     }
 
-    private List<String> zoneNames(Predicate<Voter> which) {
-        List<String> names = new ArrayList<>();
-        shards.stream()
+    private List<String> zoneNames() {
+        return shards.stream()
                 .flatMap(shard -> shard.voters().stream())
-                .filter(which)
                 .map(SurvivalForecast::zoneName)
                 .distinct()
                 .sorted()
-                .forEach(names::add);
-        return names;
+                .toList();
     }
 
     private static String zoneName(Voter voter) {

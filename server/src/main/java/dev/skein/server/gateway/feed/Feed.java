@@ -18,7 +18,6 @@ import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.gateway.session.Live;
 import dev.skein.server.loop.Loop;
-import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.fanout.Outlet;
 import dev.skein.server.messaging.fanout.Pump;
 import dev.skein.server.messaging.fanout.Subscription;
@@ -117,21 +116,13 @@ public final class Feed implements Outlet, Live {
     }
 
     private void start(Start.Builder start) {
-        Fanout.Opening opening = parts.fanout()
-                .open(
-                        Subscribe.newBuilder()
-                                .setSubscriptionId(1)
-                                .setChannel(PrivateChannels.normalize(channel))
-                                .setStart(start)
-                                .setDemand(Long.MAX_VALUE)
-                                .build(),
-                        loop,
-                        this);
-        if (opening instanceof Fanout.Opened opened) {
-            source = opened.subscription();
-        } else if (opening instanceof Fanout.Refused refused) {
-            refuse(refused.error());
-        }
+        Subscribe subscribe = Subscribe.newBuilder()
+                .setSubscriptionId(1)
+                .setChannel(PrivateChannels.normalize(channel))
+                .setStart(start)
+                .setDemand(Long.MAX_VALUE)
+                .build();
+        source = parts.fanout().open(subscribe, loop, this, this::refuse);
     }
 
     @Override

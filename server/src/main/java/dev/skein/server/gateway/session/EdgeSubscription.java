@@ -25,7 +25,6 @@ import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Pushes;
 import dev.skein.server.gateway.protocol.Refusal;
-import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.fanout.Subscription;
 import java.util.ArrayList;
 import java.util.List;
@@ -233,12 +232,7 @@ final class EdgeSubscription {
                 // One message proves a position; what else was missed may be much, and waits until the answer is out.
                 .setDemand(recovering ? 1 : released ? Long.MAX_VALUE : 0)
                 .build();
-        Fanout.Opening opening = parts.fanout().open(subscribe, session.loop(), session.channels());
-        if (opening instanceof Fanout.Opened opened) {
-            source = opened.subscription();
-        } else if (opening instanceof Fanout.Refused refused) {
-            refuse(Refusal.of(refused.error()));
-        }
+        source = parts.fanout().open(subscribe, session.loop(), session.channels(), error -> refuse(Refusal.of(error)));
     }
 
     /** The position is no good: the client hears so, and begins with the newest message. */

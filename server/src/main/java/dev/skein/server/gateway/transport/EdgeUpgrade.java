@@ -21,6 +21,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakerFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,16 +64,12 @@ public final class EdgeUpgrade {
                         opened(sessions, context, new WebSocketTransport(context.channel(), Codecs.PUSHES), first));
     }
 
-    private interface Upgraded {
-        void by(WebSocketServerHandshaker handshaker);
-    }
-
     private static void handshake(
             ChannelHandlerContext context,
             FullHttpRequest request,
             QueryStringDecoder target,
             @Nullable String protocols,
-            Upgraded then) {
+            Consumer<WebSocketServerHandshaker> then) {
         WebSocketServerHandshaker handshaker = new WebSocketServerHandshakerFactory(
                         "ws://" + request.headers().get(HttpHeaderNames.HOST, "localhost") + target.path(),
                         protocols,
@@ -96,7 +93,7 @@ public final class EdgeUpgrade {
         }
         upgraded.addListener(done -> {
             if (done.isSuccess()) {
-                then.by(handshaker);
+                then.accept(handshaker);
             } else {
                 log.debug("a WebSocket's handshake failed: {}", String.valueOf(done.cause()));
                 context.close();

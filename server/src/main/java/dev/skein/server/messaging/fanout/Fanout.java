@@ -10,8 +10,11 @@ import dev.skein.server.loop.Loop;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.Sources;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** A node's subscriptions and reads: opens subscriptions, owns the tails. Thread-safe. */
 public final class Fanout implements AutoCloseable {
@@ -63,36 +66,30 @@ public final class Fanout implements AutoCloseable {
     /**
      * Opens a subscription on the calling loop.
      *
-     * @return what opened, or why not
+     * @param refused told at once if it can't be opened
+     * @return null if it was refused
      */
-    public Opening open(Subscribe request, Loop loop, Outlet outlet) {
+    public @Nullable Subscription open(Subscribe request, Loop loop, Outlet outlet, Consumer<Error> refused) {
         ShardMap.Located channel;
         try {
             channel = shards.locate(request.getChannel());
-        } catch (ReplicationException refused) {
-            return new Refused(refused.error());
+        } catch (ReplicationException unknown) {
+            refused.accept(unknown.error());
+            return null;
         }
-        return tails.acquire(channel.name().full(), channel.shard())
-                .<Opening>map(tail -> {
-                    Subscription opened =
-                            new Subscription(parts, loop, outlet, request, channel.name(), channel.shard(), tail);
-                    opened.start(request.getStart());
-                    return new Opened(opened);
-                })
-                .orElseGet(() -> new Refused(Subscription.tooManyChannels(tails.size())));
+        Optional<ChannelTail> tail = tails.acquire(channel.name().full(), channel.shard());
+        if (tail.isEmpty()) {
+            refused.accept(Subscription.tooManyChannels(tails.size()));
+            return null;
+        }
+        Subscription opened =
+                new Subscription(parts, loop, outlet, request, channel.name(), channel.shard(), tail.get());
+        opened.start(request.getStart());
+        return opened;
     }
 
     @Override
     public void close() {
         tails.close();
     }
-
-    /** What became of a Subscribe. */
-    public sealed interface Opening {}
-
-    /** It runs; Subscribed or SubscriptionClosed follows. */
-    public record Opened(Subscription subscription) implements Opening {}
-
-    /** It can't be opened. */
-    public record Refused(Error error) implements Opening {}
 }

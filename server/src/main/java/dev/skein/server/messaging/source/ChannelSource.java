@@ -4,7 +4,7 @@ import dev.skein.core.NodeId;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
-import dev.skein.replication.TailBatch;
+import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.ShardPresence;
@@ -40,16 +40,10 @@ public interface ChannelSource {
     Follow follow(String channel, SourceListener listener);
 
     /** Hears a followed channel, on threads that it must not block. */
-    interface SourceListener {
+    interface SourceListener extends TailListener {
 
         /** The following stands; everything after the extent is heard. May come after the first batch. */
         void started(ChannelExtent extent);
-
-        /** New messages, in order. */
-        void appended(TailBatch batch);
-
-        /** Nothing more will come. */
-        void lost();
     }
 
     /** A running follow. */

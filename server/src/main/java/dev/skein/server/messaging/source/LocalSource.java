@@ -6,8 +6,6 @@ import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.ShardReplica.Following;
-import dev.skein.replication.ShardReplica.TailListener;
-import dev.skein.replication.TailBatch;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.ShardPresence;
@@ -62,7 +60,7 @@ final class LocalSource implements ChannelSource {
 
     @Override
     public Follow follow(String channel, SourceListener listener) {
-        CompletableFuture<Following> following = readers.read(() -> replica.follow(channel, adapt(listener)));
+        CompletableFuture<Following> following = readers.read(() -> replica.follow(channel, listener));
         following.whenComplete((running, failure) -> {
             if (failure == null) {
                 listener.started(running.start());
@@ -75,19 +73,5 @@ final class LocalSource implements ChannelSource {
 
     private <T> CompletableFuture<T> confirmed(boolean linearizable, Supplier<T> read) {
         return linearizable ? replica.confirmRead().thenCompose(confirmed -> readers.read(read)) : readers.read(read);
-    }
-
-    private static TailListener adapt(SourceListener listener) {
-        return new TailListener() {
-            @Override
-            public void appended(TailBatch batch) {
-                listener.appended(batch);
-            }
-
-            @Override
-            public void lost() {
-                listener.lost();
-            }
-        };
     }
 }

@@ -51,10 +51,7 @@ final class MemberWatch implements StreamObserver<MemberEvents> {
 
     @Override
     public void onError(Throwable failure) {
-        if (!call.isCancelled()) {
-            call.cancel(null);
-            listener.lost();
-        }
+        onCompleted();
     }
 
     @Override

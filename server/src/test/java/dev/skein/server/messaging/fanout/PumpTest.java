@@ -1,7 +1,7 @@
 package dev.skein.server.messaging.fanout;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.Start;
@@ -53,8 +53,7 @@ class PumpTest {
                     .setStart(Start.newBuilder().setSerial(1))
                     .setDemand(MESSAGES)
                     .build();
-            subscriptions.add(assertInstanceOf(Fanout.Opened.class, fanout.open(request, loop, new Sending()))
-                    .subscription());
+            subscriptions.add(fanout.open(request, loop, new Sending(), error -> fail(error.getText())));
         }
         loop.run();
     }
