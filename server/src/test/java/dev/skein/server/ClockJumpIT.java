@@ -48,7 +48,7 @@ class ClockJumpIT {
 
     @BeforeEach
     void start() {
-        nodes = new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap");
+        nodes = new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap").withUniqueNames();
         startNodes();
     }
 

@@ -18,6 +18,7 @@ final class TestNodes {
     private final Path directory;
     private final List<Integer> ports = new ArrayList<>();
     private String nodeOptions = "";
+    private String nameSuffix = "-a";
 
     /** One node a region, named {@code region-a}. */
     TestNodes(Path directory, String namespaces, String... regions) {
@@ -36,17 +37,23 @@ final class TestNodes {
                 new StringBuilder("cluster:\n  name: test\n  timing: lan\n  regions: " + regions + "\n  nodes:\n");
         for (int i = 0; i < regions.size(); i++) {
             text.append(String.format(
-                    "    - {id: %s-a, region: %s, zone: a, peer: \"127.0.0.1:%d\", client: \"127.0.0.1:%d\"}%n",
-                    regions.get(i), regions.get(i), ports.get(2 * i), ports.get(2 * i + 1)));
+                    "    - {id: %s, region: %s, zone: a, peer: \"127.0.0.1:%d\", client: \"127.0.0.1:%d\"}%n",
+                    regions.get(i) + nameSuffix, regions.get(i), ports.get(2 * i), ports.get(2 * i + 1)));
         }
-        return text + "  namespaces: " + namespaces + "\nnode:\n  id: " + region
-                + "-a\n  transport: plaintext\n  dataDirectory: " + directory.resolve(region + "-a")
+        return text + "  namespaces: " + namespaces + "\nnode:\n  id: " + region + nameSuffix
+                + "\n  transport: plaintext\n  dataDirectory: " + directory.resolve(region + "-a")
                 + "\n  logSegmentBytes: 4MiB\n" + nodeOptions;
     }
 
     /** Lines of YAML that every node's own part gets too, each with two blanks before it. */
     TestNodes withNodeOptions(String lines) {
         nodeOptions = lines;
+        return this;
+    }
+
+    /** For clusters that run at the same time: JRaft registers replicas by node name, once for the JVM. */
+    TestNodes withUniqueNames() {
+        nameSuffix = "-" + ports.get(0);
         return this;
     }
 

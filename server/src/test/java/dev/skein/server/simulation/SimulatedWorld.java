@@ -12,7 +12,9 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.ShardMachine;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -90,9 +92,11 @@ final class SimulatedWorld {
     /** Of what is committed. */
     long lastSerial(String channel) {
         return shard.replicas().stream()
-                .mapToLong(each -> each.machine().extent(channel).lastSerial())
-                .max()
-                .orElse(0);
+                .map(SimulatedReplica::machine)
+                .max(Comparator.comparingLong(ShardMachine::appliedIndex))
+                .orElseThrow()
+                .extent(channel)
+                .lastSerial();
     }
 
     /** Runs it all and checks what was promised. */
@@ -238,8 +242,8 @@ final class SimulatedWorld {
     }
 
     private boolean isSettled() {
-        return clients.stream().allMatch(SimulatedClient::isSettled)
-                && shard.replicas().stream().allMatch(each -> each.machine().appliedIndex() == shard.committedIndex());
+        return shard.replicas().stream().allMatch(each -> each.machine().appliedIndex() == shard.committedIndex())
+                && clients.stream().allMatch(SimulatedClient::isSettled);
     }
 
     private SimulatedNode any() {

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
  */
 public final class MessagingSchema implements ProtoFileDescriptorSupplier {
 
-    private final FileDescriptor file = withImport(
+    private static final FileDescriptor FILE = withImport(
             SubscribeRequest.getDescriptor().getFile(),
             ErrorInfo.getDescriptor().getFile());
 
     @Override
     public FileDescriptor getFileDescriptor() {
-        return file;
+        return FILE;
     }
 
     private static FileDescriptor withImport(FileDescriptor file, FileDescriptor imported) {
