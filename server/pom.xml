@@ -66,6 +66,14 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- These tests mostly wait for elections, leases and timeouts. FreePorts has ranges for four forks. -->
+          <forkCount>4</forkCount>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>
