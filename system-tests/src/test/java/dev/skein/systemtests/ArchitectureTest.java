@@ -86,6 +86,31 @@ class ArchitectureTest {
     }
 
     @Test
+    void theFrontEndsNeverSeeEachOtherAndMessagingSeesNeither() {
+        noClasses()
+                .that()
+                .resideInAPackage("dev.skein.server.grpc..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("dev.skein.server.gateway..")
+                .check(skein);
+        noClasses()
+                .that()
+                .resideInAPackage("dev.skein.server.gateway..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("dev.skein.server.grpc..")
+                .check(skein);
+        noClasses()
+                .that()
+                .resideInAPackage("dev.skein.server.messaging..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("dev.skein.server.grpc..", "dev.skein.server.gateway..")
+                .check(skein);
+    }
+
+    @Test
     void theCoreKnowsOnlyTheJdkOutsideItsTlsPackage() {
         classes()
                 .that()
