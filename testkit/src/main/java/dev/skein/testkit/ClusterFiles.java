@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,8 +27,10 @@ final class ClusterFiles {
     private static final int PORT_MAX = 32_000;
     private static final int PORT_CANDIDATES = 1_000;
 
-    /** One node. It has the name of its region. */
-    record Node(String region, String peer, String client, String gateway) {}
+    /** Part of every node's id, because JRaft refuses two nodes of one name in a JVM. */
+    private static final AtomicInteger CLUSTERS = new AtomicInteger();
+
+    record Node(String id, String region, String peer, String client, String gateway) {}
 
     private final Path directory;
     private final List<Node> nodes = new ArrayList<>();
@@ -35,8 +38,10 @@ final class ClusterFiles {
 
     ClusterFiles(ClusterSettings settings) throws IOException {
         List<String> addresses = freeAddresses(3 * settings.regions().size());
+        int number = CLUSTERS.incrementAndGet();
         for (String region : settings.regions()) {
-            nodes.add(new Node(region, addresses.remove(0), addresses.remove(0), addresses.remove(0)));
+            String id = region + "-" + number;
+            nodes.add(new Node(id, region, addresses.remove(0), addresses.remove(0), addresses.remove(0)));
         }
         directory = Files.createTempDirectory("skein-testkit-");
         apiKey = settings.tokenSecret().map(secret -> newRootKey());
@@ -73,8 +78,8 @@ final class ClusterFiles {
 
     private String clusterPart(ClusterSettings settings) {
         String members = nodes.stream()
-                .map(node -> "{id: %1$s, region: %1$s, zone: a, peer: '%2$s', client: '%3$s'}"
-                        .formatted(node.region(), node.peer(), node.client()))
+                .map(node -> "{id: %s, region: %s, zone: a, peer: '%s', client: '%s'}"
+                        .formatted(node.id(), node.region(), node.peer(), node.client()))
                 .collect(Collectors.joining(", "));
         return """
                 cluster:
@@ -97,7 +102,7 @@ final class ClusterFiles {
                   eventLoopThreads: 1
                   edge: {listen: '%s', origins: ['http://localhost:*', 'http://127.0.0.1:*']}
                 """
-                        .formatted(node.region(), quoted(node.region()), node.gateway());
+                        .formatted(node.id(), quoted(node.region()), node.gateway());
         return apiKey.isEmpty()
                 ? part
                 : part
@@ -130,6 +135,7 @@ final class ClusterFiles {
         return addresses;
     }
 
+    @SuppressWarnings("AddressSelection") // a literal address
     private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(HOST))) {
             return socket.isBound();

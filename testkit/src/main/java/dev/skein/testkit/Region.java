@@ -14,7 +14,7 @@ public final class Region {
         this.node = node;
     }
 
-    /** The name of the region, and of its node. */
+    /** The name of the region. */
     public String name() {
         return node.region();
     }

@@ -105,7 +105,7 @@ final class TestCluster implements AutoCloseable {
 
     synchronized void stop(Node node) {
         if (stopped.add(node)) {
-            nodes.crash(node.region());
+            nodes.crash(node.id());
         }
     }
 
@@ -114,7 +114,7 @@ final class TestCluster implements AutoCloseable {
         if (starting.isEmpty()) {
             return;
         }
-        nodes.restart(starting.stream().map(Node::region).toList());
+        nodes.restart(starting.stream().map(Node::id).toList());
         starting.forEach(stopped::remove);
         if (stopped.isEmpty()) {
             awaitLeaders();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Reason;
+import dev.skein.client.Receipt;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import java.io.IOException;
@@ -77,6 +78,18 @@ class SingleNodeIT {
 
         @RegisterExtension
         final SkeinExtension skein = SkeinExtension.singleNode();
+
+        @RegisterExtension
+        final SkeinExtension other = SkeinExtension.singleNode();
+
+        @Test
+        void twoClustersRunSideBySide() {
+            for (SkeinExtension each : List.of(skein, other)) {
+                gateways.add(each.gateway());
+                Receipt receipt = each.client().blocking().publish("room", OutgoingMessage.of("hello"));
+                assertEquals(1, receipt.serial());
+            }
+        }
 
         @RepeatedTest(2)
         void startsEmptyAndKeepsMessagesThroughARestart() {

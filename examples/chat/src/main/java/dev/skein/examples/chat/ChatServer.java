@@ -41,6 +41,7 @@ final class ChatServer implements AutoCloseable {
     private final HttpServer http;
     private final ExecutorService threads = Executors.newFixedThreadPool(16);
 
+    @SuppressWarnings("AddressSelection") // a literal address
     ChatServer(SkeinClient skein, Tokens tokens, URI gateway, int port) throws IOException {
         this.skein = skein;
         this.tokens = tokens;
