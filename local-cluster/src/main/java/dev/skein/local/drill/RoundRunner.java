@@ -199,7 +199,8 @@ final class RoundRunner {
     /** Waits until every shard is led in its home region; answers when that was. */
     long awaitHome() throws IOException, InterruptedException {
         long start = System.nanoTime();
-        long deadline = start + HOME_TIMEOUT.toNanos();
+        // A deliberate defect may keep a leader from ever returning.
+        long deadline = start + (plan.mutation().isEmpty() ? HOME_TIMEOUT : plan.patience()).toNanos();
         cluster.waitUntilAllLed(HOME_TIMEOUT);
         boolean home = new Leaders(cluster.status(true)).allAtHome();
         while (!home && System.nanoTime() < deadline) {

@@ -368,6 +368,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private void stopQuietly() {
         try {
+            new ProcessStopper(progress).kill(state());
             stop();
         } catch (IOException | RuntimeException e) {
             LOG.warn("could not stop the cluster in {}", directory.root(), e);

@@ -28,6 +28,13 @@ final class ProcessStopper {
         awaitExit(state.emulator(), "the WAN emulator", TIMEOUT);
     }
 
+    /** Kills the nodes. Asked to stop together, each would wait in vain for another to take over its shards. */
+    void kill(ClusterState state) throws IOException {
+        OwnedProcess.signal(
+                "KILL", state.nodes().stream().map(NodeRecord::process).toList());
+        awaitExit(state.nodes());
+    }
+
     /** Waits for all of them, and kills those that take too long. */
     void awaitExit(List<NodeRecord> nodes) throws IOException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
