@@ -13,15 +13,13 @@ import java.util.stream.IntStream;
  */
 public final class FreePorts {
 
-    private static final int LOWEST = 11_000;
-    private static final int HIGHEST = 31_000;
-
     /** Test processes that run at the same time begin so far from each other that they never meet. */
-    private static final int APART = 5_000;
+    private static final int APART = 2_000;
 
-    private static int next = LOWEST
-            + Integer.getInteger("skein.test.fork", 0) % 4 * APART
-            + ThreadLocalRandom.current().nextInt(APART / 2);
+    private static final int LOWEST = 11_000 + Integer.getInteger("skein.test.fork", 0) % 6 * APART;
+    private static final int HIGHEST = LOWEST + APART;
+
+    private static int next = LOWEST + ThreadLocalRandom.current().nextInt(APART);
 
     private FreePorts() {}
 

@@ -14,10 +14,20 @@ import java.util.stream.IntStream;
 /** Finds blocks of free ports below the range from which systems take ports for outgoing connections. */
 public final class Ports {
 
-    private static final int LOWEST = 11_000;
-    private static final int HIGHEST = 31_000;
+    /**
+     * A port stays unbound for seconds after it was chosen, so test processes that run at the same time each have a
+     * range of their own. The unit tests' {@code FreePorts} has the same ranges.
+     */
+    private static final int FORK = Integer.getInteger("skein.test.fork", 0);
+
+    private static final int FORK_PORTS = 2_000;
+    private static final int LOWEST = FORK == 0 ? 23_000 : 11_000 + FORK % 6 * FORK_PORTS;
+    private static final int HIGHEST = FORK == 0 ? 31_000 : LOWEST + FORK_PORTS;
     private static final int ATTEMPTS = 200;
     private static final int CONNECT_MILLIS = 1_000;
+
+    /** Where the search continues, so that blocks of one process do not overlap; 0 before the first. */
+    private static int next;
 
     private Ports() {}
 
@@ -28,9 +38,10 @@ public final class Ports {
     }
 
     /** First port of a block in which every port is free now. */
-    public static int freeBlock(int size, RandomGenerator random) throws IOException {
+    public static synchronized int freeBlock(int size, RandomGenerator random) throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            int base = random.nextInt(LOWEST, HIGHEST - size);
+            int base = next == 0 ? random.nextInt(LOWEST, HIGHEST - size) : next + size > HIGHEST ? LOWEST : next;
+            next = base + size;
             if (isFree(base, size)) {
                 return base;
             }
