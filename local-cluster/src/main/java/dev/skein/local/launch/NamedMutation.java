@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Switches on the deliberate defect that a system property names. It is registered in a directory of the run, which only servers that are to
@@ -13,6 +14,7 @@ import java.util.List;
 public final class NamedMutation implements Mutation.Switch {
 
     private static final String PROPERTY = "skein.mutation";
+    private static final String REGISTRATION_FLAG = "-D" + PROPERTY + ".registration=";
     private static final String SERVICES = "META-INF/services/";
 
     @Override
@@ -30,12 +32,14 @@ public final class NamedMutation implements Mutation.Switch {
         Path registration = mutant.resolve(SERVICES + Mutation.Switch.class.getName());
         Files.createDirectories(registration.getParent());
         Files.writeString(registration, NamedMutation.class.getName() + "\n");
-        // Appends to what every class loader looks through; -cp would replace the class path.
-        return List.of("-Xbootclasspath/a:" + mutant, "-D" + PROPERTY + "=" + mutation.word());
+        return List.of(REGISTRATION_FLAG + mutant, "-D" + PROPERTY + "=" + mutation.word());
     }
 
-    /** Whether a JVM flag is the one that names a defect. */
-    static boolean isSwitch(String flag) {
-        return flag.startsWith("-D" + PROPERTY + "=");
+    /** The directory that servers with these flags need on their class path; empty if they have no defect. */
+    static Optional<String> registration(List<String> flags) {
+        return flags.stream()
+                .filter(flag -> flag.startsWith(REGISTRATION_FLAG))
+                .map(flag -> flag.substring(REGISTRATION_FLAG.length()))
+                .findFirst();
     }
 }

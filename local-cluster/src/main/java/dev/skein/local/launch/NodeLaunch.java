@@ -3,6 +3,7 @@ package dev.skein.local.launch;
 import dev.skein.core.Checks;
 import dev.skein.local.process.JavaCommand;
 import dev.skein.local.process.Lodging;
+import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,8 +69,10 @@ public record NodeLaunch(
 
     String classPath(String node) {
         // Other main classes and the switch for mutations are not on a server's class path.
-        boolean plain = mainClass.equals(SERVER) && moreJvmFlags.stream().noneMatch(NamedMutation::isSwitch);
-        return classPaths.getOrDefault(node, plain ? JavaCommand.SERVER_CLASS_PATH : JavaCommand.OWN_CLASS_PATH);
+        String usual = NamedMutation.registration(moreJvmFlags)
+                .map(directory -> JavaCommand.OWN_CLASS_PATH + File.pathSeparator + directory)
+                .orElse(mainClass.equals(SERVER) ? JavaCommand.SERVER_CLASS_PATH : JavaCommand.OWN_CLASS_PATH);
+        return classPaths.getOrDefault(node, usual);
     }
 
     Lodging lodging(String node) {

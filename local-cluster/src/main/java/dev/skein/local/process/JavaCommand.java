@@ -11,11 +11,14 @@ import java.util.Map;
 /** A Java process to start: this process's runtime, its own flags, main class and class path. */
 public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> arguments, String classPath) {
 
-    /** The class path of this process. */
-    public static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
-
     /** The class path of a node, without the tools, if the launcher has named it. */
-    public static final String SERVER_CLASS_PATH = System.getProperty("skein.server.classpath", OWN_CLASS_PATH);
+    public static final String SERVER_CLASS_PATH =
+            System.getProperty("skein.server.classpath", System.getProperty("java.class.path"));
+
+    /** The class path of this process. It starts with a node's, so that the nodes' class data archive fits it too. */
+    public static final String OWN_CLASS_PATH = SERVER_CLASS_PATH.equals(System.getProperty("java.class.path"))
+            ? SERVER_CLASS_PATH
+            : SERVER_CLASS_PATH + File.pathSeparator + System.getProperty("java.class.path");
 
     private static final Path SETSID = Path.of("/usr/bin/setsid");
     private static final Path NAMESPACES = Path.of("/run/netns");
@@ -68,8 +71,7 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
         List<String> line = new ArrayList<>();
         line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         line.addAll(runtimeFlags());
-        line.addAll(
-                classPath.equals(OWN_CLASS_PATH) || classPath.equals(SERVER_CLASS_PATH) ? archiveFlags() : List.of());
+        line.addAll(classPath.startsWith(SERVER_CLASS_PATH) ? archiveFlags() : List.of());
         line.addAll(jvmFlags);
         line.add("-cp");
         line.add(classPath);

@@ -3,10 +3,10 @@ package dev.skein.systemtests.badinput;
 import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.local.process.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -43,15 +43,10 @@ final class JavaRun implements AutoCloseable {
     }
 
     private static JavaRun start(String main, Path printed, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(FLAGS);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
-        command.addAll(List.of(arguments));
+        List<String> command = new JavaCommand(FLAGS, main, List.of(arguments)).line();
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(printed.toFile());
-        // JRaft takes the signal that the JVM suspends threads with.
-        builder.environment().put("_JAVA_SR_SIGNUM", "40");
+        builder.environment().putAll(JavaCommand.environment());
         return new JavaRun(builder.start(), printed);
     }
 

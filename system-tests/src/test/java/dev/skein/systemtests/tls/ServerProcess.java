@@ -3,10 +3,12 @@ package dev.skein.systemtests.tls;
 import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.local.process.JavaCommand;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A node's process whose connections to others go through a proxy. */
@@ -17,21 +19,12 @@ final class ServerProcess implements AutoCloseable {
 
     ServerProcess(Path config, InetSocketAddress proxy) throws IOException {
         printed = config.resolveSibling(config.getFileName() + ".log");
-        ProcessBuilder builder = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Dhttps.proxyHost=127.0.0.1",
-                "-Dhttps.proxyPort=" + proxy.getPort(),
-                "-Dhttp.nonProxyHosts=",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "dev.skein.server.SkeinServerMain",
-                "--config",
-                config.toString());
-        // JRaft takes the signal that the JVM suspends threads with.
-        builder.environment().put("_JAVA_SR_SIGNUM", "40");
+        List<String> flags = new ArrayList<>(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        flags.addAll(JavaCommand.proxyFlags(proxy.getPort()));
+        List<String> arguments = List.of("--config", config.toString());
+        ProcessBuilder builder =
+                new ProcessBuilder(new JavaCommand(flags, "dev.skein.server.SkeinServerMain", arguments).line());
+        builder.environment().putAll(JavaCommand.environment());
         process = builder.redirectErrorStream(true)
                 .redirectOutput(printed.toFile())
                 .start();
