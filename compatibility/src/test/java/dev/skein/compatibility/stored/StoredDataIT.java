@@ -30,6 +30,10 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,12 +94,12 @@ class StoredDataIT {
         FixtureNode node = cluster.first();
         checkState(step, fixture, cluster);
         cluster.awaitFeatureLevel();
-        for (Published published : fixture.publishes()) {
+        inParallel(fixture.publishes(), published -> {
             if (!published.section().getProducer().isEmpty()) {
                 checkProducerRetry(step, node, published);
             }
             checkMessageIds(step, node, published);
-        }
+        });
         checkState(step + ", after retries", fixture, cluster);
         checkReplicas(step, node);
     }
@@ -104,8 +108,8 @@ class StoredDataIT {
     private static void checkState(String step, Fixture fixture, FixtureCluster cluster) throws IOException {
         List<String> expected = Files.readAllLines(fixture.state());
         List<String> keys = Files.readAllLines(fixture.keys());
-        List<String> wrongHistory = new ArrayList<>();
-        for (FixtureNode node : cluster.nodes()) {
+        inParallel(cluster.nodes(), node -> {
+            List<String> wrongHistory = new ArrayList<>();
             eventually(() -> {
                 List<String> actual = ObservedState.of(node, keys);
                 List<String> unexpected = onlyIn(actual, expected);
@@ -117,6 +121,19 @@ class StoredDataIT {
                         () -> step + ": missing " + onlyIn(expected, actual) + ", unexpected " + unexpected);
             });
             assertEquals(List.of(), wrongHistory, step + ": lines that are not in state.txt");
+        });
+    }
+
+    /** Requests that are in flight together share their round trips and their syncs. */
+    private static <T> void inParallel(List<T> items, Consumer<T> check) {
+        ExecutorService threads = Executors.newFixedThreadPool(16);
+        try {
+            items.stream()
+                    .map(item -> CompletableFuture.runAsync(() -> check.accept(item), threads))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        } finally {
+            threads.shutdownNow();
         }
     }
 

@@ -10,6 +10,9 @@ public final class Eventually {
 
     private static final long POLL_MILLIS = 20;
 
+    /** A long wait asks less often, because a question may cost a connection and the status of a cluster. */
+    private static final long POLL_MILLIS_MAX = 200;
+
     private Eventually() {}
 
     /** Something that throws while it does not hold. */
@@ -26,7 +29,7 @@ public final class Eventually {
     /** Waits until the assertion passes; its last failure is thrown after the timeout. */
     public static void eventually(Duration timeout, Assertion assertion) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (true) {
+        for (long millis = POLL_MILLIS; ; millis = Math.min(POLL_MILLIS_MAX, millis * 5 / 4)) {
             try {
                 assertion.check();
                 return;
@@ -38,13 +41,13 @@ public final class Eventually {
                     throw new AssertionError("not within " + timeout.toMillis() + " ms: " + e.getMessage(), e);
                 }
             }
-            pause();
+            pause(millis);
         }
     }
 
-    private static void pause() {
+    private static void pause(long millis) {
         try {
-            Thread.sleep(POLL_MILLIS);
+            Thread.sleep(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted while waiting", e);

@@ -34,9 +34,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sick disks below real processes. How long publishing stands still meanwhile is judged by the conductor's scenarios, on quiet machines. */
@@ -45,24 +48,36 @@ class SickDiskSystemTest {
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
     private static final List<String> NODES = List.of("us-a", "eu-a", "ap-a");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final String CHANNEL = "sick-disks";
     private static final String PLENTY = "free=1000000000000";
 
     @TempDir
-    private Path data;
+    private static Path data;
 
-    private LocalCluster cluster;
+    private static LocalCluster cluster;
     private SkeinClient client;
+    private String channel;
 
-    @BeforeEach
-    void start() throws IOException {
+    @BeforeAll
+    static void start() throws IOException {
         ClusterPlan plan = ClusterPlan.of(REGIONS, 1, "close", 4)
                 .withLaunch(NodeLaunch.small().withMoreJvmFlags(List.of(SickDisk.JVM_FLAG)));
         cluster = LocalCluster.start(plan, data, Progress.silent());
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void healAndConnect(TestInfo test) throws IOException {
+        channel = test.getTestMethod().orElseThrow().getName();
         // Whatever this machine's disk has.
         sayToAll(PLENTY);
         cluster.waitUntilAllLed(TIMEOUT);
+        eventually(() -> NODES.forEach(node -> assertEquals("", node(node).getDisk())));
         eventually(() -> assertTrue(new Leaders(status()).allAtHome()));
+        eventually(() -> assertTrue(new Leaders(status()).behind().isEmpty()));
         client = SkeinClient.builder()
                 .endpoints(cluster.endpoints("us"))
                 .publishTimeout(TIMEOUT)
@@ -70,9 +85,8 @@ class SickDiskSystemTest {
     }
 
     @AfterEach
-    void stop() {
+    void disconnect() {
         client.close();
-        cluster.close();
     }
 
     @Test
@@ -124,7 +138,7 @@ class SickDiskSystemTest {
                 .endpoints(cluster.endpoints("eu"))
                 .followRoutes(false)
                 .build()) {
-            there.subscribe(CHANNEL, SubscribeOptions.lastMessages(1), event -> {
+            there.subscribe(channel, SubscribeOptions.lastMessages(1), event -> {
                 if (event instanceof Message message) {
                     heard.add(message.serial());
                 }
@@ -160,20 +174,20 @@ class SickDiskSystemTest {
     }
 
     private long publish(int number) throws Exception {
-        Receipt receipt = client.publish(CHANNEL, OutgoingMessage.of("message " + number))
+        Receipt receipt = client.publish(channel, OutgoingMessage.of("message " + number))
                 .get(TIMEOUT.toSeconds() + 5, TimeUnit.SECONDS);
         return receipt.serial();
     }
 
     private SkeinException refusal() {
         ExecutionException failed =
-                assertThrows(ExecutionException.class, () -> client.publish(CHANNEL, OutgoingMessage.of("too much"))
+                assertThrows(ExecutionException.class, () -> client.publish(channel, OutgoingMessage.of("too much"))
                         .get(TIMEOUT.toSeconds() + 5, TimeUnit.SECONDS));
         return (SkeinException) failed.getCause();
     }
 
     private void assertHistory(int count) {
-        List<Long> serials = client.blocking().history(HistoryQuery.oldestFirst(CHANNEL)).messages().stream()
+        List<Long> serials = client.blocking().history(HistoryQuery.oldestFirst(channel)).messages().stream()
                 .map(Message::serial)
                 .toList();
         assertEquals(LongStream.rangeClosed(1, count).boxed().toList(), serials);

@@ -18,8 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,15 +29,15 @@ class TlsThroughWanSystemTest {
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
 
     @TempDir
-    private Path directory;
+    private static Path directory;
 
-    private final TestAuthority authority = new TestAuthority();
-    private final List<ServerProcess> servers = new ArrayList<>();
-    private TlsNodes nodes;
-    private WanEmulator wan;
+    private static final TestAuthority authority = new TestAuthority();
+    private static final List<ServerProcess> servers = new ArrayList<>();
+    private static TlsNodes nodes;
+    private static WanEmulator wan;
 
-    @BeforeEach
-    void start() throws IOException {
+    @BeforeAll
+    static void start() throws IOException {
         nodes = new TlsNodes(directory, authority, "us", "eu", "ap");
         List<Place> places = new ArrayList<>();
         for (String region : REGIONS) {
@@ -54,8 +54,8 @@ class TlsThroughWanSystemTest {
         servers.forEach(ServerProcess::awaitReady);
     }
 
-    @AfterEach
-    void stop() {
+    @AfterAll
+    static void stop() {
         servers.forEach(ServerProcess::close);
         wan.close();
     }
