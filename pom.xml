@@ -85,6 +85,8 @@
     <test.jvmArgs>-Xmx512m -XX:+UseSerialGC -Djava.awt.headless=true -Dskein.test.fork=${surefire.forkNumber}</test.jvmArgs>
     <!-- Test classes at a time; two where they wait more than they work. -->
     <test.forks>1</test.forks>
+    <!-- Integration tests run much code a few times each, so the optimizing compiler costs more than it saves. -->
+    <it.jvmArgs>-XX:TieredStopAtLevel=1</it.jvmArgs>
   </properties>
 
   <dependencyManagement>
@@ -278,7 +280,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvmArgs}</argLine>
+            <argLine>${test.jvmArgs} ${it.jvmArgs}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <includes>

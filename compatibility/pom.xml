@@ -12,6 +12,7 @@
   <name>Skein :: compatibility</name>
 
   <properties>
+    <test.forks>2</test.forks>
     <buf.version>1.61.0</buf.version>
     <buf.platform>linux-x86_64</buf.platform>
     <japicmp.version>0.24.2</japicmp.version>

@@ -11,6 +11,12 @@
   <artifactId>skein-system-tests</artifactId>
   <name>Skein :: system-tests</name>
 
+  <properties>
+    <test.forks>2</test.forks>
+    <installation>${maven.multiModuleProjectDirectory}/dist/target/skein</installation>
+    <class.archive>${project.build.directory}/server.jsa</class.archive>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-core</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-proto</artifactId></dependency>
@@ -24,6 +30,17 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <dependency>
+      <groupId>dev.skein</groupId>
+      <artifactId>skein-dist</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-suite</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.github.centrifugal</groupId><artifactId>centrifuge-java</artifactId><scope>test</scope></dependency>
@@ -33,6 +50,52 @@
     <!-- The scripts run this jar with target/lib as the class path. -->
     <finalName>skein-system-tests</finalName>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The tests start many JVMs, and a class data archive shortens each start. -->
+            <id>class-data-archive</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <target>
+                <property name="cache" location="${project.build.directory}/class-archives"/>
+                <delete file="${class.archive}" quiet="true"/>
+                <delete dir="${cache}" quiet="true"/>
+                <exec executable="${installation}/bin/skein" failonerror="true">
+                  <env key="JAVA_HOME" value="${java.home}"/>
+                  <env key="SKEIN_CACHE" value="${cache}"/>
+                  <arg value="--create-class-archives"/>
+                </exec>
+                <move tofile="${class.archive}"><fileset dir="${cache}" includes="*/server.jsa"/></move>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- ConstantTrafficSystemTest runs these. It is the longest class, and the first in this order. -->
+          <excludes>
+            <exclude>**/DrillSystemTest.java</exclude>
+            <exclude>**/FaultsSystemTest.java</exclude>
+            <exclude>**/PowerCutSystemTest.java</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
+          <runOrder>alphabetical</runOrder>
+          <!-- Output of classes that run at the same time would interleave. -->
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <systemPropertyVariables>
+            <skein.server.classpath>${installation}/lib/*</skein.server.classpath>
+            <skein.classes>${class.archive}</skein.classes>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -58,7 +58,9 @@ final class NodeJs implements AutoCloseable {
      * @param agent the script that is led
      */
     static NodeJs start(String agent) throws IOException {
-        Path home = Files.createDirectories(Path.of("target", "sdk").toAbsolutePath());
+        // One for each script, because their tests run at the same time.
+        Path home = Files.createDirectories(
+                Path.of("target", "sdk-" + agent.replace(".js", "")).toAbsolutePath());
         for (String file : List.of(agent, "package.json", "package-lock.json")) {
             try (InputStream in = Objects.requireNonNull(NodeJs.class.getResourceAsStream("/sdk/" + file), file)) {
                 Files.copy(in, home.resolve(file), StandardCopyOption.REPLACE_EXISTING);

@@ -1,4 +1,4 @@
-package dev.skein.local.drill;
+package dev.skein.systemtests.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package dev.skein.local.command;
+package dev.skein.systemtests.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.skein.dist.SkeinMain;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -77,6 +78,7 @@ class DrillSystemTest {
 
     private int drill(String... more) {
         List<String> arguments = new ArrayList<>(List.of(
+                "drill",
                 "--data=" + folder.resolve("run"),
                 "--report=" + folder.resolve("report.json"),
                 "--wan=close",
@@ -87,7 +89,7 @@ class DrillSystemTest {
                 "--reattach-max-ms=60000",
                 "--seed=20260101"));
         arguments.addAll(List.of(more));
-        return DrillMain.commandLine().execute(arguments.toArray(String[]::new));
+        return SkeinMain.commandLine().execute(arguments.toArray(String[]::new));
     }
 
     private JsonNode report() throws IOException {
