@@ -52,7 +52,8 @@ class ArchiveIT {
     void aServersClassPathHoldsOnlyTheServer() throws IOException {
         String classPath = installation
                 .run(0, "SKEIN_JAVA_OPTS=-XshowSettings:properties skein server --version")
-                .replaceFirst("(?s).*java.class.path = (.*?)java.class.version.*", "$1");
+                .replaceFirst("(?s).*java.class.path = (.*?)java.class.version.*", "$1")
+                .replace(installation.home().toString(), "");
         assertTrue(classPath.contains("skein-server"), classPath);
         String tools = "junit|jmh|archunit|jqwik|jazzer|kafka|jnats|-tests|benchmarks|local-cluster|skein-cli|tools/";
         assertFalse(Pattern.compile(tools).matcher(classPath).find(), classPath);
@@ -166,6 +167,8 @@ class ArchiveIT {
                 """
                 set -e
                 unset SKEIN_CACHE
+                # Java 17 does not archive the classes of jars whose path has a space.
+                cp -R "$INSTALLATION" copy && PATH=$PWD/copy/bin:$PATH
                 skein --create-class-archives
                 export SKEIN_JAVA_OPTS=-Xlog:class+load
                 { skein dev --help; skein --version; } | grep -E 'dev.skein.*Main '

@@ -53,7 +53,7 @@ public final class DevMain implements Callable<Integer> {
             names = "--port",
             paramLabel = "PORT",
             description = "The gRPC port. Metrics are on PORT+1, the gateway on PORT+2, and PORT-1 is used internally."
-                    + " Default: ${DEFAULT-VALUE}.")
+                    + " 0 chooses free ports. Default: ${DEFAULT-VALUE}.")
     private int port = DevNode.DEFAULT_PORT;
 
     @Option(
@@ -89,10 +89,12 @@ public final class DevMain implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (port < PORT_MIN || port > PORT_MAX) {
-            return fail(ExitCode.BAD_CONFIGURATION, Checks.text("--port", port, PORT_MIN + " to " + PORT_MAX));
+        if (port != 0 && (port < PORT_MIN || port > PORT_MAX)) {
+            return fail(
+                    ExitCode.BAD_CONFIGURATION, Checks.text("--port", port, "0, or " + PORT_MIN + " to " + PORT_MAX));
         }
-        DevNode node = new DevNode(port, Optional.ofNullable(tokenSecret));
+        Optional<String> secret = Optional.ofNullable(tokenSecret);
+        DevNode node = port == 0 ? DevNode.onFreePorts(secret) : new DevNode(port, secret);
         OptionalInt taken = node.takenPort();
         if (taken.isPresent()) {
             return fail(

@@ -7,6 +7,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
@@ -19,6 +20,11 @@ record DevNode(int port, Optional<String> tokenSecret) {
 
     static final int DEFAULT_PORT = 7201;
 
+    /** Below the range from which systems take the ports of outgoing connections. */
+    private static final int RANDOM_PORT_MAX = 31_000;
+
+    private static final int RANDOM_PORT_MIN = 11_000;
+    private static final int ATTEMPTS = 100;
     private static final String HOST = "127.0.0.1";
 
     /** The cluster part is the identity of a kept data directory. If it changes, earlier directories are refused. */
@@ -44,6 +50,16 @@ record DevNode(int port, Optional<String> tokenSecret) {
                 tokens: {secret: %1$s, audience: skein}
                 apiKeys: [{name: dev, key: %1$s, clientPort: true}]
             """;
+
+    /** A node whose ports are free now. If none are found, {@link #takenPort} reports one that is not. */
+    static DevNode onFreePorts(Optional<String> tokenSecret) {
+        return ThreadLocalRandom.current()
+                .ints(ATTEMPTS, RANDOM_PORT_MIN, RANDOM_PORT_MAX)
+                .mapToObj(port -> new DevNode(port, tokenSecret))
+                .filter(node -> node.takenPort().isEmpty())
+                .findFirst()
+                .orElseGet(() -> new DevNode(RANDOM_PORT_MIN, tokenSecret));
+    }
 
     int firstPort() {
         return port - 1;
