@@ -28,7 +28,8 @@ public final class VerdictTable {
         Gaps gaps = report.gaps();
         line("");
         line(
-                "longest pause during an outage, on channels led in the lost region (ms)     p50     p99     max  samples");
+                "longest pause during an outage, on channels led in the lost region (ms)"
+                        + "     p50     p99     max  samples");
         spreads("publishing from", gaps.publish());
         spreads("delivery to", gaps.delivery());
         spread("publishing from surviving regions", gaps.survivingPublish());
@@ -56,7 +57,8 @@ public final class VerdictTable {
         DrillPlan plan = report.run().plan();
         line("");
         line(
-                "%d acknowledged, %d delivered; %d unknown outcomes resolved by a retry; %d round%s of %s, wan %s, seed %d",
+                "%d acknowledged, %d delivered; %d unknown outcomes resolved by a retry;"
+                        + " %d round%s of %s, wan %s, seed %d",
                 report.acknowledged(),
                 report.deliveries(),
                 report.unknownResolved(),
