@@ -154,7 +154,7 @@ class ArchiveIT {
     @Test
     void devNamesATakenPort() throws IOException {
         int port = freePort();
-        try (ServerSocket taken = new ServerSocket(port + 2, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket taken = new ServerSocket(port + 2, 1, InetAddress.getLoopbackAddress())) {
             String refused = installation.run(3, "skein dev --port " + port);
             assertTrue(refused.startsWith("skein dev: port " + taken.getLocalPort() + " is in use"), refused);
         }

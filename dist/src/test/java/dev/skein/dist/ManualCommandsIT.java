@@ -40,7 +40,7 @@ class ManualCommandsIT {
     void install() throws IOException {
         installation = Installation.unpack(root);
         Path target = Files.createDirectories(installation.work().resolve("dist/target"));
-        Files.createSymbolicLink(target.resolve(Installation.ARCHIVE.getFileName()), Installation.ARCHIVE);
+        Files.copy(Installation.ARCHIVE, target.resolve(Installation.ARCHIVE.getFileName()));
     }
 
     @AfterEach

@@ -92,7 +92,7 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
         String archive = System.getProperty("skein.classes");
         return archive == null
                 ? List.of()
-                : List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:disable", "-Xlog:all=error:stderr");
+                : List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:disable", "-Xlog:all=error,cds=off:stderr");
     }
 
     /** The variables that every node needs. */

@@ -27,9 +27,8 @@ public final class VerdictTable {
     private void gaps(DrillReport report) {
         Gaps gaps = report.gaps();
         line("");
-        line(
-                "longest pause during an outage, on channels led in the lost region (ms)"
-                        + "     p50     p99     max  samples");
+        line("longest pause during an outage, on channels led in the lost region (ms)"
+                + "     p50     p99     max  samples");
         spreads("publishing from", gaps.publish());
         spreads("delivery to", gaps.delivery());
         spread("publishing from surviving regions", gaps.survivingPublish());

@@ -97,6 +97,7 @@ record DevNode(int port, Optional<String> tokenSecret) {
                 .findFirst();
     }
 
+    @SuppressWarnings("AddressSelection") // HOST is a literal address
     private static boolean isTaken(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(HOST, port));
