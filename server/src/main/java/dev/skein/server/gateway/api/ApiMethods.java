@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** What applications' servers may ask for, once it is known who asks; each looks itself at what its caller may. Called on event loops. */
-public final class ApiMethods {
+final class ApiMethods {
 
     private final Codec codec;
     private final Histories histories;
@@ -37,7 +37,7 @@ public final class ApiMethods {
     private final ApiSteering steering;
 
     /** @param codec of who asks: what bytes it can be told */
-    public ApiMethods(EdgeSessions sessions, Codec codec) {
+    ApiMethods(EdgeSessions sessions, Codec codec) {
         EdgeParts parts = sessions.parts();
         this.codec = codec;
         this.histories = new Histories(parts);

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class Feed implements Outlet, Live {
 
     /** Where what is fed goes. Called on the feed's loop; never blocks. */
-    public interface Sink {
+    interface Sink {
 
         boolean isReady();
 

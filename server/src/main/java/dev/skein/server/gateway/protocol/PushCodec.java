@@ -8,13 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Bare pushes in JSON, for clients that only listen: all that they say is what they connect with. Thread-safe. */
-public final class PushCodec implements Codec {
+final class PushCodec implements Codec {
 
     private static final int CONNECT_ID = 1;
 
     private final JsonCodec json;
 
-    public PushCodec(JsonCodec json) {
+    PushCodec(JsonCodec json) {
         this.json = json;
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Who is connected to this node's edge and what is followed, for those who ask from outside. Thread-safe. */
-public final class Audience {
+final class Audience {
 
     private final Map<String, Set<EdgeSession>> users = new ConcurrentHashMap<>();
 

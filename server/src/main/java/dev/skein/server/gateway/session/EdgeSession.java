@@ -137,7 +137,7 @@ public final class EdgeSession implements Live {
     }
 
     /** Whether other connections carry its commands. */
-    public boolean isEmulated() {
+    boolean isEmulated() {
         return transport.isEmulated();
     }
 

@@ -13,7 +13,7 @@ import dev.skein.server.gateway.protocol.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** What a session's client has shown to be let in. Owned by the session's loop. */
-public final class SessionCredential {
+final class SessionCredential {
 
     private static final String SCHEME = "Bearer ";
 

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The tails of all channels with subscribers on this node; a tail lives as long as it has any. Thread-safe. */
-public final class ChannelTails implements AutoCloseable {
+final class ChannelTails implements AutoCloseable {
 
     private static final long RECONSIDER_MILLIS = 5_000;
 
@@ -24,7 +24,7 @@ public final class ChannelTails implements AutoCloseable {
     private final Map<String, Held> tails = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    public ChannelTails(Sources sources, Loops loops, TimeSource time, RandomGenerator random, FanoutLimits limits) {
+    ChannelTails(Sources sources, Loops loops, TimeSource time, RandomGenerator random, FanoutLimits limits) {
         this.sources = sources;
         this.loops = loops;
         this.time = time;
@@ -35,12 +35,12 @@ public final class ChannelTails implements AutoCloseable {
     }
 
     /** Bytes in all rings. */
-    public long ringBytes() {
+    long ringBytes() {
         return budget.bytes();
     }
 
     /** Channels followed. */
-    public int size() {
+    int size() {
         return tails.size();
     }
 

@@ -3,17 +3,17 @@ package dev.skein.server.messaging.fanout;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Bytes that all rings of a node may hold together. When they are exceeded a ring that grows keeps only its newest entry; not even that when they are exceeded by half. */
-public final class RingBudget {
+final class RingBudget {
 
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
 
-    public RingBudget(long bytesMax) {
+    RingBudget(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
     /** Bytes in all rings. */
-    public long bytes() {
+    long bytes() {
         return bytes.get();
     }
 

@@ -111,7 +111,7 @@ public final class Subscription {
     }
 
     /** Whether only the transport keeps it from sending. */
-    public boolean hasDemand() {
+    boolean hasDemand() {
         return phase == Phase.LIVE && demand > 0;
     }
 

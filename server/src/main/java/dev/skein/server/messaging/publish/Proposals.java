@@ -7,7 +7,7 @@ import dev.skein.wire.SectionView;
 import java.util.function.Consumer;
 
 /** Hands a section to the node that should lead its shard. Never blocks. */
-public interface Proposals {
+interface Proposals {
 
     /**
      * One attempt. Attempts of one thread at one target are proposed in the order of the calls.

@@ -29,7 +29,7 @@ public final class PublishCheck {
     public static final String RESERVED_HEADERS = "skein-edge-";
 
     /** How long a publish is tried when it doesn't say. */
-    public static final long TIMEOUT_MILLIS_DEFAULT = 5_000;
+    static final long TIMEOUT_MILLIS_DEFAULT = 5_000;
 
     /** Longest time a publish may ask for; longer ones are cut to it. */
     public static final long TIMEOUT_MILLIS_MAX = 60_000;
@@ -52,7 +52,7 @@ public final class PublishCheck {
     }
 
     /** The same for a gateway's own sections, which may carry reserved headers. */
-    public PublishCheck ofGateway() {
+    PublishCheck ofGateway() {
         return new PublishCheck(shards, true);
     }
 
@@ -61,7 +61,7 @@ public final class PublishCheck {
      *
      * @param timeoutMs as it came on the wire, unsigned; 0: the default
      */
-    public Verdict check(SectionView section, int timeoutMs) {
+    Verdict check(SectionView section, int timeoutMs) {
         Error wrong = wrongShape(section);
         return wrong == null ? checkChannels(section, timeoutMs) : new Refused(wrong);
     }
@@ -239,7 +239,7 @@ public final class PublishCheck {
     }
 
     /** What the check found. */
-    public sealed interface Verdict {}
+    sealed interface Verdict {}
 
     /** It may be proposed. */
     public record Passed(CheckedPublish publish) implements Verdict {}

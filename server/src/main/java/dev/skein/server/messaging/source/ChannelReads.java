@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChannelReads {
 
     /** How long a read is tried: an election ends within it. */
-    public static final long TIMEOUT_MILLIS = 3_000;
+    static final long TIMEOUT_MILLIS = 3_000;
 
     private static final long PAUSE_MILLIS = 50;
 
