@@ -70,8 +70,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- These tests mostly wait for elections, leases and timeouts. FreePorts has ranges for four forks. -->
-          <forkCount>4</forkCount>
+          <!-- These tests mostly wait for elections, leases and timeouts. -->
+          <forkCount>3</forkCount>
         </configuration>
       </plugin>
     </plugins>

@@ -36,10 +36,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
-@Execution(ExecutionMode.CONCURRENT)
 class MessagingIT {
 
     private static final FanoutLimits SMALL_RING = new FanoutLimits(8, 100_000, 1 << 20, 10, 4, 100_000, 1);

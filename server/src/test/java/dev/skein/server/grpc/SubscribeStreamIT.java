@@ -29,12 +29,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Liveness, backpressure, limits and draining of the {@code Subscribe} RPC. */
 @Timeout(60)
-@Execution(ExecutionMode.CONCURRENT)
 class SubscribeStreamIT {
 
     /** 24 MB in all, more than the largest HTTP/2 window. */
