@@ -15,6 +15,7 @@
     <test.forks>2</test.forks>
     <buf.version>1.61.0</buf.version>
     <buf.platform>linux-x86_64</buf.platform>
+    <commonmark.version>0.27.0</commonmark.version>
     <japicmp.version>0.24.2</japicmp.version>
   </properties>
 
@@ -25,6 +26,19 @@
       <groupId>dev.skein</groupId>
       <artifactId>skein-benchmarks</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <!-- ManualTest parses the manual and compiles its Java blocks. -->
+    <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark</artifactId>
+      <version>${commonmark.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.skein</groupId>
+      <artifactId>skein-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
