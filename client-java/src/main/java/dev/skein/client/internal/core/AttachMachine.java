@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A move (the server asked for it, or another region has become better) works the same way beside the attached stream, which is left only
  * when the new one is welcomed.
+ *
+ * <p>When the attached node's heartbeat is overdue, a standby stream to another node is opened. It takes over if the
+ * heartbeat times out, so that detection and connecting overlap, and is closed if the attached node responds after all.
  */
 public final class AttachMachine implements Dialer.Events {
 
@@ -76,6 +79,13 @@ public final class AttachMachine implements Dialer.Events {
     private @Nullable Attached attached;
     private String clusterId = "";
     private boolean moving;
+
+    /** Whether the present move only prepares a standby. */
+    private boolean preparingStandby;
+
+    /** Welcomed and not yet used; still one of the attempts. */
+    private @Nullable Attached standby;
+
     private boolean refusedThisRound;
     private boolean closed;
 
@@ -141,7 +151,7 @@ public final class AttachMachine implements Dialer.Events {
     public void routesChanged(Duration slot) {
         Attached before = attached;
         if (before == null
-                || moving
+                || (moving && !preparingStandby)
                 || before == willMove
                 || nodesOfBetterRegion().isEmpty()) {
             return;
@@ -204,12 +214,17 @@ public final class AttachMachine implements Dialer.Events {
     @Override
     public void frame(SessionLink link, ServerFrame frame) {
         if (attached != null && attached.link == link) {
+            cancelStandby();
             if (frame.hasGoAway()) {
                 goAway(frame.getGoAway());
             } else if (frame.hasRefreshed()) {
                 observer.refreshed(link, frame.getRefreshed().getCredentialExpiresInMs());
             }
             session.onFrame(frame);
+        } else if (standby != null && standby.link == link) {
+            if (frame.hasGoAway()) {
+                refuse(link, Reason.DRAINING, link.endpoint() + ": the node asked this client to use another one");
+            }
         } else if (attempts.containsKey(link)) {
             firstFrame(link, frame);
         }
@@ -243,6 +258,8 @@ public final class AttachMachine implements Dialer.Events {
             later = null;
         }
         candidates.clear();
+        preparingStandby = false;
+        standby = null;
         List<SessionLink> open = new ArrayList<>(attempts.keySet());
         attempts.values().forEach(Timers.Timer::cancel);
         attempts.clear();
@@ -254,7 +271,7 @@ public final class AttachMachine implements Dialer.Events {
             later.cancel();
             later = null;
         }
-        if (attempts.size() >= ATTEMPTS_MAX) {
+        if (attempts.size() >= ATTEMPTS_MAX || standby != null) {
             return;
         }
         String endpoint = candidates.poll();
@@ -293,6 +310,9 @@ public final class AttachMachine implements Dialer.Events {
 
     private void failed(SessionLink link, SkeinException cause) {
         attempts.remove(link).cancel();
+        if (standby != null && standby.link == link) {
+            standby = null;
+        }
         refusedThisRound |= !OUTAGE.contains(cause.reason());
         book.failed(link.endpoint());
         session.notAttached(link.endpoint(), cause);
@@ -322,6 +342,10 @@ public final class AttachMachine implements Dialer.Events {
     }
 
     private void inVain() {
+        if (preparingStandby) {
+            cancelStandby();
+            return;
+        }
         if (moving && attached != null) {
             moving = false;
             moveAgainLater(attached);
@@ -346,7 +370,14 @@ public final class AttachMachine implements Dialer.Events {
             refuse(link, Reason.CLUSTER_MISMATCH, text);
             return;
         }
-        attach(link, welcome);
+        if (!preparingStandby) {
+            attach(link, welcome);
+        } else if (standby == null) {
+            standby = new Attached(link, welcome, timers.nanoTime());
+        } else {
+            attempts.remove(link).cancel();
+            link.close();
+        }
     }
 
     private void refuse(SessionLink link, Reason reason, String text) {
@@ -362,11 +393,29 @@ public final class AttachMachine implements Dialer.Events {
         clusterId = welcome.getClusterId();
         book.worked(link.endpoint());
         attached = new Attached(link, welcome, timers.nanoTime());
-        session.attached(link, welcome, () -> silent(link));
+        session.attached(link, welcome, this::prepareStandby, () -> silent(link));
         if (before != null) {
             before.link.close();
         }
         observer.attached(link, welcome);
+    }
+
+    private void prepareStandby() {
+        if (moving || attached == null) {
+            return;
+        }
+        endRound();
+        moving = true;
+        preparingStandby = true;
+        candidates.addAll(book.candidatesInsteadOf(attached.link.endpoint(), attached.region()));
+        dialNext();
+    }
+
+    private void cancelStandby() {
+        if (preparingStandby) {
+            moving = false;
+            endRound();
+        }
     }
 
     private void silent(SessionLink link) {
@@ -384,6 +433,11 @@ public final class AttachMachine implements Dialer.Events {
         session.detached();
         book.failed(gone.link.endpoint());
         observer.detached(gone.link, gone.welcome, cause);
+        preparingStandby = false;
+        if (standby != null) {
+            attach(standby.link, standby.welcome);
+            return;
+        }
         if (moving) {
             // A replacement may be on its way already; it isn't waited for.
             moving = false;
@@ -424,6 +478,7 @@ public final class AttachMachine implements Dialer.Events {
 
     /** @param order asked anew at each try */
     private void move(Supplier<List<String>> order) {
+        cancelStandby();
         if (closed || moving || attached == null) {
             return;
         }

@@ -11,10 +11,19 @@ import java.time.Duration;
 final class Heartbeat {
 
     private static final int INTERVALS_MAX = 3;
+
+    /**
+     * The limit until the first frame after Welcome. A new session begins with all of its subscriptions and unanswered
+     * publishes, and after an outage so do all others. A client that left a node for being busy with them would only
+     * bring the same work to the next one.
+     */
+    private static final int FIRST_INTERVALS_MAX = 10;
+
     private static final int TURNS_PER_INTERVAL = 2;
 
     private final Timers timers;
     private final SessionLink link;
+    private final Runnable overdue;
     private final Runnable silent;
     private final long intervalNanos;
     private final long turnNanos;
@@ -23,10 +32,13 @@ final class Heartbeat {
     private long heardNanos;
     private long sentNanos;
     private long nonce;
+    private int intervalsMax = FIRST_INTERVALS_MAX;
+    private boolean reportedOverdue;
 
-    Heartbeat(Timers timers, SessionLink link, Duration interval, Runnable silent) {
+    Heartbeat(Timers timers, SessionLink link, Duration interval, Runnable overdue, Runnable silent) {
         this.timers = timers;
         this.link = link;
+        this.overdue = overdue;
         this.silent = silent;
         this.intervalNanos = interval.toNanos();
         this.turnNanos = intervalNanos / TURNS_PER_INTERVAL;
@@ -36,6 +48,8 @@ final class Heartbeat {
     }
 
     void heard() {
+        intervalsMax = INTERVALS_MAX;
+        reportedOverdue = false;
         heardNanos = timers.nanoTime();
     }
 
@@ -54,7 +68,8 @@ final class Heartbeat {
             // This process stood still; what the server sent meanwhile may not have been read yet.
             heardNanos += late;
         }
-        if (now - heardNanos >= INTERVALS_MAX * intervalNanos) {
+        long leftNanos = heardNanos + intervalsMax * intervalNanos - now;
+        if (leftNanos <= 0) {
             silent.run();
             return;
         }
@@ -64,6 +79,12 @@ final class Heartbeat {
                     .build());
             sentNanos = now;
         }
-        turn = timers.at(now + turnNanos, this::turn);
+        long untilOverdueNanos = leftNanos - intervalNanos;
+        long untilNextNanos = untilOverdueNanos > 0 ? untilOverdueNanos : leftNanos;
+        turn = timers.at(now + Math.min(turnNanos, untilNextNanos), this::turn);
+        if (untilOverdueNanos <= 0 && !reportedOverdue) {
+            reportedOverdue = true;
+            overdue.run();
+        }
     }
 }

@@ -164,6 +164,15 @@ public final class RouteBook {
         return all.subList(0, Math.min(all.size(), CANDIDATES_MAX));
     }
 
+    /** The other addresses, in the order that they would have once this one had failed. */
+    List<String> candidatesInsteadOf(String endpoint, String region) {
+        Long before = failedUntil.put(endpoint, Long.MAX_VALUE);
+        List<String> others = new ArrayList<>(candidates(region));
+        failedUntil.compute(endpoint, (same, assumed) -> before);
+        others.remove(endpoint);
+        return others;
+    }
+
     private List<String> nearestFirst() {
         List<String> all = new ArrayList<>();
         for (RegionRoute region : regions()) {

@@ -45,14 +45,15 @@ public final class SessionMachine {
     /**
      * Goes on over this stream, which has been welcomed.
      *
+     * @param overdue called one heartbeat interval before {@code silent}, unless a frame has arrived
      * @param silent called when nothing was heard for too long
      */
-    public void attached(SessionLink link, Welcome welcome, Runnable silent) {
+    public void attached(SessionLink link, Welcome welcome, Runnable overdue, Runnable silent) {
         if (this.link != null) {
             detached();
         }
         this.link = link;
-        this.heartbeat = new Heartbeat(timers, link, interval(welcome), silent);
+        this.heartbeat = new Heartbeat(timers, link, interval(welcome), overdue, silent);
         subscriptions.attached(this::send);
         publishes.attached(this::sendSection, welcome.getLimits());
     }

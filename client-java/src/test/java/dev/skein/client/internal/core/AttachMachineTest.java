@@ -158,11 +158,76 @@ class AttachMachineTest implements AttachMachine.Observer {
     void givesUpASilentStreamAfterThreeIntervals() {
         routes("us", "eu");
         attachTo("us");
-        clock.advance(Duration.ofMillis(1_250));
+        hold(Duration.ofMillis(200));
+        clock.advance(Duration.ofMillis(1_499));
         assertEquals(1, seen.size());
-        clock.advance(Duration.ofMillis(500));
+        clock.advance(Duration.ofMillis(1));
         assertEquals("detached us:1", seen.get(1));
         assertTrue(dialled.get(0).pings() >= 2);
+    }
+
+    @Test
+    void waitsLongerForTheFirstFrameAfterWelcome() {
+        routes("us", "eu");
+        attachTo("us");
+        clock.advance(Duration.ofMillis(4_400));
+        assertEquals(List.of("us:1"), endpoints());
+        clock.advance(Duration.ofMillis(600));
+        assertEquals(List.of("attached us:1", "detached us:1"), seen);
+    }
+
+    @Test
+    void aStandbyTakesOverAtTheMomentOfTheHeartbeatTimeout() {
+        ScriptedLink standby = welcomedStandby();
+        machine.frame(standby, pong());
+        clock.advance(Duration.ofMillis(499));
+        assertEquals(List.of("attached us:1"), seen);
+        clock.advance(Duration.ofMillis(1));
+        assertEquals(List.of("attached us:1", "detached us:1", "attached us:2"), seen);
+        assertEquals(List.of("us:1", "us:2"), endpoints());
+        assertFalse(standby.closed);
+    }
+
+    @Test
+    void aStandbyIsClosedWhenTheNodeRespondsAfterAll() {
+        ScriptedLink standby = welcomedStandby();
+        hold(Duration.ofSeconds(20));
+        assertTrue(standby.closed);
+        assertEquals(List.of("attached us:1"), seen);
+        assertEquals(List.of("us:1", "us:2"), endpoints());
+    }
+
+    @Test
+    void aStandbyThatFailsIsReplaced() {
+        end(welcomedStandby(), "reset");
+        welcome(last(), "eu");
+        clock.advance(Duration.ofMillis(500));
+        assertEquals(List.of("attached us:1", "failed us:2 UNAVAILABLE", "detached us:1", "attached eu:1"), seen);
+    }
+
+    @Test
+    void aStandbyThatIsWelcomedAfterTheTimeoutIsUsedAtOnce() {
+        ScriptedLink standby = dialledStandby();
+        clock.advance(Duration.ofMillis(600));
+        welcome(standby, "us");
+        assertEquals(List.of("attached us:1", "detached us:1", "attached us:2"), seen);
+    }
+
+    /** Attaches to us:1, which then misses two heartbeats. */
+    private ScriptedLink dialledStandby() {
+        routes("us", "eu");
+        attachTo("us");
+        hold(Duration.ofMillis(200));
+        clock.advance(Duration.ofMillis(999));
+        assertEquals(List.of("us:1"), endpoints());
+        clock.advance(Duration.ofMillis(1));
+        return last();
+    }
+
+    private ScriptedLink welcomedStandby() {
+        ScriptedLink standby = dialledStandby();
+        welcome(standby, "us");
+        return standby;
     }
 
     @Test
