@@ -2,8 +2,10 @@ package dev.skein.replication.jraft;
 
 import dev.skein.core.NodeId;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ public final class AnswerTimes {
     private static final int ANSWERS_PER_LEASE = 3;
 
     /** The most that a timeout is lengthened to, in milliseconds: as long as a client waits for a confirmed read. */
-    static final int TIMEOUT_MILLIS_MAX = 3_000;
+    public static final int TIMEOUT_MILLIS_MAX = 3_000;
 
     /** An answer that took longer says no more than this: a peer that stood still for a minute isn't slow for long after. */
     private static final long ANSWER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS_MAX) / ANSWERS_PER_LEASE;
@@ -29,7 +31,17 @@ public final class AnswerTimes {
     /** Who has asked nobody for so long knows nothing. */
     private static final long FORGOTTEN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Responses that take this long on average are delayed by queues, not by distance. */
+    private static final int OVERLOAD_MILLIS = 300;
+
+    /** An overload comes in bursts, so it counts as lasting for this long after the last sign of it. */
+    private static final long OVERLOAD_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final LongSupplier nanoTime;
+
+    private final Function<NodeId, OptionalLong> responsiveUntilNanos;
+
+    private volatile long overloadedUntilNanos;
 
     /** What other nodes say of the answers that they get. One entry for each node of the cluster. */
     private final Map<NodeId, Told> told = new ConcurrentHashMap<>();
@@ -39,9 +51,12 @@ public final class AnswerTimes {
     private long typicalNanos;
     private long answeredNanos;
 
-    public AnswerTimes(LongSupplier nanoTime) {
+    /** @param responsiveUntilNanos until when a peer counts as responsive; empty if it cannot lead now */
+    public AnswerTimes(LongSupplier nanoTime, Function<NodeId, OptionalLong> responsiveUntilNanos) {
+        this.responsiveUntilNanos = responsiveUntilNanos;
         this.nanoTime = nanoTime;
         this.answeredNanos = nanoTime.getAsLong();
+        this.overloadedUntilNanos = answeredNanos;
     }
 
     /** The moment at which somebody is asked, for {@link #answered}. */
@@ -56,6 +71,21 @@ public final class AnswerTimes {
         long before = typicalNanos(now);
         typicalNanos = before + (tookNanos - before) / PARTS;
         answeredNanos = now;
+        noteOverload(TimeUnit.NANOSECONDS.toMillis(typicalNanos));
+    }
+
+    private void noteOverload(long typicalMillis) {
+        if (typicalMillis >= OVERLOAD_MILLIS) {
+            overloadedUntilNanos = nanoTime.getAsLong() + OVERLOAD_NANOS;
+        }
+    }
+
+    /**
+     * Whether this node or a peer has recently had slow responses. Response times then jump by more than any average
+     * predicts, so a late heartbeat alone is no evidence of a failure.
+     */
+    public boolean isOverloaded() {
+        return overloadedUntilNanos - nanoTime.getAsLong() > 0;
     }
 
     /** How long an answer takes now, in milliseconds; 0 when nobody was asked lately. */
@@ -70,6 +100,7 @@ public final class AnswerTimes {
     /** Another node says how long it waits for answers. A leader speaks again only when it has one, so its followers must know. */
     public void told(NodeId node, int millis) {
         told.put(node, new Told(millis, nanoTime.getAsLong()));
+        noteOverload(millis);
     }
 
     /** How long a leader leads without an answer of most others: as long as was set, unless answers take too long for that. */
@@ -87,6 +118,20 @@ public final class AnswerTimes {
         Told last = leader == null ? null : told.get(leader);
         boolean counts = last != null && nanoTime.getAsLong() - last.nanos < FORGOTTEN_NANOS;
         return atLeast(setMillis, setMillis / 2 + Math.max(typicalMillis(), counts ? last.millis : 0));
+    }
+
+    /**
+     * How long after its last heartbeat a leader is trusted because of an overload; 0 without one. While the leader's
+     * node responds to other requests, the heartbeat is probably only queued. A node that is dead or cut off responds to
+     * nothing.
+     */
+    public long overloadGraceNanos(NodeId leader, long sinceHeartbeatNanos) {
+        OptionalLong untilNanos = isOverloaded() ? responsiveUntilNanos.apply(leader) : OptionalLong.empty();
+        if (untilNanos.isEmpty()) {
+            return 0;
+        }
+        long leftNanos = untilNanos.getAsLong() - nanoTime.getAsLong();
+        return Math.min(sinceHeartbeatNanos + leftNanos, TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS_MAX));
     }
 
     private static int atLeast(int setMillis, long neededMillis) {

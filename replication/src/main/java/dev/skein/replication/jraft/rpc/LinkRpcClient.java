@@ -141,9 +141,7 @@ final class LinkRpcClient implements RpcClient {
 
     /** JRaft's for a heartbeat is half of an election timeout, whatever that is now; only an answer in time keeps a leader leading. */
     private long patience(RaftMessage message, long timeoutMs) {
-        return message.kind() == LinkFrame.Kind.HEARTBEAT
-                ? links().answerTimes().leaseMillis((int) timeoutMs)
-                : timeoutMs;
+        return message.kind() == LinkFrame.Kind.HEARTBEAT ? links().leaseMillis((int) timeoutMs) : timeoutMs;
     }
 
     private static boolean isSilenced(Object request, DiskFitness disk) {

@@ -87,7 +87,7 @@ public final class LinkedNodeOptions extends NodeOptions {
     /** How long a leader leads without hearing from most others. */
     @Override
     public int getLeaderLeaseTimeoutMs() {
-        return links.answerTimes().leaseMillis(super.getElectionTimeoutMs()) * getLeaderLeaseTimeRatio() / 100;
+        return links.leaseMillis(super.getElectionTimeoutMs()) * getLeaderLeaseTimeRatio() / 100;
     }
 
     /**

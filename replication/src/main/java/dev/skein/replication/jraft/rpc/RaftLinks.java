@@ -33,6 +33,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -71,7 +72,7 @@ public final class RaftLinks implements AutoCloseable {
 
     public RaftLinks(LinkConfig config, LinkEnvironment environment) {
         threads = new LinkThreads(config.self().value());
-        AnswerTimes answerTimes = new AnswerTimes(environment.time()::nanoTime);
+        AnswerTimes answerTimes = new AnswerTimes(environment.time()::nanoTime, this::responsiveUntilNanos);
         LinkMetrics metrics = new LinkMetrics(environment.metrics());
         metrics.answerMillis(answerTimes::typicalMillis);
         setup = new LinkSetup(config, environment, threads, metrics, answerTimes, () -> unheard);
@@ -174,6 +175,22 @@ public final class RaftLinks implements AutoCloseable {
     /** What this node's disk lets it do. */
     public DiskFitness disk() {
         return setup.disk();
+    }
+
+    private OptionalLong responsiveUntilNanos(NodeId peer) {
+        return mayLead(peer) ? OptionalLong.of(link(peer).hearing().responsiveUntilNanos()) : OptionalLong.empty();
+    }
+
+    /**
+     * How long a leader waits for its followers' responses. During an overload it waits as long as it may, provided
+     * that most nodes still respond to something: stepping down would only add an election to the load.
+     */
+    int leaseMillis(int configuredMillis) {
+        boolean slowButConnected = answerTimes().isOverloaded()
+                && 2 * peers.keySet().stream().filter(this::hears).count() >= peers.size();
+        return slowButConnected
+                ? Math.max(configuredMillis, AnswerTimes.TIMEOUT_MILLIS_MAX)
+                : answerTimes().leaseMillis(configuredMillis);
     }
 
     AnswerTimes answerTimes() {

@@ -34,6 +34,11 @@ public final class Hearing {
         said = new Said(nowNanos, List.copyOf(unheard));
     }
 
+    /** When the peer will count as unheard, unless it responds again. */
+    public long responsiveUntilNanos() {
+        return heardNanos + UNHEARD_NANOS;
+    }
+
     boolean isUnheard(long nowNanos) {
         return nowNanos - heardNanos > UNHEARD_NANOS;
     }

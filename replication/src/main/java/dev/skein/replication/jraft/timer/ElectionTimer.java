@@ -110,7 +110,13 @@ public final class ElectionTimer extends GroupTimer {
             // With a sick disk JRaft would wait for it on a thread that all groups' timers share.
             return HELD_BACK_NANOS;
         }
-        return heardNanos + silenceNanos(delayNanos) - nanoTime.getAsLong();
+        long silentNanos = nanoTime.getAsLong() - heardNanos;
+        PeerId last = leader;
+        long graceNanos = last == null ? 0 : answers.overloadGraceNanos(RaftPeers.node(last), silentNanos);
+        // The spread and the patience follow the grace period too, so that the voters stand in their usual order.
+        long afterGraceNanos =
+                timing.electionNanos(delayNanos, alone) - TimeUnit.MILLISECONDS.toNanos(timing.timeoutMillis());
+        return Math.max(silenceNanos(delayNanos), graceNanos + afterGraceNanos) - silentNanos;
     }
 
     @Override

@@ -30,6 +30,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -132,7 +133,7 @@ final class LinkFuzzTest {
                 environment,
                 threads,
                 new LinkMetrics(environment.metrics()),
-                new AnswerTimes(environment.time()::nanoTime),
+                new AnswerTimes(environment.time()::nanoTime, node -> OptionalLong.empty()),
                 List::of);
         RaftRequests requests = new RaftRequests(setup, new SenderGate(environment.time()));
         return new InboundLink(setup, answers, requests::dispatch, new InboundLinks(node -> {}));

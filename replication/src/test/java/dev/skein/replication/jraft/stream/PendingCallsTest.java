@@ -15,6 +15,7 @@ import dev.skein.replication.jraft.AnswerTimes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +27,7 @@ class PendingCallsTest {
 
     private final List<Object> ends = new ArrayList<>();
     private final AtomicLong now = new AtomicLong();
-    private final AnswerTimes times = new AnswerTimes(now::get);
+    private final AnswerTimes times = new AnswerTimes(now::get, node -> OptionalLong.empty());
     private final PendingCalls calls = new PendingCalls("eu-a", Runnable::run, times);
 
     @Test

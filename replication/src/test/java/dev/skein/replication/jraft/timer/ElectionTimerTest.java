@@ -11,6 +11,7 @@ import dev.skein.replication.ElectionTiming;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.jraft.AnswerTimes;
 import dev.skein.replication.jraft.RaftPeers;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.FutureTask;
@@ -28,13 +29,14 @@ final class ElectionTimerTest {
 
     private final VirtualThreads threads = new VirtualThreads();
     private boolean diskWell = true;
+    private OptionalLong leaderResponsiveUntil = OptionalLong.empty();
     private final DiskFitness disk = new DiskFitness() {
         @Override
         public boolean mayStand() {
             return diskWell;
         }
     };
-    private final AnswerTimes answers = new AnswerTimes(() -> threads.now);
+    private final AnswerTimes answers = new AnswerTimes(() -> threads.now, node -> leaderResponsiveUntil);
     private final ElectionTimer timer = timer(0, 0);
     private int fired;
 
@@ -176,6 +178,53 @@ final class ElectionTimerTest {
         threads.advance(1_000);
         assertFalse(timeout.cancel());
         assertTrue(timeout.isExpired());
+    }
+
+    @Test
+    void underOverloadALeaderIsTrustedWhileItsNodeResponds() {
+        followLeaderWhoseNodeRespondsFor(1_700, 300);
+        assertFiresAfter(1_700);
+    }
+
+    @Test
+    void theOverloadGraceEndsAfterThreeSeconds() {
+        followLeaderWhoseNodeRespondsFor(60_000, 300);
+        assertFiresAfter(3_000);
+    }
+
+    @Test
+    void thereIsNoGraceWithoutOverload() {
+        followLeaderWhoseNodeRespondsFor(1_700, 299);
+        assertFiresAfter(1_000);
+    }
+
+    @Test
+    void thereIsNoGraceForANodeThatCannotLead() {
+        followLeaderWhoseNodeRespondsFor(1_700, 300);
+        leaderResponsiveUntil = OptionalLong.empty();
+        assertFiresAfter(1_000);
+    }
+
+    @Test
+    void anOverloadIsForgottenAfterTenSeconds() {
+        answers.told(new NodeId("other"), 300);
+        threads.advance(10_000);
+        followLeaderWhoseNodeRespondsFor(1_700, 20);
+        assertFiresAfter(1_000);
+    }
+
+    private void followLeaderWhoseNodeRespondsFor(long millis, int responseMillis) {
+        answers.told(RaftPeers.node(LEADER), responseMillis);
+        leaderResponsiveUntil = OptionalLong.of(threads.now + TimeUnit.MILLISECONDS.toNanos(millis));
+        timer.heard(LEADER);
+        start(1_000);
+    }
+
+    private void assertFiresAfter(long millis) {
+        threads.advance(millis - 1);
+        assertEquals(0, fired);
+        threads.advance(1);
+        assertEquals(1, fired);
     }
 
     private ElectionTimer timer(int spreadMillis, int patienceMillis) {
