@@ -55,6 +55,7 @@ public interface ReleasedClient extends AutoCloseable {
             urls.add(jar.toUri().toURL());
         }
         urls.add(ReleasedClient.class.getProtectionDomain().getCodeSource().getLocation());
+        urls.add(Tally.class.getProtectionDomain().getCodeSource().getLocation());
         try {
             return (ReleasedClient) new Loader(urls)
                     .loadClass(ReleasedApplication.class.getName())
