@@ -181,8 +181,7 @@ final class Options {
     static final Option<TransportConfig.Kind> TRANSPORT = NODE.word("transport", TransportConfig.Kind.TLS)
             .help("tls or plaintext, the latter on loopback addresses only.");
     static final Option<String> TLS = NODE.mapping("tls")
-            .comment("The node's certificate and key, and the CA certificates; scripts/certificates creates a set.")
-            .details("The node's certificate and key, and the CA certificates. `skein certificates` creates a set.");
+            .help("The node's certificate and key, and the CA certificates. `skein certificates` creates a set.");
     static final Option<Path> CERTIFICATE = TLS.path("certificate", PEM).required()
             .comment("PEM: names this node, skein://CLUSTER/node/REGION/NODE.")
             .details("The certificate and its chain. It names the node as `skein://CLUSTER/node/REGION/NODE`.");

@@ -39,7 +39,7 @@ public sealed interface TransportConfig {
     Duration RELOAD_DEFAULT = Duration.ofSeconds(10);
 
     /** What a node whose configuration doesn't say gets told. */
-    String MISSING = "certificate, key and trust, PEM files that scripts/certificates can make;"
+    String MISSING = "certificate, key and trust, PEM files that skein certificates can make;"
             + " or node.transport: plaintext, if all nodes are on loopback addresses";
 
     /**
