@@ -88,11 +88,8 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             // Answers would overtake each other.
             context.close();
         } else if (!request.decoderResult().isSuccess()) {
-            Answers.send(
-                    context,
-                    request,
-                    HttpResponseStatus.BAD_REQUEST,
-                    malformed(request.decoderResult().cause()));
+            Answers.badRequest(
+                    context, request, malformed(request.decoderResult().cause()));
         } else if (!isOwnPage(context, request)
                 && !origins.allow(request.headers().get(HttpHeaderNames.ORIGIN))) {
             Answers.refuseOrigin(context, request);
@@ -100,8 +97,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             decoded(request)
                     .ifPresentOrElse(
                             target -> asked(context, request, target),
-                            () -> Answers.send(
-                                    context, request, HttpResponseStatus.BAD_REQUEST, "URL: invalid percent-encoding"));
+                            () -> Answers.badRequest(context, request, "URL: invalid percent-encoding"));
         }
     }
 
@@ -277,11 +273,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             EndlessResponse response = EndlessResponse.begin(context, request, Answers.EVENTS);
             open(StreamTransport.events(response, Codecs.JSON), first.get());
         } else {
-            Answers.send(
-                    context,
-                    request,
-                    HttpResponseStatus.BAD_REQUEST,
-                    CONNECT + ": missing (expected: a frame of commands)");
+            Answers.badRequest(context, request, CONNECT + ": missing (expected: a frame of commands)");
         }
     }
 
@@ -302,10 +294,9 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                     ? Codecs.JSON.emulation(body(request))
                     : EmulationRequest.parseFrom(body(request));
         } catch (BadFrameException | InvalidProtocolBufferException malformed) {
-            Answers.send(
+            Answers.badRequest(
                     context,
                     request,
-                    HttpResponseStatus.BAD_REQUEST,
                     "malformed emulation request: "
                             + (malformed instanceof BadFrameException ? malformed.getMessage() : "invalid Protobuf"));
             return;

@@ -12,7 +12,6 @@ import dev.skein.wire.Errors;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -89,12 +88,11 @@ public final class FeedRequests {
         String channel = Targets.text(target, "channel").orElse("");
         Optional<FeedPosition> position = after.flatMap(FeedPosition::parse);
         if (channel.isEmpty()) {
-            Answers.send(context, request, HttpResponseStatus.BAD_REQUEST, "channel: missing (expected: a channel)");
+            Answers.badRequest(context, request, "channel: missing (expected: a channel)");
         } else if (after.isPresent() && position.isEmpty()) {
-            Answers.send(
+            Answers.badRequest(
                     context,
                     request,
-                    HttpResponseStatus.BAD_REQUEST,
                     "after: " + after.get() + " (expected: the id of an event, or the position from a poll)");
         } else {
             admitted(request, target, refuse, caller -> begin.from(caller, channel, position));

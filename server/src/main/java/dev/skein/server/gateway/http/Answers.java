@@ -39,6 +39,10 @@ public final class Answers {
         send(context, request, response(request, status, text.startsWith("{") ? JSON : TEXT, text));
     }
 
+    public static void badRequest(ChannelHandlerContext context, HttpRequest request, String text) {
+        send(context, request, HttpResponseStatus.BAD_REQUEST, text);
+    }
+
     /**
      * A page, or a part of one.
      *

@@ -11,7 +11,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
@@ -88,7 +87,7 @@ public final class EdgeUpgrade {
             upgraded = handshaker.handshake(context.channel(), request);
         } catch (WebSocketHandshakeException notAnUpgrade) {
             String text = "not a WebSocket handshake; a proxy must forward the Upgrade and Connection headers";
-            Answers.send(context, request, HttpResponseStatus.BAD_REQUEST, text);
+            Answers.badRequest(context, request, text);
             return;
         }
         upgraded.addListener(done -> {
