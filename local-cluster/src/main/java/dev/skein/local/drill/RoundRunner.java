@@ -32,6 +32,7 @@ final class RoundRunner {
     private static final Duration SEND_HOME_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(40);
     private static final Duration HOME_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration HOME_TIMEOUT_WITH_DEFECT = Duration.ofSeconds(25);
     private static final long POLL_MILLIS = 200;
 
     private final DrillPlan plan;
@@ -200,7 +201,8 @@ final class RoundRunner {
     long awaitHome() throws IOException, InterruptedException {
         long start = System.nanoTime();
         // A deliberate defect may keep a leader from ever returning.
-        long deadline = start + (plan.mutation().isEmpty() ? HOME_TIMEOUT : plan.patience()).toNanos();
+        Duration timeout = plan.mutation().isEmpty() ? HOME_TIMEOUT : HOME_TIMEOUT_WITH_DEFECT;
+        long deadline = start + timeout.toNanos();
         cluster.waitUntilAllLed(HOME_TIMEOUT);
         boolean home = new Leaders(cluster.status(true)).allAtHome();
         while (!home && System.nanoTime() < deadline) {
