@@ -164,6 +164,8 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     @Override
     public ReplicaReport report() {
         ShardLog attached = log;
+        // Raft's index is read before the machine's: if it is the larger one, what lies between are Raft's own entries,
+        // and the machine's digest stands for both.
         ShardLog.Status status = attached == null ? ShardLog.Status.starting(leader) : attached.status();
         AppliedPoint applied = machine.applied();
         return new ReplicaReport(

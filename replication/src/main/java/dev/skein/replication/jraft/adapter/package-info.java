@@ -1,9 +1,9 @@
 /**
- * JRaft behind this module's interfaces: {@link dev.skein.replication.jraft.adapter.JRaftShardLog} is a {@code ShardLog} over one JRaft node,
- * {@code NodeLogStorage} its log storage on the shared node log, {@code SyncedRaftMetaStorage} its term and vote.
+ * JRaft behind this module's interfaces: {@link dev.skein.replication.jraft.adapter.JRaftShardLog} is a
+ * {@code ShardLog} over one JRaft node, and {@code CheckedSnapshotStorage} keeps and copies its snapshots.
  *
- * <p>JRaft's steps call in here, on threads that all groups share: closures catch everything and only enqueue; the state machine adapter is called by one thread
- * at a time.
+ * <p>JRaft's steps call in here, on threads that all groups share: closures catch everything and only enqueue; the
+ * state machine adapter is called by one thread at a time.
  */
 @NullMarked
 package dev.skein.replication.jraft.adapter;

@@ -1,8 +1,8 @@
 /**
- * The transport between nodes under JRaft. A node has one outgoing gRPC stream to each other node, whatever the number of Raft
- * groups: its requests go out on it and their responses come back on it. Start with {@link dev.skein.replication.jraft.rpc.RaftLinks},
- * then {@code PeerLink} and {@code OutgoingStream} (the caller's side), {@code InboundLink} and {@code RaftRequests} (the
- * callee's side).
+ * The transport between nodes under JRaft. A node has one outgoing gRPC stream to each other node, whatever the number
+ * of Raft groups: its requests go out on it and their responses come back on it. Start with
+ * {@link dev.skein.replication.jraft.rpc.RaftLinks}, then {@code PeerLink} and {@code OutgoingStream} (the caller's
+ * side), {@code InboundLink} and {@code RaftRequests} (the callee's side).
  *
  * <p>Making a Raft node that uses these links:
  *
@@ -16,7 +16,8 @@
  * options.start(node, timing, () -> true);
  * }</pre>
  *
- * <p>Frames that wait are gathered and written on the event loop of their connection. Threads of one {@code RaftLinks}, all daemons:
+ * <p>Frames that wait are gathered and written on the event loop of their connection. Threads of one {@code RaftLinks},
+ * all daemons:
  *
  * <ul>
  *   <li>{@code link-timer}, 1, never blocks: call timeouts, pings, reconnecting, held heartbeats.
@@ -25,7 +26,8 @@
  *   <li>{@code link-disk}, up to 2, blocks on disk: GetFile and both ends of FetchEntries.
  * </ul>
  *
- * <p>AppendEntries, commit pushes and responses run on the process's {@link dev.skein.jraft.threads.RaftThreads}, in lanes that keep their order.
+ * <p>AppendEntries, commit pushes and responses run on the process's {@link dev.skein.jraft.threads.RaftThreads}, in
+ * lanes that keep their order.
  *
  * <p>gRPC's own threads, event loops included, only queue: they never run Raft code.
  */
