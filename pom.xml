@@ -31,10 +31,11 @@
     <module>dist</module>
     <module>system-tests</module>
     <module>benchmarks</module>
-    <module>compatibility</module>
     <module>testkit</module>
     <module>examples/chat</module>
     <module>examples/spring-boot</module>
+    <!-- Last, because it checks the classes of all others. -->
+    <module>compatibility</module>
   </modules>
 
   <properties>

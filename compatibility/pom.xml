@@ -40,6 +40,7 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

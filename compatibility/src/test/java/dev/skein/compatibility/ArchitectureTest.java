@@ -1,37 +1,68 @@
-package dev.skein.systemtests;
+package dev.skein.compatibility;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import dev.skein.replication.Mutation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The arrows of docs/architecture.md. */
+/** The arrows of docs/architecture.md. This module is built last, so the classes of all modules are there. */
 class ArchitectureTest {
+
+    private static final Pattern GENERATED = Pattern.compile(".*/dev/skein/proto/\\w+/v1/.*");
 
     private static JavaClasses skein;
 
     @BeforeAll
-    static void readClasses() {
-        skein = new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .withImportOption(location -> !location.contains("/client/internal/shaded/"))
-                .importPackages("dev.skein");
+    static void readClasses() throws IOException {
+        List<Path> built = Pattern.compile("<module>(.+)</module>")
+                .matcher(Files.readString(Path.of("../pom.xml")))
+                .results()
+                .map(module -> Path.of("..", module.group(1), "target", "classes"))
+                .filter(Files::isDirectory)
+                .toList();
+        // The rules need only the names of libraries and generated messages, and reading them would take most of the
+        // time.
+        skein = ArchConfiguration.withThreadLocalScope(configuration -> {
+            configuration.setResolveMissingDependenciesFromClassPath(false);
+            return new ClassFileImporter()
+                    .withImportOption(location -> !location.matches(GENERATED))
+                    .importPaths(built);
+        });
         assertTrue(skein.contain("dev.skein.server.SkeinServer"));
         assertTrue(skein.contain("dev.skein.replication.host.ReplicationNode"));
         assertTrue(skein.contain("dev.skein.client.SkeinClient"));
+    }
+
+    @Test
+    void noPackagesFormACycle() {
+        // The pattern makes each package a slice of its own, so a package and its children count too.
+        slices().matching("(**)")
+                .should()
+                .beFreeOfCycles()
+                // The client's released API fixes these two: build() creates the implementation, and the admin API,
+                // which SkeinClient returns, uses Payload.
+                .ignoreDependency(name("dev.skein.client.SkeinClientBuilder"), resideInAPackage("..client.internal.."))
+                .ignoreDependency(name("dev.skein.client.admin.ReplicaRow"), name("dev.skein.client.Payload"))
+                .check(skein);
     }
 
     @Test
@@ -41,7 +72,7 @@ class ArchitectureTest {
                 .resideOutsideOfPackage("dev.skein.replication.jraft..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("com.alipay.sofa.jraft..")
+                .resideInAPackage("com.alipay..")
                 .check(skein);
     }
 
@@ -135,17 +166,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void theClientDependsOnTheWireAndThePemReaderOnly() {
+    void theClientDependsOnTheWireAndTheCoreOnly() {
         noClasses()
                 .that()
                 .resideInAPackage("dev.skein.client..")
                 .should()
-                .dependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
-                                "dev.skein.core..",
-                                "dev.skein.replication..",
-                                "dev.skein.router..",
-                                "dev.skein.server..")
-                        .and(DescribedPredicate.not(resideInAPackage("dev.skein.core.tls"))))
+                .dependOnClassesThat()
+                .resideInAnyPackage("dev.skein.replication..", "dev.skein.router..", "dev.skein.server..")
                 .check(skein);
     }
 
@@ -154,6 +181,7 @@ class ArchitectureTest {
         DescribedPredicate<JavaClass> foreign = resideInAPackage("com.google.protobuf..")
                 .or(resideInAPackage("io.grpc.."))
                 .or(resideInAPackage("dev.skein.proto.."))
+                .or(resideInAPackage("dev.skein.core.."))
                 .or(resideInAPackage("dev.skein.client.internal.."));
         noMethods()
                 .that()
