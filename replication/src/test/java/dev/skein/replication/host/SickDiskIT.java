@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Disks that stand still, are full, or fail, under the nodes of one process. */
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Execution(ExecutionMode.CONCURRENT)
 class SickDiskIT {
 
-    /** A stall that goes unnoticed can block one of the process's two election timer threads. */
+    /** A stall can block the process's two election timer threads, so tests that stall a disk run alone. */
     private static final String ELECTION_TIMERS = "election timers";
 
     private static final int SHARDS = 12;
@@ -54,6 +55,7 @@ class SickDiskIT {
     Path directory;
 
     @Test
+    @ResourceLock(ELECTION_TIMERS)
     void aLeaderWhoseDiskStandsStillGivesAllItsShardsUpAndTakesPartAgainAfterwards() throws Exception {
         try (TestCluster cluster = started(QUICK)) {
             publishEverywhere(cluster, 1);
@@ -76,6 +78,7 @@ class SickDiskIT {
     }
 
     @Test
+    @ResourceLock(ELECTION_TIMERS)
     void aFollowerWhoseDiskStandsStillCostsNobodyAnything() throws Exception {
         try (TestCluster cluster = started(QUICK)) {
             publishEverywhere(cluster, 1);
@@ -159,6 +162,7 @@ class SickDiskIT {
     }
 
     @Test
+    @ResourceLock(ELECTION_TIMERS)
     void aStallThatDoesNotEndEndsTheNodeWithTheReason() throws Exception {
         DiskRules rules = new DiskRules(Duration.ofMillis(300), Duration.ofMillis(900), 1 << 20);
         try (TestCluster cluster = started(rules)) {
@@ -174,6 +178,7 @@ class SickDiskIT {
     }
 
     @Test
+    @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
     void aNearlyFullLeaderHandsOverToOneWithRoomAndAFullFollowerTakesNothing() throws Exception {
         try (TestCluster cluster = started(QUICK)) {
             publishEverywhere(cluster, 1);
@@ -203,6 +208,7 @@ class SickDiskIT {
     }
 
     @Test
+    @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
     void whenNobodyHasRoomPublishesAreRefusedWithTheBytesUntilThereIsRoom() throws Exception {
         try (TestCluster cluster = started(QUICK)) {
             publishEverywhere(cluster, 1);
@@ -235,6 +241,7 @@ class SickDiskIT {
     }
 
     @Test
+    @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
     void whatRetentionTookMakesRoomOnANearlyFullDisk() throws Exception {
         try (TestCluster cluster = started(QUICK)) {
             cluster.alterNamespace(AlterNamespaceRequest.newBuilder()
@@ -253,6 +260,7 @@ class SickDiskIT {
     }
 
     @Test
+    @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
     void whatLiesBehindAQuietChannelsMessageMakesRoomToo() throws Exception {
         try (TestCluster cluster = started(QUICK)) {
             cluster.alterNamespace(AlterNamespaceRequest.newBuilder()
@@ -272,11 +280,13 @@ class SickDiskIT {
     }
 
     @Test
+    @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
     void aFailedSyncEndsTheNodeAndItsRestartHasWhatWasAcknowledged() throws Exception {
         endsAndComesBack("fail-sync", "Input/output error");
     }
 
     @Test
+    @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
     void aDiskThatIsFullAllTheSameEndsTheNodeAndItsRestartHasWhatWasAcknowledged() throws Exception {
         endsAndComesBack("no-space", "No space left on device");
     }

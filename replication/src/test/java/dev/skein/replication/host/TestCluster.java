@@ -592,6 +592,10 @@ final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        // After a failed test a disk may still be stalled, and its node would never stop.
+        members.keySet()
+                .forEach(
+                        node -> directoryOf(node).resolve("disk-fault").toFile().delete());
         List.copyOf(members.keySet()).forEach(this::stop);
         wires.forEach(WireProxy::close);
     }
