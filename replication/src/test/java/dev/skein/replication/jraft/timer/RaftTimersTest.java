@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import dev.skein.replication.ElectionTiming;
 import dev.skein.replication.jraft.AnswerTimes;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +26,9 @@ class RaftTimersTest {
     @Test
     void keepsNothingOfAReplicaAfterItsStart() {
         ElectionTiming timing = new ElectionTiming(500, 200, 0, Set.of());
+        AnswerTimes answers = new AnswerTimes(System::nanoTime, node -> OptionalLong.empty());
 
-        boolean started = RaftTimers.withElections(timing, () -> true, new AnswerTimes(System::nanoTime), () -> {
+        boolean started = RaftTimers.withElections(timing, () -> true, answers, () -> {
             assertInstanceOf(GroupTimer.class, timers.getVoteTimer(false, TIMER));
             return false;
         });
