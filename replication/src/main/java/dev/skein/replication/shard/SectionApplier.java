@@ -30,26 +30,8 @@ import java.util.Set;
  * The rules of a publish, in this order: producer sequence, message ids, condition, serials. Whatever was seen before is answered
  * before the condition is looked at, so that a retried success is a success. Owned by the apply thread.
  */
-final class SectionApplier {
-
-    private final Progress progress;
-    private final ChannelTable channels;
-    private final ProducerTable producers;
-    private final MessageIdWindow ids;
-    private final List<TailSlice> tails;
-
-    SectionApplier(
-            Progress progress,
-            ChannelTable channels,
-            ProducerTable producers,
-            MessageIdWindow ids,
-            List<TailSlice> tails) {
-        this.progress = progress;
-        this.channels = channels;
-        this.producers = producers;
-        this.ids = ids;
-        this.tails = tails;
-    }
+record SectionApplier(
+        Progress progress, ChannelTable channels, ProducerTable producers, MessageIdWindow ids, List<TailSlice> tails) {
 
     /**
      * Applies one section.

@@ -12,30 +12,18 @@ import java.util.function.LongSupplier;
  * Schedules JRaft's heartbeats so that those of all groups leave at the same moments, the multiples of their interval: they then
  * share messages, packets and wake-ups at both ends, and an idle node sends as many messages with a hundred groups as with one. JRaft
  * counts an interval from the answer to the last heartbeat, which would scatter them, and add a round trip to each interval.
+ *
+ * @param timer only tells when it is time
+ * @param threads send: that may wait for the lock of a follower's replicator, which is held while old entries are read for it, and no other heartbeat may
+ *     wait with it
+ * @param intervalsNanos of the heartbeats of all groups, a handful; all other delays are kept as they are
  */
-final class HeartbeatScheduler implements Scheduler {
+record HeartbeatScheduler(
+        ScheduledExecutorService timer, Executor threads, Set<Long> intervalsNanos, LongSupplier nanoTime)
+        implements Scheduler {
 
     /** JRaft's delays are an interval less the milliseconds that have passed meanwhile; more than this is another kind of timer. */
     private static final long PASSED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(25);
-
-    private final ScheduledExecutorService timer;
-    private final Executor threads;
-    private final Set<Long> intervalsNanos;
-    private final LongSupplier nanoTime;
-
-    /**
-     * @param timer only tells when it is time
-     * @param threads send: that may wait for the lock of a follower's replicator, which is held while old entries are read for it, and no other heartbeat may
-     *     wait with it
-     * @param intervalsNanos of the heartbeats of all groups, a handful; all other delays are kept as they are
-     */
-    HeartbeatScheduler(
-            ScheduledExecutorService timer, Executor threads, Set<Long> intervalsNanos, LongSupplier nanoTime) {
-        this.timer = timer;
-        this.threads = threads;
-        this.intervalsNanos = intervalsNanos;
-        this.nanoTime = nanoTime;
-    }
 
     @Override
     public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {

@@ -13,15 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reads who is in a channel, from any thread; each answer comes from one view of the store. */
-public final class PresenceReader {
-
-    private final ShardStore store;
-    private final LoadGuard guard;
-
-    public PresenceReader(ShardStore store, LoadGuard guard) {
-        this.store = store;
-        this.guard = guard;
-    }
+public record PresenceReader(ShardStore store, LoadGuard guard) {
 
     public MemberCounts counts(String channel) {
         try (StoreView view = guard.view(store)) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Writes the rows of a range of entries from one view of the store into index files. Used by one thread. */
-final class IndexExport {
+record IndexExport(IndexFiles files, StoreReader view, long asOf) {
 
     /** Bytes of {@link Keys#ENTRIES} rows that end a file. Bounds the heap that its channels take. */
     private static final long ENTRIES_BYTES_MAX = 4 << 20;
@@ -33,16 +33,6 @@ final class IndexExport {
             long closing = block.get(block.size() - 1).firstSerial();
             return first <= closing && closing <= last;
         }
-    }
-
-    private final IndexFiles files;
-    private final StoreReader view;
-    private final long asOf;
-
-    IndexExport(IndexFiles files, StoreReader view, long asOf) {
-        this.files = files;
-        this.view = view;
-        this.asOf = asOf;
     }
 
     /** Writes the entries with {@code from < index <= to}, durably. */

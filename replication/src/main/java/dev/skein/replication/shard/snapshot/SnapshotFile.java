@@ -36,7 +36,7 @@ import java.util.zip.CheckedOutputStream;
  *
  * <p>The checksum is checked over the whole file before a single field is believed.
  */
-public final class SnapshotFile {
+public record SnapshotFile(ShardId shard, SnapshotSections sections) {
 
     public static final String NAME = "state";
 
@@ -52,14 +52,6 @@ public final class SnapshotFile {
 
     /** The ids of one entry make one row, each with the name of its channel: 46 MB at most. */
     private static final int VALUE_BYTES_MAX = 64 << 20;
-
-    private final ShardId shard;
-    private final SnapshotSections sections;
-
-    public SnapshotFile(ShardId shard, SnapshotSections sections) {
-        this.shard = shard;
-        this.sections = sections;
-    }
 
     void write(Path directory, StoreView view, AppliedPoint point) throws IOException {
         write(directory, view, point, hasPresence(view) ? VERSION : VERSION_WITHOUT_PRESENCE, sections.tables());
