@@ -244,6 +244,8 @@ class SickDiskIT {
     @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
     void whatRetentionTookMakesRoomOnANearlyFullDisk() throws Exception {
         try (TestCluster cluster = started(QUICK)) {
+            // A change of leader adds live entries, and a full disk cannot copy them out of the dead segments.
+            awaitHome(cluster);
             cluster.alterNamespace(AlterNamespaceRequest.newBuilder()
                     .setName("chat")
                     .setRetention(Retention.newBuilder().setAgeMs(1_000)));
@@ -263,6 +265,8 @@ class SickDiskIT {
     @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
     void whatLiesBehindAQuietChannelsMessageMakesRoomToo() throws Exception {
         try (TestCluster cluster = started(QUICK)) {
+            // A change of leader adds live entries, and a full disk cannot copy them out of the dead segments.
+            awaitHome(cluster);
             cluster.alterNamespace(AlterNamespaceRequest.newBuilder()
                     .setName("chat")
                     .setRetention(Retention.newBuilder().setMessagesPerChannel(2)));
