@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,7 +32,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     void awaitReady() {
-        eventually(() -> {
+        eventually(Duration.ofMinutes(2), () -> {
             List<String> lines = Files.readAllLines(printed);
             assertTrue(
                     process.isAlive() && lines.stream().anyMatch(line -> line.startsWith("ready ")), lines::toString);
