@@ -74,7 +74,7 @@ class SingleNodeIT {
     }
 
     @Nested
-    class ForEachTest {
+    class OneClusterPerMethod {
 
         @RegisterExtension
         final SkeinExtension skein = SkeinExtension.singleNode();
