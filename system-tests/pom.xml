@@ -36,11 +36,6 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-suite</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.github.centrifugal</groupId><artifactId>centrifuge-java</artifactId><scope>test</scope></dependency>
@@ -80,14 +75,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- ConstantTrafficSystemTest runs these. It is the longest class, and the first in this order. -->
-          <excludes>
-            <exclude>**/DrillSystemTest.java</exclude>
-            <exclude>**/FaultsSystemTest.java</exclude>
-            <exclude>**/PowerCutSystemTest.java</exclude>
-            <exclude>**/*$*</exclude>
-          </excludes>
-          <runOrder>alphabetical</runOrder>
           <!-- Output of classes that run at the same time would interleave. -->
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
@@ -95,6 +82,22 @@
             <skein.classes>${class.archive}</skein.classes>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>default</id>
+            <configuration><excludedGroups>fixed-rate</excludedGroups></configuration>
+          </execution>
+          <execution>
+            <!-- These publish at a fixed rate however busy the machine is, so they get it for themselves. -->
+            <id>fixed-rate</id>
+            <goals><goal>integration-test</goal><goal>verify</goal></goals>
+            <configuration>
+              <groups>fixed-rate</groups>
+              <forkCount>1</forkCount>
+              <summaryFile>${project.build.directory}/failsafe-reports/fixed-rate-summary.xml</summaryFile>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The drill is green on a whole product and red on a broken one. Bounds on time are wide open here: they belong to quiet machines. */
+@Tag("fixed-rate")
 class DrillSystemTest {
 
     private static final String FIELDS =

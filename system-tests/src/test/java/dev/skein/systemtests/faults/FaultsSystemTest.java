@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The conductor is green on a whole product and red on a broken one. Bounds on time are wide open here: they belong to quiet machines. */
+@Tag("fixed-rate")
 class FaultsSystemTest {
 
     @TempDir

@@ -9,10 +9,12 @@ import dev.skein.systemtests.rig.Need;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Power cuts of one node and of all, where disks can be made. Bounds on time are wide open: they belong to quiet machines. */
+@Tag("fixed-rate")
 class PowerCutSystemTest {
 
     @TempDir
