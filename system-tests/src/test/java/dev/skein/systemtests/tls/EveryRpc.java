@@ -15,9 +15,19 @@ import java.util.List;
 /** Every RPC there is: of all generated services, and of gRPC's own that nodes serve. */
 final class EveryRpc {
 
+    /** Scanning the class path takes seconds. */
+    private static List<MethodDescriptor<?, ?>> found;
+
     private EveryRpc() {}
 
-    static List<MethodDescriptor<?, ?>> list() throws ReflectiveOperationException {
+    static synchronized List<MethodDescriptor<?, ?>> list() throws ReflectiveOperationException {
+        if (found == null) {
+            found = scan();
+        }
+        return found;
+    }
+
+    private static List<MethodDescriptor<?, ?>> scan() throws ReflectiveOperationException {
         List<ServiceDescriptor> services = new ArrayList<>();
         for (JavaClass generated : new ClassFileImporter().importPackages("dev.skein.proto")) {
             if (generated.getSimpleName().endsWith("Grpc") && generated.isTopLevelClass()) {
