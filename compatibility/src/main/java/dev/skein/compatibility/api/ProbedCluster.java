@@ -57,7 +57,9 @@ final class ProbedCluster implements AutoCloseable {
         Files.writeString(directory.resolve("root.key"), ROOT_KEY);
         cli("certificates --cluster=probed --node=us/a --node=us/b --node=us/c", "--directory=" + directory);
         // Fixed ports, next to the fixtures': this class also runs on earlier checkouts, whose port finder differs.
-        String template = CONFIGURATION.formatted(10881, 10882, 10883, 10884, 10885, 10886);
+        // Test JVMs run side by side, so each has its own.
+        int port = 10881 + 6 * Integer.getInteger("skein.test.fork", 0);
+        String template = CONFIGURATION.formatted(port, port + 1, port + 2, port + 3, port + 4, port + 5);
         List<CompletableFuture<SkeinServer>> starting = Stream.of("a", "b", "c")
                 .map(id -> (id.equals("c") ? template + EDGE_TLS : template).replace("$ID", id))
                 .map(text -> SkeinConfig.parse(text.replace("$DIR", directory.toString()), "probed.yaml"))
