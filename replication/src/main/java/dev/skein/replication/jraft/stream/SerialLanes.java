@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 /**
  * A fixed number of serial lanes over a few threads. Tasks with equal keys run in the order given, one at a time; a lane
  * gives its thread back after a few tasks so that a busy one doesn't starve others. What waits in a lane is bounded by
- * {@link InboundBudget}.
+ * {@link InboundLink}.
  */
 public final class SerialLanes {
 
