@@ -97,5 +97,14 @@ public enum Reason {
     /** A reason newer than this client. */
     UNKNOWN,
     /** The request needs a higher feature level than the cluster has committed. */
-    FEATURE_LEVEL_TOO_LOW
+    FEATURE_LEVEL_TOO_LOW,
+    /** The namespace is being restored from a backup, or its restore was interrupted. */
+    NAMESPACE_RESTORING,
+    /** A forced recovery is not needed or not possible. */
+    RECOVERY_REFUSED,
+    /**
+     * The position lies beyond the history that a restore or a forced recovery kept. Metadata {@code epoch} and
+     * {@code serial} give the last position that both histories share.
+     */
+    POSITION_LOST
 }

@@ -15,8 +15,11 @@ public final class FeatureLevel {
     /** The namespace option {@code payload}. Every node must enforce it, because each checks its own publishers. */
     public static final int PAYLOAD_FORMAT = 3;
 
+    /** Deletion and erasure, retention by key, restore, forced recovery and the audit log. */
+    public static final int DELETION = 4;
+
     /** The highest level that this build supports. */
-    public static final int SUPPORTED = PAYLOAD_FORMAT;
+    public static final int SUPPORTED = DELETION;
 
     private FeatureLevel() {}
 
