@@ -101,6 +101,12 @@
         <version>${project.version}</version>
       </dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-replication</artifactId><version>${project.version}</version></dependency>
+      <dependency>
+        <groupId>dev.skein</groupId>
+        <artifactId>skein-replication</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-region-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId><version>${project.version}</version></dependency>

@@ -17,6 +17,13 @@
     <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-cli</artifactId></dependency>
+    <!-- The deliberate defects of `skein drill --mutation`. -->
+    <dependency>
+      <groupId>dev.skein</groupId>
+      <artifactId>skein-replication</artifactId>
+      <type>test-jar</type>
+      <scope>runtime</scope>
+    </dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency>

@@ -34,6 +34,25 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- What other modules' tests and the drill need, and a server must not have. -->
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <includes>
+                <include>**/InMemoryShardStore.class</include>
+                <include>**/InMemoryShardStore$*.class</include>
+                <include>**/HastyLeader.class</include>
+                <include>**/LyingDisk.class</include>
+                <include>**/LyingDisk$*.class</include>
+                <include>META-INF/services/*Defects</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- These JVMs run much code briefly, so the optimizing compiler costs more than it saves. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -54,6 +54,7 @@
         <exclude>dev.skein:skein-client</exclude>
         <exclude>dev.skein:skein-cli</exclude>
         <exclude>dev.skein:skein-local-cluster</exclude>
+        <exclude>dev.skein:skein-replication:test-jar</exclude>
       </excludes>
       <fileMode>0644</fileMode>
     </dependencySet>
@@ -64,6 +65,7 @@
         <include>dev.skein:skein-client</include>
         <include>dev.skein:skein-cli</include>
         <include>dev.skein:skein-local-cluster</include>
+        <include>dev.skein:skein-replication:test-jar</include>
         <include>dev.skein:skein-dist</include>
       </includes>
       <fileMode>0644</fileMode>

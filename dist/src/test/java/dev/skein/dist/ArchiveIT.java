@@ -57,6 +57,9 @@ class ArchiveIT {
         assertTrue(classPath.contains("skein-server"), classPath);
         String tools = "junit|jmh|archunit|jqwik|jazzer|kafka|jnats|-tests|benchmarks|local-cluster|skein-cli|tools/";
         assertFalse(Pattern.compile(tools).matcher(classPath).find(), classPath);
+        String inJars = installation.run(
+                0, "grep -la -e HastyLeader.class -e InMemoryShardStore.class -r '" + installation.home() + "/lib'");
+        assertTrue(inJars.strip().matches("[^\\n]*/lib/tools/skein-replication-[^/]*-tests\\.jar"), inJars);
     }
 
     @Test

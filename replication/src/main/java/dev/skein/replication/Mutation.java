@@ -3,6 +3,7 @@ package dev.skein.replication;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -73,6 +74,16 @@ public enum Mutation {
     /** The same, but only once: when this was asked for the n-th time. */
     public boolean isOnTheTime(int nth) {
         return this == ON && ASKED.incrementAndGet() == nth;
+    }
+
+    /** Defects that take more than a branch are in the test jar, and are loaded only while a mutation is on. */
+    public static <T> Optional<T> load(Class<T> defects) {
+        return ON == null
+                ? Optional.empty()
+                : Optional.of(ServiceLoader.load(defects, Mutation.class.getClassLoader())
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalStateException(
+                                defects.getName() + ": not found (expected: in the test jar of skein-replication)")));
     }
 
     /** As users write it. */

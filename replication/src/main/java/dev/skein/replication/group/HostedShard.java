@@ -187,8 +187,10 @@ public final class HostedShard implements ShardReplica, GroupMachine {
 
     @Override
     public void publish(SectionView section, Consumer<PublishOutcome> whenDone) {
-        if (HastyLeader.IS_ON && isLeader()) {
-            HastyLeader.propose(machine, section, whenDone)
+        if (LeaderDefects.ACTIVE.isPresent() && isLeader()) {
+            LeaderDefects.ACTIVE
+                    .get()
+                    .propose(machine, section, whenDone)
                     .ifPresent(told -> proposer.publish(section, told, this::notLeading));
             return;
         }

@@ -1,7 +1,7 @@
 /**
  * Where a replica keeps its state: an ordered map of bytes per shard behind {@link dev.skein.replication.store.ShardStore}, in
  * RocksDB ({@link dev.skein.replication.store.RocksStore}, one per node, the only place with RocksDB types) or in memory
- * ({@link dev.skein.replication.store.InMemoryShardStore}, the twin for tests).
+ * ({@code InMemoryShardStore} in the test jar).
  *
  * <p>The store is a cache of the Raft log: it is written without a write-ahead log, so that after a crash it holds some earlier
  * whole state, and Raft replays the rest. All tables live in one column family, told apart by key prefix (shard, then table):

@@ -191,7 +191,9 @@ final class Recovery {
             found.list();
             DurableFloor floor = floor(storage, found);
             try {
-                LyingDisk.crashed(found, floor.position());
+                if (DiskDefects.ACTIVE.isPresent()) {
+                    DiskDefects.ACTIVE.get().crashed(found, floor.position());
+                }
                 return new Recovered(replay(config, storage, floor.position()), floor);
             } catch (RuntimeException | IOException refused) {
                 floor.close();

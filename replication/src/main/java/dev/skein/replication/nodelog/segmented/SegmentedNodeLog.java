@@ -95,7 +95,8 @@ public final class SegmentedNodeLog implements NodeLog {
             TimeSource time,
             MetricRegistry metrics,
             Consumer<NodeLogFailedException> onFailure) {
-        return open(config, new Parts(storage, time, onFailure, LyingDisk.opener()), metrics);
+        AppendFile.Opener opener = DiskDefects.ACTIVE.map(DiskDefects::opener).orElse(AppendFile::open);
+        return open(config, new Parts(storage, time, onFailure, opener), metrics);
     }
 
     static SegmentedNodeLog open(NodeLogConfig config, Parts parts, MetricRegistry registry) {

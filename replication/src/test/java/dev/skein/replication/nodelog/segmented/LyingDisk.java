@@ -29,8 +29,17 @@ final class LyingDisk implements AppendFile {
         this.lost = lost(path);
     }
 
-    static Opener opener() {
-        return Mutation.SYNC_RETRIED.isOn() ? LyingDisk::new : AppendFile::open;
+    /** Registered for {@link java.util.ServiceLoader}. */
+    public static final class Defects implements DiskDefects {
+        @Override
+        public Opener opener() {
+            return Mutation.SYNC_RETRIED.isOn() ? LyingDisk::new : AppendFile::open;
+        }
+
+        @Override
+        public void crashed(Segments segments, long durable) throws IOException {
+            LyingDisk.crashed(segments, durable);
+        }
     }
 
     /**

@@ -15,21 +15,25 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Deliberate defects of a leader that does when it proposes what belongs to apply: see {@link Mutation}. */
-final class HastyLeader {
+public final class HastyLeader implements LeaderDefects {
 
-    static final boolean IS_ON = Mutation.ACK_BEFORE_COMMIT.isOn()
+    private static final boolean IS_ON = Mutation.ACK_BEFORE_COMMIT.isOn()
             || Mutation.SERIAL_AT_PROPOSE.isOn()
             || Mutation.DELIVERY_BEFORE_COMMIT.isOn()
             || Mutation.CONDITION_AT_PROPOSE.isOn();
 
-    private HastyLeader() {}
+    @Override
+    public boolean isOn() {
+        return IS_ON;
+    }
 
     /**
      * Does what the defect that is switched on does too early.
      *
      * @return who is told of the outcome, as a rule {@code whenDone}; empty: nothing is to be proposed
      */
-    static Optional<Consumer<PublishOutcome>> propose(
+    @Override
+    public Optional<Consumer<PublishOutcome>> propose(
             ShardMachine machine, SectionView section, Consumer<PublishOutcome> whenDone) {
         if (Mutation.ACK_BEFORE_COMMIT.isOn()) {
             whenDone.accept(new PublishOutcome.Accepted(guess(machine, section)));
