@@ -1,8 +1,13 @@
 package dev.skein.replication;
 
+import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ImportBatch;
+import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.replication.presence.ShardPresence;
 import dev.skein.wire.SectionView;
 import java.util.Map;
@@ -15,6 +20,9 @@ import java.util.function.Consumer;
  * on a reader thread.
  */
 public interface ShardReplica {
+
+    /** Serialised size of an {@link ImportBatch}: room for the largest message. Aim for 1 MiB. */
+    int IMPORT_BYTES_MAX = 3 << 20;
 
     /** The shard. */
     ShardId shard();
@@ -61,6 +69,46 @@ public interface ShardReplica {
      *     refusal. NOT_LEADER, OVERLOADED and SHARD_FENCED mean nothing was proposed; OUTCOME_UNKNOWN means it was
      */
     void publish(SectionView section, Consumer<PublishOutcome> whenDone);
+
+    /**
+     * Proposes to delete messages. The notice is published in the same entry, or neither takes effect.
+     *
+     * @param notice a serialised {@code MessageBody} for the same channel, which has passed the limits of a publish
+     * @return completes on a thread that must not be blocked, once readers of this replica see the deletion; fails
+     *     with a {@link ReplicationException} for the same reasons as {@link #publish}
+     */
+    default CompletableFuture<RemovalResult> remove(Removal removal, Optional<ByteString> notice) {
+        return CompletableFuture.failedFuture(unsupported("deletion"));
+    }
+
+    /** What {@link #remove} would do to this replica's state. May wait for the disk. */
+    default RemovalResult previewRemoval(Removal removal) {
+        throw unsupported("deletion");
+    }
+
+    /**
+     * Proposes a part of a restore, of at most {@link #IMPORT_BYTES_MAX} bytes. Batches of one caller thread are
+     * proposed in the order of the calls, and several may be in flight. All channels must be the shard's.
+     *
+     * @return the highest {@code through} that the shard has applied; fails like {@link #remove}
+     */
+    default CompletableFuture<Long> importBatch(ImportBatch batch) {
+        return CompletableFuture.failedFuture(unsupported("import"));
+    }
+
+    /**
+     * Opens an export of this replica's state. Call {@link #confirmRead} first to include all that was acknowledged.
+     *
+     * @param afterIndex only messages of later entries; 0: all. Channels are always exported in full
+     * @throws ReplicationException NO_REPLICA while older messages are still being fetched here
+     */
+    default ShardExport export(long afterIndex) {
+        throw unsupported("export");
+    }
+
+    private ReplicationException unsupported(String what) {
+        return new ReplicationException(Reason.REASON_NO_REPLICA, "shard " + shard() + ": no " + what + " here");
+    }
 
     /**
      * Confirms this replica's state against the leader (ReadIndex).
@@ -118,7 +166,13 @@ public interface ShardReplica {
         /** New messages of the channel, serials contiguous with what came before, ephemeral ones in place. Must not block. */
         void appended(TailBatch batch);
 
-        /** The replica closed, was fenced, or loaded a snapshot past what was delivered; follow again. */
+        /**
+         * Earlier messages were deleted or superseded, and copies of them must be dropped. Called in log order: after
+         * the messages themselves, and before the notice of a deletion. Must not block.
+         */
+        default void removed(HistoryGap gap) {}
+
+        /** The replica closed, was fenced, began an epoch, or loaded a snapshot past what was delivered; follow again. */
         void lost();
     }
 
