@@ -11,5 +11,17 @@ public enum Permission {
     /** Seeing who is there. */
     PRESENCE,
     /** Operating the cluster; goes with the pattern {@code *} only. */
-    ADMIN
+    ADMIN,
+    /** Deleting and purging messages. {@link #ADMIN} implies neither this permission nor those below. */
+    DELETE,
+    /** Deleting namespaces; goes with the pattern {@code *} only, like those below. */
+    DELETE_NAMESPACE,
+    /** Reading all messages, namespace settings and hashed API keys for a backup. */
+    BACKUP,
+    /** Creating namespaces and API keys from a backup. */
+    RESTORE,
+    /** Forcing recovery from a lost quorum. */
+    RECOVER,
+    /** Reading the audit log. */
+    AUDIT
 }

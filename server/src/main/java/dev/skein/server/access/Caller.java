@@ -17,6 +17,7 @@ import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.Context;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -146,10 +147,27 @@ public final class Caller {
 
     /** Whether the cluster may be operated. Null, or why not. */
     public @Nullable Error mayOperate() {
+        return mayOperate(Permission.PERMISSION_ADMIN);
+    }
+
+    /** Whether the caller has a permission that concerns the whole cluster. Null, or why not. */
+    public @Nullable Error mayOperate(Permission permission) {
+        return mayOperate(List.of(permission));
+    }
+
+    /** Whether the caller has one of these permissions, on whatever channels. Null, or why not. */
+    @Nullable
+    Error mayOperate(List<Permission> anyOf) {
         Error problem = problem();
-        return problem != null || grant.capabilities().mayOperate()
-                ? problem
-                : denied("permission", "none", "admin for " + holder(), Map.of("permission", "admin"));
+        if (problem != null || anyOf.stream().anyMatch(grant.capabilities()::has)) {
+            return problem;
+        }
+        List<String> words = anyOf.stream().map(CapabilityRules::word).toList();
+        return denied(
+                "permission",
+                "none",
+                String.join(" or ", words) + " for " + holder(),
+                Map.of("permission", words.get(0)));
     }
 
     /** A stream begins; null, or why it may not. */

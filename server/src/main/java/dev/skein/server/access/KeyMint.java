@@ -6,7 +6,7 @@ import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.replication.v1.StoredKey;
-import dev.skein.replication.control.AccessRules;
+import dev.skein.server.config.CapabilityRules;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Random;
@@ -38,7 +38,7 @@ public final class KeyMint {
      * @throws IllegalArgumentException naming what is wrong with them
      */
     public Minted mint(ApiKey wanted) {
-        String problem = AccessRules.problem(wanted);
+        String problem = CapabilityRules.problem(wanted);
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }

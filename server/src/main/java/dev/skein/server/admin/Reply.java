@@ -13,17 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers a unary call with a value, or with the refusal that an exception stands for. */
-final class Reply {
+public final class Reply {
 
     private static final Logger log = LoggerFactory.getLogger(Reply.class);
 
     private Reply() {}
 
-    static <T> void now(StreamObserver<T> caller, Supplier<T> answer) {
+    /** Responds with a value that is available at once. */
+    public static <T> void now(StreamObserver<T> caller, Supplier<T> answer) {
         async(caller, () -> CompletableFuture.completedFuture(answer.get()));
     }
 
-    static <T> void async(StreamObserver<T> caller, Supplier<CompletableFuture<T>> answer) {
+    /** Responds when the future completes. */
+    public static <T> void async(StreamObserver<T> caller, Supplier<CompletableFuture<T>> answer) {
         try {
             answer.get().whenComplete((value, failure) -> {
                 if (failure == null) {
@@ -39,7 +41,7 @@ final class Reply {
     }
 
     /** What our own exceptions mean to a caller; anything unforeseen is a defect and is logged. */
-    static ReplicationException asRefusal(Throwable failure) {
+    public static ReplicationException asRefusal(Throwable failure) {
         for (Throwable at = failure; at != null; at = at.getCause()) {
             if (at instanceof ReplicationException refused) {
                 return refused;

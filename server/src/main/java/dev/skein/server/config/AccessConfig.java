@@ -104,9 +104,15 @@ public record AccessConfig(
 
     private static List<Capability> guests(Section section) {
         List<Capability> allow = CapabilityRules.read(section, Options.GUEST_ALLOW, List.of());
-        if (allow.stream().anyMatch(each -> each.getPermissionsList().contains(Permission.PERMISSION_ADMIN))) {
-            section.refuse(Options.GUEST_ALLOW, "admin", "publish, subscribe, history or presence");
-        }
+        allow.stream()
+                .flatMap(each -> each.getPermissionsList().stream())
+                .filter(permission ->
+                        permission == Permission.PERMISSION_DELETE || CapabilityRules.isClusterWide(permission))
+                .findFirst()
+                .ifPresent(permission -> section.refuse(
+                        Options.GUEST_ALLOW,
+                        CapabilityRules.word(permission),
+                        "publish, subscribe, history or presence"));
         return allow;
     }
 }

@@ -23,7 +23,7 @@ public record ApiKeyConfig(String name, Secret key, List<Capability> allow, bool
                 name,
                 AccessConfig.secret(section, Options.API_KEY, Options.API_KEY_FILE, name)
                         .orElse(new Secret.Inline("")),
-                CapabilityRules.read(section, Options.KEY_ALLOW, CapabilityRules.EVERYTHING),
+                CapabilityRules.read(section, Options.KEY_ALLOW, CapabilityRules.SERVER_API),
                 section.get(Options.KEY_CLIENT_PORT));
     }
 }

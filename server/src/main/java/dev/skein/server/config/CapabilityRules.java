@@ -1,5 +1,6 @@
 package dev.skein.server.config;
 
+import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.core.text.Printable;
@@ -12,16 +13,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Capabilities written as {@code PERMISSION,...=PATTERN}, the form of {@code skein keys create --allow}. */
 public final class CapabilityRules {
 
-    static final String EXPECTED = "PERMISSION,...=PATTERN in quotes, such as \"subscribe,history=chat:*\";"
-            + " the permissions are publish, subscribe, history, presence and admin";
+    /** All permissions as people write them. */
+    public static final String WORDS =
+            "publish, subscribe, history, presence, delete, admin, delete_namespace, backup, restore, recover and audit";
+
+    static final String EXPECTED =
+            "PERMISSION,...=PATTERN in quotes, such as \"subscribe,history=chat:*\";" + " the permissions are " + WORDS;
 
     /** Every permission on every channel. */
-    public static final List<Capability> EVERYTHING =
-            List.of(parse("allow", "publish,subscribe,history,presence,admin=*"));
+    public static final List<Capability> EVERYTHING = List.of(parse("allow", WORDS.replace(" and ", ",") + "=*"));
+
+    /** What a configured API key may do by default: all that the server API offers. */
+    static final List<Capability> SERVER_API =
+            List.of(parse("allow", "publish,subscribe,history,presence,delete,admin=*"));
 
     private CapabilityRules() {}
 
@@ -42,8 +51,7 @@ public final class CapabilityRules {
                 capability.addPermissions(permission);
             }
         }
-        String problem = AccessRules.problem(
-                ApiKey.newBuilder().addCapabilities(capability).build());
+        String problem = problem(ApiKey.newBuilder().addCapabilities(capability).build());
         if (problem != null) {
             throw new IllegalArgumentException(name + ", " + problem);
         }
@@ -55,6 +63,35 @@ public final class CapabilityRules {
         return capability.getPermissionsList().stream()
                         .map(CapabilityRules::word)
                         .collect(Collectors.joining(",")) + "=" + capability.getChannels();
+    }
+
+    /** Whether a permission concerns the whole cluster and so goes with the pattern {@code *} only. */
+    public static boolean isClusterWide(Permission permission) {
+        return switch (permission) {
+            case PERMISSION_PUBLISH, PERMISSION_SUBSCRIBE, PERMISSION_HISTORY, PERMISSION_PRESENCE, PERMISSION_DELETE ->
+                false;
+            default -> true;
+        };
+    }
+
+    /** What is wrong with the part of a key that a user chooses, or null. */
+    public static @Nullable String problem(ApiKey key) {
+        String problem = AccessRules.problem(key);
+        if (problem != null) {
+            return problem;
+        }
+        for (Capability capability : key.getCapabilitiesList()) {
+            for (Permission permission : capability.getPermissionsList()) {
+                if (isClusterWide(permission)
+                        && !ChannelPattern.parse(capability.getChannels()).isEvery()) {
+                    return Checks.text(
+                            "channels",
+                            capability.getChannels(),
+                            "* with the permission " + word(permission) + ", which concerns the whole cluster");
+                }
+            }
+        }
+        return null;
     }
 
     /** A permission as people write it. */

@@ -58,16 +58,10 @@ public final class AdminRequests implements Admin {
 
     private static final Duration DUMP_TIMEOUT = Duration.ofMinutes(5);
 
-    private final Requests requests;
-    private final Executor callbacks;
-    private final Duration timeout;
-    private final Optional<String> endpoint;
+    private final AdminCalls calls;
 
     public AdminRequests(Requests requests, Executor callbacks, Duration timeout, Optional<String> endpoint) {
-        this.requests = requests;
-        this.callbacks = callbacks;
-        this.timeout = timeout;
-        this.endpoint = endpoint;
+        this.calls = new AdminCalls(requests, callbacks, timeout, endpoint);
     }
 
     @Override
@@ -119,7 +113,7 @@ public final class AdminRequests implements Admin {
 
     @Override
     public CompletableFuture<DrainProgress> drain(String node) {
-        if (node.isEmpty() && endpoint.isEmpty()) {
+        if (node.isEmpty() && calls.endpoint().isEmpty()) {
             // The answering node sends this client away, so each further call would drain another one.
             throw new IllegalArgumentException("node: '' (expected: a node id; empty is allowed only with adminAt)");
         }
@@ -159,7 +153,7 @@ public final class AdminRequests implements Admin {
                 .setShard(shard)
                 .build();
         Requests.Call<Boolean> call = (channel, millis, done) -> AdminGrpc.newStub(channel)
-                .withExecutor(callbacks)
+                .withExecutor(calls.callbacks())
                 .withDeadlineAfter(DUMP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .dumpReplica(request, new DumpReader(rows, done));
         return this.<Boolean>send(true, call).thenApply(done -> null);
@@ -236,9 +230,7 @@ public final class AdminRequests implements Admin {
     }
 
     private <T> CompletableFuture<T> send(boolean harmlessToRepeat, Requests.Call<T> call) {
-        return endpoint.isPresent()
-                ? requests.sendTo(endpoint.get(), timeout, harmlessToRepeat, call)
-                : requests.send(timeout, harmlessToRepeat, call);
+        return calls.send(harmlessToRepeat, call);
     }
 
     private static AdminGrpc.AdminStub stub(Channel channel, long millis) {

@@ -57,8 +57,15 @@ public final class Capabilities {
 
     /** Whether the whole cluster may be operated. */
     public boolean mayOperate() {
-        int admin = bit(Permission.PERMISSION_ADMIN);
-        return entries.stream().anyMatch(entry -> entry.channels.isEvery() && (entry.permissions & admin) != 0);
+        return has(Permission.PERMISSION_ADMIN);
+    }
+
+    /** Whether the permission is granted at all: on {@code *} if it concerns the cluster, else on any channel. */
+    public boolean has(Permission permission) {
+        boolean clusterWide = CapabilityRules.isClusterWide(permission);
+        return entries.stream()
+                .anyMatch(entry ->
+                        (entry.permissions & bit(permission)) != 0 && (!clusterWide || entry.channels.isEvery()));
     }
 
     /** Whether anything is allowed in a namespace. */

@@ -175,7 +175,7 @@ final class TokenClaims {
         for (Object each : (List<?>) caps) {
             key.addCapabilities(capability(each));
         }
-        String problem = AccessRules.problem(key.build());
+        String problem = CapabilityRules.problem(key.build());
         if (problem != null) {
             throw new IllegalArgumentException("caps, " + problem);
         }
@@ -199,6 +199,6 @@ final class TokenClaims {
     private static Permission permission(@Nullable Object name) {
         return CapabilityRules.permission(name instanceof String word ? word : "")
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "permissions: unknown (expected: publish, subscribe, history, presence or admin)"));
+                        "permissions: unknown (expected: some of " + CapabilityRules.WORDS + ")"));
     }
 }
