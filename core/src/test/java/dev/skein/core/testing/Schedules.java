@@ -22,7 +22,8 @@ public final class Schedules {
     public static void run(int usually, LongConsumer schedule) {
         long only = Long.getLong(SEED, -1);
         long first = only >= 0 ? only : Long.getLong("skein.sim.first", 0);
-        long count = only >= 0 ? 1 : usually * Long.getLong("skein.sim.times", 1);
+        double times = Double.parseDouble(System.getProperty("skein.sim.times", "1"));
+        long count = only >= 0 ? 1 : (long) Math.ceil(usually * times);
         List<AssertionError> broken = new ArrayList<>();
         for (long seed = first; seed < first + count && broken.size() < TOLD_MAX; seed++) {
             try {
