@@ -77,7 +77,7 @@ class RotIT {
 
             assertEquals(cluster.dump("us-a", SHARD), cluster.dump(NODE, SHARD));
             assertArrayEquals(whole, bytes(segment));
-            assertEquals(1, cluster.node(NODE).scrubbed().repaired());
+            eventually("counted", () -> cluster.node(NODE).scrubbed().repaired() == 1);
         }
     }
 
@@ -92,16 +92,21 @@ class RotIT {
                 cluster.publish(SHARD, section("chat:room", PRODUCER, number, text(number)));
             }
             cluster.awaitEqualReplicas(SHARD);
-            String leader = cluster.leaderNode(SHARD);
-            flip(segmentWith(cluster, leader, "message 7 "), "message 7 ", 200);
+            // Either node may be the leader by the time that the follower returns.
+            flip(segmentWith(cluster, "us-a", "message 7 "), "message 7 ", 200);
+            flip(segmentWith(cluster, "eu-a", "message 9 "), "message 9 ", 200);
+            List<String> voters = List.of("us-a", "eu-a");
 
             cluster.start(NODE);
 
             eventually("caught up", () -> cluster.holds(NODE, SHARD, MESSAGES));
-            assertEquals(1, cluster.node(leader).scrubbed().repaired());
-            assertEquals(
-                    Optional.empty(),
-                    cluster.node(leader).replica(SHARD).orElseThrow().report().fenced());
+            eventually("the repair is counted", () -> voters.stream()
+                    .anyMatch(node -> cluster.node(node).scrubbed().repaired() == 1));
+            for (String node : voters) {
+                assertEquals(
+                        Optional.empty(),
+                        cluster.node(node).replica(SHARD).orElseThrow().report().fenced());
+            }
         }
     }
 

@@ -51,6 +51,11 @@ class SickDiskIT {
 
     private static final DiskRules QUICK = new DiskRules(Duration.ofMillis(500), Duration.ZERO, 1 << 20);
 
+    /** In the proportions of the defaults: a nearly full disk can still copy live records out of dead segments. */
+    private static final DiskRules ROOM_TO_COPY = new DiskRules(Duration.ofMinutes(1), Duration.ZERO, 64 << 20);
+
+    private static final String NEARLY_FULL = "free=" + (20 << 20);
+
     @TempDir
     Path directory;
 
@@ -243,20 +248,18 @@ class SickDiskIT {
     @Test
     @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
     void whatRetentionTookMakesRoomOnANearlyFullDisk() throws Exception {
-        try (TestCluster cluster = started(QUICK)) {
-            // A change of leader adds live entries, and a full disk cannot copy them out of the dead segments.
-            awaitHome(cluster);
-            cluster.alterNamespace(AlterNamespaceRequest.newBuilder()
-                    .setName("chat")
-                    .setRetention(Retention.newBuilder().setAgeMs(1_000)));
+        try (TestCluster cluster = started(ROOM_TO_COPY)) {
             for (int i = 1; i <= 20; i++) {
                 cluster.publish(SHARD, section("chat:room", PRODUCER, i, "x".repeat(400 << 10)));
             }
             long full = cluster.logBytes("us-a");
+            cluster.disk("us-a", NEARLY_FULL);
+            cluster.alterNamespace(AlterNamespaceRequest.newBuilder()
+                    .setName("chat")
+                    .setRetention(Retention.newBuilder().setAgeMs(1_000)));
             eventually("all too old", () -> cluster.dump("us-a", SHARD).isEmpty());
             assertTrue(full > 6 << 20, () -> full + " bytes");
 
-            cluster.disk("us-a", "free=900000");
             eventually("the log shrinks", () -> cluster.logBytes("us-a") < full / 2);
         }
     }
@@ -264,9 +267,7 @@ class SickDiskIT {
     @Test
     @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
     void whatLiesBehindAQuietChannelsMessageMakesRoomToo() throws Exception {
-        try (TestCluster cluster = started(QUICK)) {
-            // A change of leader adds live entries, and a full disk cannot copy them out of the dead segments.
-            awaitHome(cluster);
+        try (TestCluster cluster = started(ROOM_TO_COPY)) {
             cluster.alterNamespace(AlterNamespaceRequest.newBuilder()
                     .setName("chat")
                     .setRetention(Retention.newBuilder().setMessagesPerChannel(2)));
@@ -278,7 +279,7 @@ class SickDiskIT {
             long full = cluster.logBytes("us-a");
             assertTrue(full > 6 << 20, () -> full + " bytes");
 
-            cluster.disk("us-a", "free=900000");
+            cluster.disk("us-a", NEARLY_FULL);
             eventually("the log shrinks", () -> cluster.logBytes("us-a") < full / 2);
         }
     }
