@@ -9,5 +9,9 @@ public enum GapCause {
     /** Their time to live passed. */
     EXPIRED,
     /** The channel's history was broken; delivery goes on in a new epoch. */
-    NEW_EPOCH
+    NEW_EPOCH,
+    /** They were deleted or purged. */
+    DELETED,
+    /** A later message with the same key replaced each of them. */
+    SUPERSEDED
 }

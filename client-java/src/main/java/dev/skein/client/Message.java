@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param producerSequence the publisher's own count in this shard; 0 without a producer
  * @param headers application headers
  * @param payload application bytes
+ * @param key the publisher's key, if it gave one
  */
 public record Message(
         String channel,
@@ -28,11 +29,38 @@ public record Message(
         Optional<Payload> producer,
         long producerSequence,
         List<Header> headers,
-        Payload payload)
+        Payload payload,
+        Optional<String> key)
         implements SubscriptionEvent {
 
     public Message {
         headers = List.copyOf(headers);
+    }
+
+    /** A message without a key. */
+    public Message(
+            String channel,
+            Position position,
+            long shardSerial,
+            Instant time,
+            boolean ephemeral,
+            Optional<String> messageId,
+            Optional<Payload> producer,
+            long producerSequence,
+            List<Header> headers,
+            Payload payload) {
+        this(
+                channel,
+                position,
+                shardSerial,
+                time,
+                ephemeral,
+                messageId,
+                producer,
+                producerSequence,
+                headers,
+                payload,
+                Optional.empty());
     }
 
     /** The serial of {@link #position}. */

@@ -15,9 +15,15 @@ import java.util.Optional;
  * @param messageId identity for deduplication within the namespace's window, at most 64 bytes of UTF-8. It makes a publish safe to
  *     repeat even by another client
  * @param timeToLive how long the message may be read after its time; empty: as long as retention holds
+ * @param key what the message is about, at most 256 bytes of UTF-8. A namespace may keep only the latest message per
+ *     key and channel
  */
 public record OutgoingMessage(
-        Payload payload, List<Header> headers, Optional<String> messageId, Optional<Duration> timeToLive) {
+        Payload payload,
+        List<Header> headers,
+        Optional<String> messageId,
+        Optional<Duration> timeToLive,
+        Optional<String> key) {
 
     public OutgoingMessage {
         headers = List.copyOf(headers);
@@ -25,6 +31,13 @@ public record OutgoingMessage(
         messageId.ifPresent(OutgoingMessage::checkId);
         timeToLive.ifPresent(
                 ttl -> Checks.check(ttl.compareTo(Duration.ofMillis(1)) >= 0, "timeToLive", ttl, "at least 1 ms"));
+        key.ifPresent(OutgoingMessage::checkKey);
+    }
+
+    /** A message without a key. */
+    public OutgoingMessage(
+            Payload payload, List<Header> headers, Optional<String> messageId, Optional<Duration> timeToLive) {
+        this(payload, headers, messageId, timeToLive, Optional.empty());
     }
 
     /** A message with text in UTF-8. */
@@ -51,17 +64,27 @@ public record OutgoingMessage(
     public OutgoingMessage withHeader(Header header) {
         List<Header> more = new ArrayList<>(headers);
         more.add(header);
-        return new OutgoingMessage(payload, more, messageId, timeToLive);
+        return new OutgoingMessage(payload, more, messageId, timeToLive, key);
     }
 
     /** With this message id. */
     public OutgoingMessage withMessageId(String id) {
-        return new OutgoingMessage(payload, headers, Optional.of(id), timeToLive);
+        return new OutgoingMessage(payload, headers, Optional.of(id), timeToLive, key);
     }
 
     /** With this time to live. */
     public OutgoingMessage withTimeToLive(Duration ttl) {
-        return new OutgoingMessage(payload, headers, messageId, Optional.of(ttl));
+        return new OutgoingMessage(payload, headers, messageId, Optional.of(ttl), key);
+    }
+
+    /** With this key. */
+    public OutgoingMessage withKey(String messageKey) {
+        return new OutgoingMessage(payload, headers, messageId, timeToLive, Optional.of(messageKey));
+    }
+
+    private static void checkKey(String key) {
+        boolean valid = !key.isEmpty() && Args.utf8Length(key) <= Limits.MESSAGE_KEY_BYTES_MAX;
+        Checks.check(valid, "key", "\"" + key + "\"", "1 to " + Limits.MESSAGE_KEY_BYTES_MAX + " bytes of UTF-8");
     }
 
     private static void checkId(String id) {

@@ -42,6 +42,9 @@ public final class Limits {
     /** Message id, in bytes: it stands in an index key. Reached: INVALID_ARGUMENT. */
     public static final int MESSAGE_ID_BYTES_MAX = 64;
 
+    /** Message key, in bytes. Reached: INVALID_ARGUMENT. */
+    public static final int MESSAGE_KEY_BYTES_MAX = 256;
+
     /** Headers of one message. Reached: INVALID_ARGUMENT. */
     public static final int HEADERS_MAX = 32;
 

@@ -55,6 +55,9 @@ final class PublishBatcher {
 
     private static long overhead(OutgoingMessage message) {
         return MESSAGE_OVERHEAD
+                + message.key()
+                        .map(key -> HEADER_OVERHEAD + key.getBytes(StandardCharsets.UTF_8).length)
+                        .orElse(0)
                 + message.headers().stream()
                         .mapToLong(header -> HEADER_OVERHEAD
                                 + (long) header.key().getBytes(StandardCharsets.UTF_8).length

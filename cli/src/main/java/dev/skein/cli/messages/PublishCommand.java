@@ -64,6 +64,12 @@ public final class PublishCommand implements Callable<Integer> {
     @Option(names = "--ttl", paramLabel = "DURATION", description = "Time to live of the messages.")
     private @Nullable String ttl;
 
+    @Option(
+            names = "--message-key",
+            paramLabel = "KEY",
+            description = "Key of the messages. A namespace may keep only the latest message per key and channel.")
+    private @Nullable String messageKey;
+
     @Option(names = "--atomic", description = "Store all messages or none.")
     private boolean atomic;
 
@@ -152,7 +158,7 @@ public final class PublishCommand implements Callable<Integer> {
 
     private static OutgoingMessage withPayload(OutgoingMessage template, byte[] payload) {
         return new OutgoingMessage(
-                Payload.of(payload), template.headers(), template.messageId(), template.timeToLive());
+                Payload.of(payload), template.headers(), template.messageId(), template.timeToLive(), template.key());
     }
 
     private OutgoingMessage template() {
@@ -162,6 +168,9 @@ public final class PublishCommand implements Callable<Integer> {
         }
         if (messageId != null) {
             message = message.withMessageId(messageId);
+        }
+        if (messageKey != null) {
+            message = message.withKey(messageKey);
         }
         return ttl == null ? message : message.withTimeToLive(Durations.parse("--ttl", ttl));
     }

@@ -62,6 +62,7 @@ public final class Json {
                 "ephemeral", message.ephemeral(),
                 "messageId", message.messageId().orElse(null),
                 "headers", headers);
+        message.key().ifPresent(key -> json.put("key", key));
         // A map cannot hold a repeated key or a binary value.
         if (headers.size() < message.headers().size() || headers.containsValue(null)) {
             json.put(

@@ -57,6 +57,15 @@ public final class EncodedMessages {
         return new EncodedMessages(bytes, bodySizes.length);
     }
 
+    /** One message, for requests that are not sections. */
+    public static MessageBody body(OutgoingMessage message) {
+        try {
+            return ChannelMessages.parseFrom(of(message).bytes).getMessages(0);
+        } catch (IOException wrongEncoding) {
+            throw new UncheckedIOException(wrongEncoding);
+        }
+    }
+
     /** How many messages. */
     public int count() {
         return count;
@@ -95,6 +104,9 @@ public final class EncodedMessages {
         if (ttl != 0) {
             out.writeUInt64(MessageBody.TTL_MS_FIELD_NUMBER, ttl);
         }
+        if (message.key().isPresent()) {
+            out.writeString(MessageBody.KEY_FIELD_NUMBER, message.key().get());
+        }
     }
 
     private static void writeHeader(Header header, CodedOutputStream out) throws IOException {
@@ -123,6 +135,10 @@ public final class EncodedMessages {
             int framing = CodedOutputStream.computeTagSize(MessageBody.HEADERS_FIELD_NUMBER)
                     + CodedOutputStream.computeUInt32SizeNoTag(header);
             size = Math.addExact(size, framing + header);
+        }
+        if (message.key().isPresent()) {
+            size += CodedOutputStream.computeStringSize(
+                    MessageBody.KEY_FIELD_NUMBER, message.key().get());
         }
         long ttl = ttlMillis(message);
         return ttl == 0 ? size : size + CodedOutputStream.computeUInt64Size(MessageBody.TTL_MS_FIELD_NUMBER, ttl);

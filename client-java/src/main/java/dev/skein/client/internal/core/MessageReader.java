@@ -37,7 +37,8 @@ public final class MessageReader {
                 producer(stored.getProducer()),
                 stored.getSequence(),
                 body.getHeadersCount() == 0 ? List.of() : headers(body),
-                Wire.payload(body.getPayload()));
+                Wire.payload(body.getPayload()),
+                body.getKey().isEmpty() ? Optional.empty() : Optional.of(body.getKey()));
     }
 
     private static List<Header> headers(MessageBody body) {

@@ -17,6 +17,8 @@ public final class Wire {
             case GAP_CAUSE_RETENTION -> GapCause.RETENTION;
             case GAP_CAUSE_EXPIRED -> GapCause.EXPIRED;
             case GAP_CAUSE_NEW_EPOCH -> GapCause.NEW_EPOCH;
+            case GAP_CAUSE_DELETED -> GapCause.DELETED;
+            case GAP_CAUSE_SUPERSEDED -> GapCause.SUPERSEDED;
             default -> GapCause.UNKNOWN;
         };
     }

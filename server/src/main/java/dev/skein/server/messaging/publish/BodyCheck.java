@@ -25,6 +25,7 @@ final class BodyCheck {
     private static final int HEADERS = bytesTag(MessageBody.HEADERS_FIELD_NUMBER);
     private static final int PAYLOAD = bytesTag(MessageBody.PAYLOAD_FIELD_NUMBER);
     private static final int TTL = MessageBody.TTL_MS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
+    private static final int KEY = bytesTag(MessageBody.KEY_FIELD_NUMBER);
     private static final int HEADER_KEY = bytesTag(Header.KEY_FIELD_NUMBER);
     private static final int HEADER_VALUE = bytesTag(Header.VALUE_FIELD_NUMBER);
     private static final ByteString RESERVED = ByteString.copyFromUtf8(PublishCheck.RESERVED_HEADERS);
@@ -35,6 +36,7 @@ final class BodyCheck {
     private final WireReader body;
     private @Nullable WireReader header;
     private boolean allNamed = true;
+    private boolean anyKeyed;
 
     /**
      * A walk.
@@ -64,6 +66,11 @@ final class BodyCheck {
     /** Whether every body walked so far has a message id. */
     boolean allNamed() {
         return allNamed;
+    }
+
+    /** Whether any body walked so far has a key. */
+    boolean anyKeyed() {
+        return anyKeyed;
     }
 
     private @Nullable Error wrong(int part, int place, int ordinal) {
@@ -99,8 +106,10 @@ final class BodyCheck {
                 header(body.length(), ++headers);
             } else if (tag == TTL) {
                 body.varint();
+            } else if (tag == KEY) {
+                key(body.length());
             } else {
-                unknown(body, tag, MessageBody.TTL_MS_FIELD_NUMBER, "");
+                unknown(body, tag, MessageBody.KEY_FIELD_NUMBER, "");
             }
         }
         allNamed &= named;
@@ -125,6 +134,14 @@ final class BodyCheck {
         }
         text(body, bytes, ".message_id");
         return bytes > 0;
+    }
+
+    private void key(int bytes) throws WrongField {
+        if (bytes > Limits.MESSAGE_KEY_BYTES_MAX) {
+            throw new WrongField(".key bytes", bytes, "at most " + Limits.MESSAGE_KEY_BYTES_MAX);
+        }
+        text(body, bytes, ".key");
+        anyKeyed |= bytes > 0;
     }
 
     private void header(int bytes, int count) throws InvalidProtocolBufferException, WrongField {

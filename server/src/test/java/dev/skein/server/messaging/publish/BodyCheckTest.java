@@ -32,7 +32,7 @@ class BodyCheckTest {
         MessageBody body = full();
         assertNull(wrong(body.toByteString()));
         assertNull(wrong(ByteString.EMPTY));
-        assertNull(wrong(body.toByteString().concat(bytes(0x2A, 1, 'x')).concat(bytes(0x30, 7))));
+        assertNull(wrong(body.toByteString().concat(bytes(0x32, 1, 'x')).concat(bytes(0x38, 7))));
     }
 
     @Test
@@ -46,6 +46,9 @@ class BodyCheckTest {
         assertInvalid(
                 ".headers.key bytes: 129 (expected: 1 to 128)",
                 MessageBody.newBuilder().addHeaders(Header.newBuilder().setKey("k".repeat(129))));
+        assertInvalid(
+                ".key bytes: 257 (expected: at most 256)",
+                MessageBody.newBuilder().setKey("k".repeat(257)));
         MessageBody.Builder many = MessageBody.newBuilder();
         for (int i = 0; i < 33; i++) {
             many.addHeaders(Header.newBuilder().setKey("k" + i));
@@ -57,6 +60,7 @@ class BodyCheckTest {
     @Test
     void refusesTextsThatAreNotUtf8() {
         assertInvalid(".message_id: 4 bytes (expected: UTF-8)", field(1, NOT_UTF8));
+        assertInvalid(".key: 4 bytes (expected: UTF-8)", field(5, NOT_UTF8));
         assertInvalid(".headers.key: 4 bytes (expected: UTF-8)", field(2, field(1, NOT_UTF8)));
         assertNull(wrong(field(2, field(1, ByteString.copyFromUtf8("k")).concat(field(2, NOT_UTF8)))));
         assertNull(wrong(field(3, NOT_UTF8)));
@@ -77,8 +81,8 @@ class BodyCheckTest {
                 bytes(0x20),
                 bytes(0x20, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01),
                 bytes(0x02, 0),
-                bytes(0x2C),
-                bytes(0x2B, 0x2C),
+                bytes(0x34),
+                bytes(0x33, 0x34),
                 field(2, bytes(0x0A, 9, 'k')))) {
             Error error = wrong(malformed);
             assertNotNull(error, malformed::toString);
