@@ -38,8 +38,17 @@ final class CommandPlanner {
             // In the log it would stop every node of this release.
             return refused(Reason.REASON_INVALID_ARGUMENT, "command: " + unknown);
         }
+        try {
+            FeatureGate.require(machine.state(), wanted);
+        } catch (ReplicationException tooLow) {
+            return CompletableFuture.failedFuture(tooLow);
+        }
         ControlCommand command = wanted.toBuilder().clearPlacements().build();
-        return isBudgeted(command) || command.hasRemoveNode() ? inTurn(command) : log.apply(command);
+        return isBudgeted(command) || invalidatesPlans(command) ? inTurn(command) : log.apply(command);
+    }
+
+    private static boolean invalidatesPlans(ControlCommand command) {
+        return command.hasRemoveNode() || command.hasDeleteNamespace() || command.hasRemoveLostNodes();
     }
 
     private static boolean isBudgeted(ControlCommand command) {
@@ -60,7 +69,7 @@ final class CommandPlanner {
 
     /** A command that the trial run refuses goes into the log as it is: only a committed refusal is authoritative. */
     private ControlCommand plan(ControlCommand command) {
-        if (!isBudgeted(command)) {
+        if (!isBudgeted(command) || NamespaceLifecycle.isRepeatedRestore(machine.state(), command)) {
             return command;
         }
         ControlMachine trial = machine.copy();

@@ -104,6 +104,9 @@ public final class ControlMachine {
             case REVOKE_KEY -> AccessRules.revokeKey(next, command.getRevokeKey());
             case REVOKE_TOKENS -> AccessRules.revokeTokens(next, command.getRevokeTokens(), command.getTimeMs());
             case RAISE_FEATURE_LEVEL -> FeatureGate.raise(next, command.getRaiseFeatureLevel());
+            case DELETE_NAMESPACE -> NamespaceLifecycle.delete(next, command.getDeleteNamespace());
+            case FINISH_RESTORE -> NamespaceLifecycle.finishRestore(next, command.getFinishRestore());
+            case REMOVE_LOST_NODES -> LostNodes.remove(next, command);
             case COMMAND_NOT_SET -> throw refuse(Reason.REASON_INVALID_ARGUMENT, "command: not set (expected: one)");
         }
     }
@@ -158,7 +161,7 @@ public final class ControlMachine {
         }
     }
 
-    private static void removeNode(ControlState.Builder next, String node) throws Refusal {
+    static void removeNode(ControlState.Builder next, String node) throws Refusal {
         int at = requireNode(next, node);
         for (Namespace namespace : next.getNamespacesList()) {
             if (namespace.getPlacementsList().stream().anyMatch(placement -> Placement.isOn(placement, node))) {
@@ -221,7 +224,7 @@ public final class ControlMachine {
         return -1;
     }
 
-    private static int requireNode(ControlState.Builder state, String node) throws Refusal {
+    static int requireNode(ControlState.Builder state, String node) throws Refusal {
         int at = indexOfNode(state, node);
         if (at < 0) {
             throw refuse(Reason.REASON_NOT_FOUND, "node: " + node + " (expected: a registered node)");
@@ -235,8 +238,10 @@ public final class ControlMachine {
     private void createNamespace(ControlState.Builder next, ControlCommand command) throws Refusal {
         NamespaceSpec wanted = command.getCreateNamespace();
         checkNamespaceName(wanted.getName());
-        Optional<Namespace> existing = find(next, wanted.getName());
-        if (existing.isPresent()) {
+        if (NamespaceLifecycle.isRepeatedRestore(next, command)) {
+            return;
+        }
+        if (NamespaceLifecycle.find(next, wanted.getName()).isPresent()) {
             throw refuse(Reason.REASON_ALREADY_EXISTS, "namespace: " + wanted.getName() + " (expected: a new name)");
         }
         if (next.getNamespacesCount() >= Limits.NAMESPACES_MAX) {
@@ -250,6 +255,7 @@ public final class ControlMachine {
                 .setSpec(spec)
                 .setVersion(1)
                 .setEpoch(epoch(command.getCommandId(), command.getTimeMs()));
+        NamespaceLifecycle.begin(next, created, command);
         place(next, command, created, true);
         next.addNamespaces(created);
     }
@@ -281,12 +287,6 @@ public final class ControlMachine {
         } else {
             new ShardPlacer(next.getNodesList(), regionOrder).place(namespace, birth);
         }
-    }
-
-    private static Optional<Namespace> find(ControlState.Builder state, String name) {
-        return state.getNamespacesList().stream()
-                .filter(namespace -> namespace.getSpec().getName().equals(name))
-                .findFirst();
     }
 
     private List<String> regions(ControlState.Builder next) {

@@ -4,6 +4,7 @@ import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.ControlStateOrBuilder;
 import dev.skein.proto.replication.v1.NodeRecord;
@@ -59,6 +60,17 @@ public final class FeatureGate {
                 Reason.REASON_FEATURE_LEVEL_TOO_LOW,
                 Checks.text("feature level of the cluster", level, needed + " for " + feature) + "; " + cause,
                 Map.of("needed", String.valueOf(needed), "level", String.valueOf(level))));
+    }
+
+    /** Refuses a command that the committed level does not allow; see {@link #require(ControlState, int, String)}. */
+    static void require(ControlState state, ControlCommand command) {
+        if (command.hasDeleteNamespace()) {
+            require(state, FeatureLevel.DELETION, "deleting a namespace");
+        } else if (command.hasFinishRestore() || !command.getRestoreId().isEmpty()) {
+            require(state, FeatureLevel.DELETION, "restoring a namespace");
+        } else if (command.hasRemoveLostNodes()) {
+            require(state, FeatureLevel.DELETION, "forced recovery");
+        }
     }
 
     /** Why a node may not be a member, or null if it supports the committed level. */

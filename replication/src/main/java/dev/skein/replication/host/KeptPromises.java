@@ -2,6 +2,7 @@ package dev.skein.replication.host;
 
 import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.JoinResponse;
+import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.storage.SavedTerm;
 import dev.skein.replication.jraft.storage.Tombstone;
 import dev.skein.replication.nodelog.GroupLog;
@@ -39,6 +40,9 @@ record KeptPromises(long incarnation, NodeLog log, Path groups) {
     }
 
     private boolean isKept(AcknowledgedEntries known) throws IOException {
+        if (isOfDeletedNamespace(known.getGroup())) {
+            return true;
+        }
         Optional<Tombstone> deleted = Tombstone.read(groups.resolve(known.getGroup()));
         if (deleted.isPresent() && deleted.get().covers(known.getTerm(), known.getIndex())) {
             return true;
@@ -47,6 +51,13 @@ record KeptPromises(long incarnation, NodeLog log, Path groups) {
         long needed =
                 term == known.getTerm() ? known.getIndex() : Math.min(known.getIndex(), known.getCommittedIndex());
         return term >= known.getTerm() && last(known.getGroup()) >= needed;
+    }
+
+    /** The leader that remembers it may not have applied the deletion yet. */
+    private boolean isOfDeletedNamespace(String group) {
+        return GroupNames.isShard(group)
+                && log.find(group).isEmpty()
+                && GroupNames.generationOf(group) < DeletedNamespaces.recordedIn(groups.resolveSibling("."));
     }
 
     private long last(String group) {

@@ -9,6 +9,7 @@ import dev.skein.replication.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -61,9 +62,9 @@ final class NodeStore implements AutoCloseable, Scrubber.Files {
         return present.shardStore(shard);
     }
 
-    /** Forgets a shard for good; its replica is stopped. Blocks for the disk. */
-    void drop(ShardId shard) {
-        present.drop(shard);
+    /** Forgets shards for good; their replicas are stopped. Blocks for the disk. */
+    void drop(List<ShardId> shards) {
+        shards.forEach(present::drop);
         present.flush();
     }
 

@@ -1,7 +1,6 @@
 package dev.skein.replication.host;
 
 import dev.skein.core.FileTree;
-import dev.skein.core.ShardId;
 import dev.skein.replication.group.ShardLog.Settled;
 import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.adapter.CheckedSnapshotStorage;
@@ -23,24 +22,24 @@ import java.util.Optional;
  */
 record ReplicaDeletion(Path groups, NodeLog log, NodeStore store) {
 
-    Path directory(ShardId shard) {
-        return groups.resolve(GroupNames.of(shard));
+    Path directory(String group) {
+        return groups.resolve(group);
     }
 
     /** Whether the node still has a replica that its shard may need; ends a deletion that was cut off. */
-    boolean isHere(ShardId shard) {
-        return SavedTerm.isThere(directory(shard)) && !isDeleted(shard);
+    boolean isHere(String group) {
+        return SavedTerm.isThere(directory(group)) && !isDeleted(group);
     }
 
-    private boolean isDeleted(ShardId shard) {
-        Optional<Tombstone> found = tombstone(shard);
-        found.filter(tombstone -> tombstone.stage() == Stage.DELETING).ifPresent(begun -> finish(shard, begun));
+    private boolean isDeleted(String group) {
+        Optional<Tombstone> found = tombstone(group);
+        found.filter(tombstone -> tombstone.stage() == Stage.DELETING).ifPresent(begun -> finish(group, begun));
         return found.filter(tombstone -> tombstone.stage() != Stage.REPLACED).isPresent();
     }
 
     /** Whether a stopped replica has nothing that came after it was no member any more: it hasn't become one again. */
-    boolean isLeftOver(ShardId shard, Settled without) {
-        GroupLog entries = log.group(GroupNames.of(shard));
+    boolean isLeftOver(String group, Settled without) {
+        GroupLog entries = log.group(group);
         long last = entries.lastIndex();
         long term = entries.termAt(last);
         return last <= without.index() ? term <= without.term() : term > 0 && term < without.term();
@@ -52,48 +51,48 @@ record ReplicaDeletion(Path groups, NodeLog log, NodeStore store) {
      * @param without the group's members without it
      * @throws UncheckedIOException when the disk fails; the rest is deleted later
      */
-    void delete(ShardId shard, Settled without) {
+    void delete(String group, Settled without) {
         try {
-            long term = SavedTerm.of(directory(shard));
+            long term = SavedTerm.of(directory(group));
             Tombstone tombstone = new Tombstone(Stage.DELETING, term, without.term(), without.index());
-            tombstone.write(directory(shard));
-            finish(shard, tombstone);
+            tombstone.write(directory(group));
+            finish(group, tombstone);
         } catch (IOException failed) {
-            throw new UncheckedIOException("shard " + shard + ": not deleted", failed);
+            throw new UncheckedIOException("group " + group + ": not deleted", failed);
         }
     }
 
-    private void finish(ShardId shard, Tombstone begun) {
+    private void finish(String group, Tombstone begun) {
         try {
             for (String name : List.of("snapshot", IndexFiles.DIRECTORY, CheckedSnapshotStorage.INCOMING_DIRECTORY)) {
-                FileTree.delete(directory(shard).resolve(name));
+                FileTree.delete(directory(group).resolve(name));
             }
-            store.drop(shard);
-            log.find(GroupNames.of(shard)).ifPresent(GroupLog::drop);
-            begun.at(Stage.DELETED).write(directory(shard));
+            store.drop(List.of(GroupNames.shardOf(group)));
+            log.find(group).ifPresent(GroupLog::drop);
+            begun.at(Stage.DELETED).write(directory(group));
         } catch (IOException failed) {
-            throw new UncheckedIOException("shard " + shard + ": some files could not be deleted", failed);
+            throw new UncheckedIOException("group " + group + ": some files could not be deleted", failed);
         }
     }
 
     /** The node is about to have a replica of the shard: what a deleted one leaves to it. */
-    Optional<Tombstone> replace(ShardId shard) {
-        Optional<Tombstone> found = tombstone(shard);
-        if (isDeleted(shard)) {
+    Optional<Tombstone> replace(String group) {
+        Optional<Tombstone> found = tombstone(group);
+        if (isDeleted(group)) {
             try {
-                found.orElseThrow().at(Stage.REPLACED).write(directory(shard));
+                found.orElseThrow().at(Stage.REPLACED).write(directory(group));
             } catch (IOException failed) {
-                throw new UncheckedIOException("shard " + shard + ": not replaced", failed);
+                throw new UncheckedIOException("group " + group + ": not replaced", failed);
             }
         }
         return found;
     }
 
-    private Optional<Tombstone> tombstone(ShardId shard) {
+    private Optional<Tombstone> tombstone(String group) {
         try {
-            return Tombstone.read(directory(shard));
+            return Tombstone.read(directory(group));
         } catch (IOException failed) {
-            throw new UncheckedIOException("shard " + shard + ": tombstone not read", failed);
+            throw new UncheckedIOException("group " + group + ": tombstone not read", failed);
         }
     }
 }

@@ -33,6 +33,7 @@ import io.grpc.BindableService;
 import java.nio.file.Files;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -240,7 +241,7 @@ public final class ReplicationNode implements Replication {
 
     @Override
     public Optional<ShardReplica> replica(ShardId shard) {
-        return host().map(host -> host.shards().get(shard));
+        return host().map(host -> host.replica(shard, control.state()));
     }
 
     @Override
@@ -259,7 +260,7 @@ public final class ReplicationNode implements Replication {
                         this::acknowledged,
                         this::prepare),
                 linkService,
-                new StateCheckService(this::hosted));
+                new StateCheckService(() -> host().map(ShardHost::groups).orElse(Map.of())));
     }
 
     private List<AcknowledgedEntries> acknowledged(NodeId node) {

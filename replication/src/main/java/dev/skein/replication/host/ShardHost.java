@@ -14,6 +14,7 @@ import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.catchup.Backfiller;
 import dev.skein.replication.catchup.NodeLogArchive;
+import dev.skein.replication.control.NamespaceLifecycle;
 import dev.skein.replication.disk.DiskWatch;
 import dev.skein.replication.group.ClusterClock;
 import dev.skein.replication.group.HostedShard;
@@ -46,6 +47,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,14 +87,20 @@ final class ShardHost {
     private final LeaderChoice choice;
     private final DeletionConsent consent;
     private final ReplicaDeletion deletion;
+    private final DeletedNamespaces deletedNamespaces;
     private final ShardMetrics shardMetrics;
     private final CatchUpRate catchUpRate;
     private final Backfiller backfiller;
     private final AcknowledgementMemory memory = new AcknowledgementMemory();
     private final Map<ShardId, HostedShard> shards = new ConcurrentSkipListMap<>();
 
+    /** The same replicas by the names of their groups. */
+    private final Map<String, HostedShard> groups = new ConcurrentSkipListMap<>();
+
     // Owned by the host thread.
     private volatile ShardPlan plan = ShardPlan.EMPTY;
+
+    private ControlState followed = ControlState.getDefaultInstance();
 
     /** Replicas that did not start, until they are tried again. */
     private final Set<ShardId> notStarted = new HashSet<>();
@@ -121,6 +129,7 @@ final class ShardHost {
         this.choice = new LeaderChoice(self, fitness);
         this.consent = new DeletionConsent(runtime.links());
         this.deletion = new ReplicaDeletion(config.dataDirectory().resolve("groups"), runtime.nodeLog(), store);
+        this.deletedNamespaces = new DeletedNamespaces(config.dataDirectory(), runtime.nodeLog(), store);
         this.shardMetrics = new ShardMetrics(config.metrics());
         this.catchUpRate = new CatchUpRate(config.catchUpBytesPerSecond(), config.time());
         this.backfiller =
@@ -145,13 +154,62 @@ final class ShardHost {
         return shards;
     }
 
+    /** The replicas by the names of their groups. */
+    Map<String, HostedShard> groups() {
+        return groups;
+    }
+
+    /** A shard's replica, unless the given state, which may be ahead of the host thread, has deleted its namespace. */
+    @Nullable
+    HostedShard replica(ShardId shard, ControlState state) {
+        if (!deletedNamespaces.arePending(state)) {
+            return shards.get(shard);
+        }
+        return NamespaceLifecycle.find(state, shard.namespace())
+                .map(namespace -> groups.get(GroupNames.of(shard, namespace.getGeneration())))
+                .orElse(null);
+    }
+
     /** Starts and stops replicas; on the host thread. */
     void follow(ControlState state) {
+        if (deletedNamespaces.isOutdated(state) || state.getVersion() < followed.getVersion()) {
+            return;
+        }
+        followed = state;
         plan = new ShardPlan(state);
         startMissing();
     }
 
+    /** Returns whether nothing is left of deleted namespaces. If something is, it is tried again later. */
+    private boolean removeDeleted() {
+        if (!deletedNamespaces.arePending(followed)) {
+            return true;
+        }
+        try {
+            groups.keySet().stream()
+                    .filter(group -> DeletedNamespaces.isDeleted(followed, group))
+                    .forEach(this::stop);
+            deletedNamespaces.remove(followed);
+            notStarted.clear();
+            return true;
+        } catch (IOException | RuntimeException failed) {
+            LOG.error("the replicas of a deleted namespace could not be removed", failed);
+            return false;
+        }
+    }
+
+    private void stop(String group) {
+        HostedShard hosted = groups.remove(group);
+        if (hosted != null) {
+            shards.remove(hosted.shard());
+            hosted.close();
+        }
+    }
+
     private void startMissing() {
+        if (!removeDeleted()) {
+            return;
+        }
         plan.shards().forEach((shard, placed) -> {
             if (!shards.containsKey(shard) && !notStarted.contains(shard)) {
                 start(shard, placed);
@@ -165,8 +223,10 @@ final class ShardHost {
      */
     private void start(ShardId shard, ShardPlan.Placed placed) {
         try {
-            if (plan.isPlacedOn(placed, self.value()) || deletion.isHere(shard)) {
-                shards.put(shard, open(shard, placed));
+            if (plan.isPlacedOn(placed, self.value()) || deletion.isHere(placed.group())) {
+                HostedShard hosted = open(shard, placed);
+                groups.put(placed.group(), hosted);
+                shards.put(shard, hosted);
             }
         } catch (RuntimeException failed) {
             UnsupportedFormatException.in(failed).ifPresent(runtime.onStorageFailure());
@@ -176,9 +236,9 @@ final class ShardHost {
     }
 
     private HostedShard open(ShardId shard, ShardPlan.Placed placed) {
+        String group = placed.group();
         // Before anything of an earlier replica is looked at.
-        Optional<Tombstone> tombstone = deletion.replace(shard);
-        String group = GroupNames.of(shard);
+        Optional<Tombstone> tombstone = deletion.replace(group);
         NodeLog nodeLog = runtime.nodeLog();
         GroupLog groupLog = nodeLog.group(group);
         NodeLogArchive archive =
@@ -189,20 +249,20 @@ final class ShardHost {
                 archive,
                 environment.clock(),
                 shardMetrics,
-                Optional.of(new IndexFiles(shard, deletion.directory(shard))));
+                Optional.of(new IndexFiles(shard, deletion.directory(group))));
         machine.beforeFeatureLevel(storage::raiseFeatureLevel);
         HostedShard hosted = new HostedShard(shard, machine, archive, environment);
-        JRaftShardLog log = JRaftShardLog.start(runtime, setup(shard, placed, tombstone), hosted);
+        JRaftShardLog log = JRaftShardLog.start(runtime, setup(placed, tombstone), hosted);
         archive.attach(log::recentEntry);
         hosted.attach(log);
         return hosted;
     }
 
-    private GroupSetup setup(ShardId shard, ShardPlan.Placed placed, Optional<Tombstone> tombstone) {
+    private GroupSetup setup(ShardPlan.Placed placed, Optional<Tombstone> tombstone) {
         boolean born = placed.isBornWith(member) && tombstone.isEmpty();
         return new GroupSetup(
-                GroupNames.of(shard),
-                deletion.directory(shard),
+                placed.group(),
+                deletion.directory(placed.group()),
                 born ? placed.placement().getBirthVotersList() : List.of(),
                 born ? placed.placement().getBirthLearnersList() : List.of(),
                 timing(placed),
@@ -251,24 +311,25 @@ final class ShardHost {
         if (placed.isEmpty()) {
             return;
         }
+        String group = placed.get().group();
         boolean away = !present.isPlacedOn(placed.get(), self.value());
         hosted.movedAway(away);
         if (away && ticks % MOVED_TICKS == 0 && !hosted.isLeader() && asked.add(hosted.shard())) {
             Set<NodeId> members = present.members(placed.get());
-            threads.fetcher.execute(() -> deleteIfFree(hosted, members));
+            threads.fetcher.execute(() -> deleteIfFree(group, hosted, members));
         }
         ShardDirective directive = present.directive(placed.get(), choice, disk.wantsLeadership());
         hosted.refuse(refusal(directive));
         hosted.tick(directive);
         FsyncMode fsync = placed.get().syncsEveryAppend() ? FsyncMode.ALWAYS : FsyncMode.INTERVAL;
-        runtime.nodeLog().find(GroupNames.of(hosted.shard())).ifPresent(log -> log.fsync(fsync));
+        runtime.nodeLog().find(group).ifPresent(log -> log.fsync(fsync));
     }
 
     // Asks others, so not on the host thread.
-    private void deleteIfFree(HostedShard hosted, Set<NodeId> members) {
+    private void deleteIfFree(String group, HostedShard hosted, Set<NodeId> members) {
         try {
-            consent.ask(GroupNames.of(hosted.shard()), members)
-                    .ifPresent(without -> threads.host.execute(() -> delete(hosted, without)));
+            consent.ask(group, members)
+                    .ifPresent(without -> threads.host.execute(() -> delete(group, hosted, without)));
         } catch (RejectedExecutionException closing) {
             LOG.debug("shard {}: not deleted while the node stops", hosted.shard());
         } finally {
@@ -276,23 +337,22 @@ final class ShardHost {
         }
     }
 
-    private void delete(HostedShard hosted, ShardLog.Settled without) {
+    private void delete(String group, HostedShard hosted, ShardLog.Settled without) {
         ShardId shard = hosted.shard();
         boolean away = plan.shard(shard)
                 .filter(placed -> !plan.isPlacedOn(placed, self.value()))
                 .isPresent();
-        if (!away || shards.get(shard) != hosted || !deletion.isLeftOver(shard, without)) {
+        if (!away || shards.get(shard) != hosted || !deletion.isLeftOver(group, without)) {
             return;
         }
-        hosted.close();
-        shards.remove(shard);
+        stop(group);
         // From now on nothing more arrives.
-        if (!deletion.isLeftOver(shard, without)) {
+        if (!deletion.isLeftOver(group, without)) {
             startMissing();
             return;
         }
         try {
-            deletion.delete(shard, without);
+            deletion.delete(group, without);
             LOG.info("shard {} has moved to {}; deleting the local replica", shard, without.members());
         } catch (RuntimeException failed) {
             // It is tried again together with replicas that did not start.
@@ -303,8 +363,7 @@ final class ShardHost {
     // All replicas share it, so all stop and start again, on an empty one.
     private void renewStore(String damage) {
         LOG.warn("the store is corrupt; rebuilding it from snapshots and log: {}", damage);
-        shards.values().forEach(HostedShard::close);
-        shards.clear();
+        close();
         try {
             store.renew();
         } catch (RuntimeException failed) {
@@ -322,11 +381,10 @@ final class ShardHost {
     List<AcknowledgedEntries> acknowledged(NodeId node) {
         Map<String, ShardLog.Acknowledged> remembered = memory.of(node);
         List<AcknowledgedEntries> known = new ArrayList<>();
-        for (HostedShard hosted : shards.values()) {
+        groups.forEach((group, hosted) -> {
             boolean synced = plan.shard(hosted.shard())
                     .map(ShardPlan.Placed::syncsEveryAppend)
                     .orElse(false);
-            String group = GroupNames.of(hosted.shard());
             ShardLog.Acknowledged entries = remembered.get(group);
             if (synced && entries != null) {
                 known.add(AcknowledgedEntries.newBuilder()
@@ -337,21 +395,20 @@ final class ShardHost {
                         .setStorageIncarnation(entries.incarnation())
                         .build());
             }
-        }
+        });
         return known;
     }
 
     private void remember(List<NodeId> others) {
         long now = config.time().nanoTime();
-        for (HostedShard hosted : shards.values()) {
-            String group = GroupNames.of(hosted.shard());
+        groups.forEach((group, hosted) -> {
             for (NodeId node : others) {
                 if (runtime.links().isUp(node)) {
                     hosted.acknowledged(node).ifPresent(entries -> memory.saw(node, group, entries, now));
                 }
             }
-        }
-        memory.keep(group -> shards.containsKey(GroupNames.shardOf(group)));
+        });
+        memory.keep(groups::containsKey);
     }
 
     /** Begins to compare the states of the replicas here with those of others. */
@@ -359,7 +416,7 @@ final class ShardHost {
         new StateComparer(
                         runtime.links(),
                         threads,
-                        shards::values,
+                        this::groups,
                         () -> plan.others(self),
                         config.time(),
                         config.metrics())
@@ -378,10 +435,13 @@ final class ShardHost {
     /** Reads the last snapshot of every replica again. */
     ScrubResult scrubSnapshots(LongConsumer pace) throws IOException {
         ScrubResult all = ScrubResult.NOTHING;
-        for (HostedShard hosted : shards.values()) {
-            ShardId shard = hosted.shard();
+        for (Map.Entry<String, HostedShard> group : groups.entrySet()) {
+            HostedShard hosted = group.getValue();
             all = all.plus(new SnapshotScrub(
-                            GroupNames.of(shard), deletion.directory(shard), hosted::verifySnapshot, hosted::snapshot)
+                            group.getKey(),
+                            deletion.directory(group.getKey()),
+                            hosted::verifySnapshot,
+                            hosted::snapshot)
                     .scrub(pace));
             all = all.plus(SnapshotScrub.indexFiles(
                     hosted.snapshotParts().orElseThrow().files(), pace));
@@ -416,7 +476,6 @@ final class ShardHost {
 
     /** Stops every replica. */
     void close() {
-        shards.values().forEach(HostedShard::close);
-        shards.clear();
+        groups.keySet().forEach(this::stop);
     }
 }

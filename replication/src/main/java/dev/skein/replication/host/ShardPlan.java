@@ -13,6 +13,7 @@ import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.catchup.Candidate;
 import dev.skein.replication.control.Placement;
 import dev.skein.replication.group.ShardDirective;
+import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.Members;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -155,6 +156,11 @@ final class ShardPlan {
 
         private NamespaceSpec spec() {
             return namespace.getSpec();
+        }
+
+        /** The name of its Raft group. */
+        String group() {
+            return GroupNames.of(new ShardId(spec().getName(), placement.getShard()), namespace.getGeneration());
         }
 
         boolean spansRegions() {

@@ -10,12 +10,11 @@ import dev.skein.proto.replication.v1.GroupStates;
 import dev.skein.proto.replication.v1.StateCheckGrpc;
 import dev.skein.proto.replication.v1.StatePoint;
 import dev.skein.replication.group.HostedShard;
-import dev.skein.replication.jraft.GroupNames;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,14 +33,14 @@ final class StateCheckService extends StateCheckGrpc.StateCheckImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(StateCheckService.class);
     private static final long TIMEOUT_MILLIS = 2_000;
 
-    private final Supplier<Collection<HostedShard>> shards;
+    private final Supplier<Map<String, HostedShard>> shards;
 
     /**
      * The service.
      *
-     * @param shards that have a replica here
+     * @param shards the replicas here, by group
      */
-    StateCheckService(Supplier<Collection<HostedShard>> shards) {
+    StateCheckService(Supplier<Map<String, HostedShard>> shards) {
         this.shards = shards;
     }
 
@@ -49,13 +48,12 @@ final class StateCheckService extends StateCheckGrpc.StateCheckImplBase {
     public void getStates(GetStatesRequest request, StreamObserver<GetStatesResponse> responses) {
         GetStatesResponse.Builder response = GetStatesResponse.newBuilder().setDigestVersion(DIGEST_VERSION);
         Set<String> wanted = new HashSet<>(request.getGroupsList());
-        for (HostedShard shard : shards.get()) {
-            String group = GroupNames.of(shard.shard());
+        shards.get().forEach((group, shard) -> {
             if (wanted.contains(group)) {
                 response.addGroups(states(group, shard.statePoints()));
             }
-        }
-        shards.get().stream()
+        });
+        shards.get().values().stream()
                 .findAny()
                 .ifPresent(shard -> response.setWallClockMs(shard.clock().machineMillis()));
         answer(response.build(), responses);
@@ -71,9 +69,7 @@ final class StateCheckService extends StateCheckGrpc.StateCheckImplBase {
     @Override
     public void getReplica(GetReplicaRequest request, StreamObserver<GetReplicaResponse> responses) {
         answer(
-                shards.get().stream()
-                        .filter(shard -> GroupNames.of(shard.shard()).equals(request.getGroup()))
-                        .findFirst()
+                Optional.ofNullable(shards.get().get(request.getGroup()))
                         .map(StateCheckService::replica)
                         .orElse(GetReplicaResponse.getDefaultInstance()),
                 responses);

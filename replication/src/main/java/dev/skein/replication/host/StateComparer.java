@@ -8,18 +8,14 @@ import dev.skein.proto.replication.v1.GetStatesRequest;
 import dev.skein.proto.replication.v1.GetStatesResponse;
 import dev.skein.proto.replication.v1.StatePoint;
 import dev.skein.replication.group.HostedShard;
-import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.rpc.RaftLinks;
 import io.grpc.Channel;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Asks the other nodes for the states of their replicas, one node a second, and lets each replica here compare itself. A node whose answer
@@ -34,7 +30,7 @@ final class StateComparer {
 
     private final RaftLinks links;
     private final NodeThreads threads;
-    private final Supplier<Collection<HostedShard>> shards;
+    private final Supplier<Map<String, HostedShard>> shards;
     private final Supplier<List<NodeId>> nodes;
     private final TimeSource time;
     private final Meter compared;
@@ -47,12 +43,13 @@ final class StateComparer {
     /**
      * A comparer.
      *
+     * @param shards the replicas here, by group
      * @param nodes the other nodes
      */
     StateComparer(
             RaftLinks links,
             NodeThreads threads,
-            Supplier<Collection<HostedShard>> shards,
+            Supplier<Map<String, HostedShard>> shards,
             Supplier<List<NodeId>> nodes,
             TimeSource time,
             MetricRegistry metrics) {
@@ -85,7 +82,9 @@ final class StateComparer {
     }
 
     private long appliedSum() {
-        return shards.get().stream().mapToLong(HostedShard::appliedIndex).sum();
+        return shards.get().values().stream()
+                .mapToLong(HostedShard::appliedIndex)
+                .sum();
     }
 
     private boolean ask(NodeId node) {
@@ -94,8 +93,8 @@ final class StateComparer {
             return false;
         }
         asked.put(node, new Asked(time.nanoTime(), appliedSum()));
-        GetStatesRequest.Builder request = GetStatesRequest.newBuilder();
-        shards.get().forEach(shard -> request.addGroups(GroupNames.of(shard.shard())));
+        GetStatesRequest.Builder request =
+                GetStatesRequest.newBuilder().addAllGroups(shards.get().keySet());
         StateCheckService.request(
                 node, channel.get(), request.build(), answer -> threads.host.execute(() -> heard(node, answer)));
         return true;
@@ -105,8 +104,7 @@ final class StateComparer {
         if (answer.getDigestVersion() != StateCheckService.DIGEST_VERSION) {
             return;
         }
-        Map<String, HostedShard> here = shards.get().stream()
-                .collect(Collectors.toMap(shard -> GroupNames.of(shard.shard()), Function.identity()));
+        Map<String, HostedShard> here = shards.get();
         answer.getGroupsList().forEach(states -> {
             HostedShard shard = here.get(states.getGroup());
             if (shard != null) {
