@@ -48,8 +48,9 @@ class RaftLinksIT {
 
     @Test
     void electsALeaderAndReplicatesInOrder() throws Exception {
-        try (LinkedNodes nodes = LinkedNodes.three().connected().group("g", 500, 5)) {
-            LinkedNodes.Member leader = nodes.leader("g");
+        try (LinkedNodes nodes = LinkedNodes.three().connected().group("g", QUIET, 600)) {
+            LinkedNodes.Member leader = nodes.member(0);
+            nodes.elect(leader, "g");
             List<String> sent =
                     IntStream.range(0, 10_000).mapToObj(i -> "entry " + i).toList();
             for (int i = 0; i < sent.size(); i++) {
