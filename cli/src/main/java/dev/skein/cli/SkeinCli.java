@@ -4,6 +4,7 @@ import dev.skein.cli.messages.ChannelsCommand;
 import dev.skein.cli.messages.HistoryCommand;
 import dev.skein.cli.messages.PublishCommand;
 import dev.skein.cli.messages.SubscribeCommand;
+import dev.skein.cli.operate.AuditCommand;
 import dev.skein.cli.operate.DrainCommand;
 import dev.skein.cli.operate.DumpCommand;
 import dev.skein.cli.operate.KeysCommand;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Spec;
             NamespacesCommand.class,
             KeysCommand.class,
             TokenCommand.class,
+            AuditCommand.class,
             StatusCommand.class,
             RoutesCommand.class,
             DrainCommand.class,

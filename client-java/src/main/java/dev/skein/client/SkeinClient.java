@@ -1,6 +1,7 @@
 package dev.skein.client;
 
 import dev.skein.client.admin.Admin;
+import dev.skein.client.erasure.Erasure;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -86,6 +87,11 @@ public interface SkeinClient extends AutoCloseable {
      * @param endpoint {@code host:port} of the node's client address
      */
     Admin adminAt(String endpoint);
+
+    /** Waiting until deleted data has left the files of every node. */
+    default Erasure erasure() {
+        throw new UnsupportedOperationException("erasure");
+    }
 
     /** Where this client would be sent now, best first. */
     CompletableFuture<Routes> routes();

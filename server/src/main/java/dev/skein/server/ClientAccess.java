@@ -6,6 +6,7 @@ import dev.skein.replication.Replication;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.AccessGuard;
 import dev.skein.server.access.keys.AccessFileException;
+import dev.skein.server.audit.AuditInterceptor;
 import dev.skein.server.config.AccessConfig;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.runtime.House;
@@ -27,11 +28,9 @@ final class ClientAccess implements AutoCloseable {
     private static final long FILES_LOOKED_AT_MILLIS = 1_000;
 
     private final Optional<AccessControl> control;
-    private final Optional<AccessGuard> guard;
 
     private ClientAccess(Optional<AccessControl> control) {
         this.control = control;
-        guard = control.map(AccessGuard::new);
     }
 
     /** @throws StartException when a file can't be used */
@@ -63,12 +62,15 @@ final class ClientAccess implements AutoCloseable {
         return control;
     }
 
-    List<ServerServiceDefinition> guarded(List<ServerServiceDefinition> services) {
-        return guard.map(present -> present.guarded(services)).orElse(services);
+    /** The services behind the guard, with their admin actions audited. */
+    List<ServerServiceDefinition> guarded(List<ServerServiceDefinition> services, AuditInterceptor audit) {
+        List<ServerServiceDefinition> audited = audit.audited(services);
+        return control.map(present -> new AccessGuard(present, audit::denied).guarded(audited))
+                .orElse(audited);
     }
 
     void count(NettyServerBuilder port) {
-        guard.ifPresent(present -> present.count(port));
+        control.ifPresent(present -> AccessGuard.count(present, port));
     }
 
     @Override

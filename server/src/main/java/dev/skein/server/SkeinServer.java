@@ -13,12 +13,16 @@ import dev.skein.server.admin.Bootstrap;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.admin.Forwarded;
 import dev.skein.server.admin.LeadershipTransfer;
+import dev.skein.server.admin.NamespaceSize;
 import dev.skein.server.admin.RemoteDrain;
 import dev.skein.server.admin.ReplicaGrowth;
+import dev.skein.server.audit.AuditInterceptor;
+import dev.skein.server.audit.AuditLog;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.console.Console;
+import dev.skein.server.erasure.ErasureService;
 import dev.skein.server.health.ClockWatch;
 import dev.skein.server.health.Draining;
 import dev.skein.server.health.IsolationWatch;
@@ -83,6 +87,7 @@ public final class SkeinServer implements AutoCloseable {
     private final House house;
     private final Replication replication;
     private final RouterNode router;
+    private final AuditLog audit;
     private final RunningMessaging messaging;
     private final Draining draining;
     private final Shedder shedder;
@@ -122,6 +127,9 @@ public final class SkeinServer implements AutoCloseable {
             Load load = new Load(new LoopLag(List.of(loops.io(), loops.peers(), loops.edge())));
             NodeFacts facts = new NodeFacts(context, replication, load);
             router = cleanup.add(StandardParts.router(context, facts, failed::complete));
+            PeerChannels peers =
+                    cleanup.add(new PeerChannels(peer -> context.peers().addressOf(peer.value()), context.channels()));
+            audit = cleanup.add(new AuditLog(context, replication, peers));
             messaging = cleanup.add(new RunningMessaging(context, replication, router, access.control()));
             facts.countSessionsWith(messaging.sessions()::count);
 
@@ -134,8 +142,6 @@ public final class SkeinServer implements AutoCloseable {
                     facts,
                     readiness);
             shedder = new Shedder(context, facts, router, messaging.sessions());
-            PeerChannels peers =
-                    cleanup.add(new PeerChannels(peer -> context.peers().addressOf(peer.value()), context.channels()));
             ControlPlane control =
                     new ControlPlane(id(), replication, peers, router::leaderOf, house.timed(), time, context.random());
             ClusterView view = new ClusterView(id(), config.cluster(), context.clusterId(), replication, router, facts);
@@ -151,10 +157,12 @@ public final class SkeinServer implements AutoCloseable {
             ProcessMetrics.watch(context, replication, view, readiness, house);
             metricsAddress = ProcessMetrics.serve(config.node().metrics(), metrics, replication, readiness, cleanup);
 
-            List<ServerServiceDefinition> forPeers = transport.guarded(peerServices(admin));
+            List<ServerServiceDefinition> forPeers = transport.guarded(peerServices(admin, time));
             cleanup.add(GrpcPort.open(
                     "node.peer", self.peer(), forPeers, loops, loops.peers(), transport::protectPeerPort));
             StandardParts.start(node);
+            audit.start();
+            house.every(AuditLog.MAINTAIN_MILLIS, audit::maintain);
             Bootstrap bootstrap = new Bootstrap(config.cluster(), replication, control, house.timed());
             bootstrap.start();
             house.every(ReplicaGrowth.CHECK_MILLIS, new ReplicaGrowth(replication, control));
@@ -162,7 +170,8 @@ public final class SkeinServer implements AutoCloseable {
                 log.warn("serving before all configured namespaces exist; check with skein status that the control"
                         + " group has a leader");
             }
-            List<ServerServiceDefinition> forClients = access.guarded(clientServices(admin));
+            List<ServerServiceDefinition> forClients =
+                    access.guarded(clientServices(admin, peers), new AuditInterceptor(audit, time, false));
             cleanup.add(GrpcPort.open("node.client", self.client(), forClients, loops, loops.io(), port -> {
                 transport.protectClientPort(port);
                 access.count(port);
@@ -269,25 +278,29 @@ public final class SkeinServer implements AutoCloseable {
                 transfer,
                 new RemoteDrain(id(), draining, view, peers),
                 new KeyMint(new SecureRandom(), context.time()),
-                house.dumps());
+                house.dumps(),
+                new NamespaceSize(self.region(), replication, peers));
         return ServerInterceptors.intercept(service, Forwarded.interceptor());
     }
 
-    private List<ServerServiceDefinition> peerServices(ServerServiceDefinition admin) {
+    private List<ServerServiceDefinition> peerServices(ServerServiceDefinition admin, TimeSource time) {
         List<ServerServiceDefinition> services = new ArrayList<>();
         replication.services().stream().map(BindableService::bindService).forEach(services::add);
         services.add(router.gossipService().bindService());
         services.add(messaging.nodeService().bindService());
-        services.add(admin);
+        services.add(audit.peerService().bindService());
+        services.add(ServerInterceptors.intercept(admin, new AuditInterceptor(audit, time, true)));
         return services;
     }
 
     @SuppressWarnings("deprecation") // many command-line tools still speak the alpha version of reflection
-    private List<ServerServiceDefinition> clientServices(ServerServiceDefinition admin) {
+    private List<ServerServiceDefinition> clientServices(ServerServiceDefinition admin, PeerChannels peers) {
         List<ServerServiceDefinition> services = new ArrayList<>();
         messaging.clientServices().stream().map(BindableService::bindService).forEach(services::add);
         services.add(router.routingService().bindService());
         services.add(admin);
+        services.add(new ErasureService(replication, peers).bindService());
+        services.add(audit.clientService().bindService());
         services.add(readiness.grpcService().bindService());
         services.add(ProtoReflectionServiceV1.newInstance().bindService());
         services.add(

@@ -60,8 +60,8 @@ public final class KeysCommand implements Runnable {
                             names = "--allow",
                             paramLabel = "PERMISSIONS=CHANNELS",
                             required = true,
-                            description = "publish, subscribe, history, presence, admin; namespace:name,"
-                                    + " namespace:prefix* or *. May be given several times.")
+                            description =
+                                    "publish, subscribe, history, presence or delete on namespace:name, namespace:prefix* or *; admin, delete_namespace, backup, restore, recover or audit on *. May be given several times.")
                     List<String> allow,
             @Option(
                             names = "--label",

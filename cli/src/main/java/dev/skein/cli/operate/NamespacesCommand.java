@@ -31,10 +31,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Lists, creates and alters namespaces. */
+/** Lists, creates, alters and deletes namespaces. */
 @Command(
         name = "namespaces",
-        description = "Lists, creates and alters namespaces.",
+        description = "Lists, creates, alters and deletes namespaces.",
+        subcommands = DeleteNamespaceCommand.class,
         synopsisSubcommandLabel = "COMMAND")
 public final class NamespacesCommand implements Runnable {
 
@@ -49,7 +50,8 @@ public final class NamespacesCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "COMMAND: none given (expected: list, create or alter)");
+        throw new ParameterException(
+                spec.commandLine(), "COMMAND: none given (expected: list, create, alter or delete)");
     }
 
     @Command(name = "list", description = "Prints all namespaces.")
@@ -124,7 +126,7 @@ public final class NamespacesCommand implements Runnable {
         for (Namespace namespace : namespaces) {
             NamespaceSpec spec = namespace.spec();
             table.row(
-                    spec.name(),
+                    spec.name() + (namespace.restoring() ? " (restoring)" : ""),
                     spec.shards(),
                     spec.survivalGoal(),
                     spec.homeRegion(),
@@ -153,6 +155,9 @@ public final class NamespacesCommand implements Runnable {
         if (retention.messagesPerChannel() != 0) {
             limits.add(retention.messagesPerChannel() + " messages per channel");
         }
+        if (retention.latestPerKey()) {
+            limits.add("latest per key");
+        }
         Duration forget = retention.forgetChannelsAfter();
         return limits + (forget.isZero() ? "" : "; empty channels " + Durations.format(forget));
     }
@@ -180,6 +185,8 @@ public final class NamespacesCommand implements Runnable {
                 spec.retention().messagesPerChannel(),
                 "retentionForgetChannelsAfterMs",
                 spec.retention().forgetChannelsAfter().toMillis(),
+                "retentionLatestPerKey",
+                spec.retention().latestPerKey(),
                 "dedupWindowMs",
                 spec.dedupWindow().toMillis(),
                 "messageBytesMax",
@@ -202,6 +209,8 @@ public final class NamespacesCommand implements Runnable {
                 namespace.version(),
                 "epoch",
                 namespace.epoch(),
+                "restoring",
+                namespace.restoring(),
                 "placements",
                 namespace.placements().stream()
                         .map(at -> Json.of("shard", at.shard(), "voters", at.voters(), "learners", at.learners()))
@@ -247,6 +256,11 @@ public final class NamespacesCommand implements Runnable {
                 paramLabel = "DURATION",
                 description = "Idle time after which an empty channel is deleted; 0: never. Part of retention.")
         private @Nullable String forget;
+
+        @Option(
+                names = "--latest-per-key",
+                description = "Keep only the latest message of each key and channel. Part of retention.")
+        private @Nullable Boolean latestPerKey;
 
         @Option(names = "--dedup-window", paramLabel = "DURATION", description = "How long message ids are remembered.")
         private @Nullable String dedup;
@@ -315,14 +329,15 @@ public final class NamespacesCommand implements Runnable {
         Optional<Retention> retention() {
             Checks.check(
                     messages == null || messages >= 0, "--retention-messages", String.valueOf(messages), "0 or more");
-            if (age == null && bytes == null && messages == null && forget == null) {
+            if (age == null && bytes == null && messages == null && forget == null && latestPerKey == null) {
                 return Optional.empty();
             }
             return Optional.of(new Retention(
                     age == null ? Duration.ZERO : Durations.parseLimit("--retention-age", age),
                     bytes == null ? 0 : Sizes.parseLimit("--retention-bytes", bytes),
                     messages == null ? 0 : messages,
-                    forget == null ? Duration.ZERO : Durations.parseLimit("--forget-channels-after", forget)));
+                    forget == null ? Duration.ZERO : Durations.parseLimit("--forget-channels-after", forget),
+                    Boolean.TRUE.equals(latestPerKey)));
         }
 
         Optional<Duration> dedup() {

@@ -13,6 +13,26 @@ public interface Admin {
     /** Changes a namespace. */
     CompletableFuture<Namespace> alterNamespace(NamespaceChange change);
 
+    /** What {@link #deleteNamespace} would remove. Changes nothing, and needs the same permission. */
+    default CompletableFuture<NamespaceContents> previewDeleteNamespace(String name) {
+        throw new UnsupportedOperationException("previewDeleteNamespace");
+    }
+
+    /**
+     * Deletes a namespace and all its messages. Its name can be used again. Needs {@link Permission#DELETE_NAMESPACE}
+     * and feature level 4.
+     *
+     * @param epoch its {@link Namespace#epoch}, so that a retry never deletes a later namespace of the same name
+     */
+    default CompletableFuture<Void> deleteNamespace(String name, long epoch) {
+        throw new UnsupportedOperationException("deleteNamespace");
+    }
+
+    /** A page of the audit log, newest first. Needs {@link Permission#AUDIT} and feature level 4. */
+    default CompletableFuture<AuditPage> audit(AuditQuery query) {
+        throw new UnsupportedOperationException("audit");
+    }
+
     /** All namespaces. */
     CompletableFuture<List<Namespace>> namespaces();
 

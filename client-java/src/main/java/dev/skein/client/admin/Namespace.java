@@ -9,8 +9,14 @@ import java.util.List;
  * @param version grows with every change
  * @param epoch epoch of its shards
  * @param placements where each shard should be
+ * @param restoring whether it is still being filled from a backup, so that clients cannot use it
  */
-public record Namespace(NamespaceSpec spec, long version, long epoch, List<Placement> placements) {
+public record Namespace(NamespaceSpec spec, long version, long epoch, List<Placement> placements, boolean restoring) {
+
+    /** A namespace that clients can use. */
+    public Namespace(NamespaceSpec spec, long version, long epoch, List<Placement> placements) {
+        this(spec, version, epoch, placements, false);
+    }
 
     public Namespace {
         placements = List.copyOf(placements);

@@ -10,8 +10,20 @@ import java.time.Duration;
  * @param messagesPerChannel messages per channel
  * @param forgetChannelsAfter how long after its last message a channel that retains nothing is forgotten. New and
  *     forgotten channels then start above every serial that their shard has forgotten, not at 1. Needs feature level 2
+ * @param latestPerKey whether a message with a key replaces the earlier one with that key in its channel. Needs feature
+ *     level 4
  */
-public record Retention(Duration age, long bytesPerChannel, long messagesPerChannel, Duration forgetChannelsAfter) {
+public record Retention(
+        Duration age,
+        long bytesPerChannel,
+        long messagesPerChannel,
+        Duration forgetChannelsAfter,
+        boolean latestPerKey) {
+
+    /** Keys replace nothing. */
+    public Retention(Duration age, long bytesPerChannel, long messagesPerChannel, Duration forgetChannelsAfter) {
+        this(age, bytesPerChannel, messagesPerChannel, forgetChannelsAfter, false);
+    }
 
     /** Channels are never forgotten. */
     public Retention(Duration age, long bytesPerChannel, long messagesPerChannel) {
@@ -21,5 +33,10 @@ public record Retention(Duration age, long bytesPerChannel, long messagesPerChan
     /** Everything is kept. */
     public static Retention unlimited() {
         return new Retention(Duration.ZERO, 0, 0);
+    }
+
+    /** The same limits, and only the latest message of each key and channel. */
+    public Retention withLatestPerKey() {
+        return new Retention(age, bytesPerChannel, messagesPerChannel, forgetChannelsAfter, true);
     }
 }

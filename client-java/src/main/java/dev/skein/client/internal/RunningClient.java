@@ -22,6 +22,7 @@ import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
 import dev.skein.client.SubscriptionListener;
 import dev.skein.client.admin.Admin;
+import dev.skein.client.erasure.Erasure;
 import dev.skein.client.internal.core.AttachMachine;
 import dev.skein.client.internal.core.Attendance;
 import dev.skein.client.internal.core.Channel;
@@ -36,7 +37,9 @@ import dev.skein.client.internal.core.SessionLink;
 import dev.skein.client.internal.core.SessionMachine;
 import dev.skein.client.internal.core.SubscriptionState;
 import dev.skein.client.internal.core.Timers;
+import dev.skein.client.internal.grpc.AdminCalls;
 import dev.skein.client.internal.grpc.AdminRequests;
+import dev.skein.client.internal.grpc.ErasureRequests;
 import dev.skein.client.internal.grpc.PresenceLink;
 import dev.skein.client.internal.grpc.Requests;
 import dev.skein.client.internal.grpc.RouteFinder;
@@ -346,6 +349,15 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     @Override
     public Admin adminAt(String endpoint) {
         return new AdminRequests(requests, callbacks, settings.requestTimeout(), Optional.of(endpoint));
+    }
+
+    @Override
+    public Erasure erasure() {
+        return new ErasureRequests(adminCalls());
+    }
+
+    private AdminCalls adminCalls() {
+        return new AdminCalls(requests, callbacks, settings.requestTimeout(), Optional.empty());
     }
 
     // ------------------------------------------------------------------ the connection

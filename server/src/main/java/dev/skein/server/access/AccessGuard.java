@@ -1,6 +1,5 @@
 package dev.skein.server.access;
 
-import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.proto.edge.v1.ServerApiGrpc;
 import dev.skein.proto.error.v1.Error;
@@ -21,6 +20,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyServerBuilder;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +35,15 @@ public final class AccessGuard implements ServerInterceptor {
     private static final Attributes.Key<Usage> CONNECTION = Attributes.Key.create("skein-connection-usage");
 
     private final AccessControl access;
+    private final Denials denials;
 
-    public AccessGuard(AccessControl access) {
+    /** Learns of admin calls that a valid credential was not allowed to make. */
+    public interface Denials {
+        void denied(ServerCall<?, ?> call, Caller caller, Error error);
+    }
+
+    public AccessGuard(AccessControl access, Denials denials) {
+        this.denials = denials;
         this.access = access;
     }
 
@@ -48,7 +55,7 @@ public final class AccessGuard implements ServerInterceptor {
     }
 
     /** Counts what each connection of a port uses. */
-    public void count(NettyServerBuilder port) {
+    public static void count(AccessControl access, NettyServerBuilder port) {
         port.addTransportFilter(new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes connection) {
@@ -77,8 +84,13 @@ public final class AccessGuard implements ServerInterceptor {
         }
         Usage connection = Objects.requireNonNull(call.getAttributes().get(CONNECTION), "the port counts connections");
         Caller caller = access.caller(((AccessVerdict.Granted) verdict).grant(), connection, !gateway);
-        Error denied = AdminGrpc.SERVICE_NAME.equals(service) ? caller.mayOperate() : null;
-        return denied == null ? start(caller, call, headers, next) : refuse(call, denied);
+        Optional<AdminRpc> admin = AdminRpc.of(call.getMethodDescriptor());
+        Error denied = admin.isPresent() ? caller.mayOperate(admin.get().anyOf()) : null;
+        if (denied == null) {
+            return start(caller, call, headers, next);
+        }
+        denials.denied(call, caller, denied);
+        return refuse(call, denied);
     }
 
     /** A session takes its caller when it starts, and is spared a change of context with each frame. */

@@ -3,6 +3,7 @@ package dev.skein.server.access;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.Capability;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -168,6 +169,28 @@ public final class Caller {
                 "none",
                 String.join(" or ", words) + " for " + holder(),
                 Map.of("permission", words.get(0)));
+    }
+
+    /**
+     * Whether the caller may create a key with these capabilities. Permissions that admin does not imply can only be
+     * passed on, or an admin could give them to itself. Null, or why not.
+     */
+    public @Nullable Error mayGrant(List<Capability> capabilities) {
+        for (Capability capability : capabilities) {
+            // A pattern covers the text of every pattern that it includes.
+            int held = grant.capabilities().on(capability.getChannels());
+            for (Permission permission : capability.getPermissionsList()) {
+                if (CapabilityRules.isSeparateFromAdmin(permission) && (held & Capabilities.bit(permission)) == 0) {
+                    String word = CapabilityRules.word(permission);
+                    return denied(
+                            "permission",
+                            word + "=" + capability.getChannels(),
+                            "one that " + holder() + " has itself; the root key has all",
+                            Map.of("permission", word));
+                }
+            }
+        }
+        return null;
     }
 
     /** A stream begins; null, or why it may not. */

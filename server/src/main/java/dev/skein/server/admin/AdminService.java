@@ -2,6 +2,7 @@ package dev.skein.server.admin;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.AdminGrpc;
@@ -10,6 +11,8 @@ import dev.skein.proto.admin.v1.ChannelSummary;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
 import dev.skein.proto.admin.v1.CreateNamespaceRequest;
+import dev.skein.proto.admin.v1.DeleteNamespaceRequest;
+import dev.skein.proto.admin.v1.DeleteNamespaceResponse;
 import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.DrainResponse;
 import dev.skein.proto.admin.v1.DumpReplicaRequest;
@@ -33,15 +36,19 @@ import dev.skein.proto.admin.v1.StatusRequest;
 import dev.skein.proto.admin.v1.StatusResponse;
 import dev.skein.proto.admin.v1.TransferLeadershipRequest;
 import dev.skein.proto.admin.v1.TransferLeadershipResponse;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.DeleteNamespace;
 import dev.skein.proto.replication.v1.StoredKey;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.control.AccessRules;
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.server.access.Caller;
 import dev.skein.server.access.KeyMint;
 import dev.skein.server.status.ClusterView;
 import dev.skein.wire.Errors;
@@ -58,7 +65,7 @@ import java.util.concurrent.RejectedExecutionException;
 public final class AdminService extends AdminGrpc.AdminImplBase {
 
     /** With the longest names this is a quarter of a megabyte. */
-    private static final int CHANNELS_OF_A_PAGE = 1_000;
+    static final int CHANNELS_OF_A_PAGE = 1_000;
 
     private final List<String> regions;
     private final Replication replication;
@@ -69,6 +76,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private final NodeRemoval removal;
     private final Executor dumps;
     private final KeyMint mint;
+    private final NamespaceSize size;
 
     /**
      * @param regions the cluster's regions
@@ -83,7 +91,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             LeadershipTransfer transfer,
             RemoteDrain drain,
             KeyMint mint,
-            Executor dumps) {
+            Executor dumps,
+            NamespaceSize size) {
+        this.size = size;
         this.regions = List.copyOf(regions);
         this.replication = replication;
         this.control = control;
@@ -114,6 +124,26 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     }
 
     @Override
+    public void deleteNamespace(DeleteNamespaceRequest request, StreamObserver<DeleteNamespaceResponse> caller) {
+        Reply.async(caller, () -> {
+            ChannelName.checkNamespace(request.getName());
+            FeatureGate.require(replication.control(), FeatureLevel.DELETION, "deleting a namespace");
+            Namespace namespace = namespace(request.getName());
+            if (request.getDryRun()) {
+                return CompletableFuture.supplyAsync(() -> size.of(namespace), dumps);
+            }
+            // With an epoch, a repeated proposal cannot delete a later namespace of the same name.
+            DeleteNamespace.Builder deletion = DeleteNamespace.newBuilder()
+                    .setName(request.getName())
+                    .setEpoch(request.getEpoch() == 0 ? namespace.getEpoch() : request.getEpoch());
+            return control.propose(ControlCommand.newBuilder().setDeleteNamespace(deletion))
+                    .thenApply(done -> DeleteNamespaceResponse.newBuilder()
+                            .setNamespace(namespace)
+                            .build());
+        });
+    }
+
+    @Override
     public void listNamespaces(ListNamespacesRequest request, StreamObserver<ListNamespacesResponse> caller) {
         Reply.now(caller, () -> ListNamespacesResponse.newBuilder()
                 .addAllNamespaces(replication.control().getNamespacesList())
@@ -140,13 +170,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     public void listChannels(ListChannelsRequest request, StreamObserver<ListChannelsResponse> caller) {
         Reply.async(caller, () -> {
             ShardReplica replica = localReplica(request.getNamespace(), request.getShard());
-            return CompletableFuture.supplyAsync(
-                    () -> channels(replica.channels(request.getPrefix(), request.getAfter(), CHANNELS_OF_A_PAGE)),
-                    dumps);
+            return CompletableFuture.supplyAsync(() -> channels(replica, request), dumps);
         });
     }
 
-    private static ListChannelsResponse channels(Map<String, ChannelExtent> page) {
+    static ListChannelsResponse channels(ShardReplica replica, ListChannelsRequest request) {
+        Map<String, ChannelExtent> page = replica.channels(request.getPrefix(), request.getAfter(), CHANNELS_OF_A_PAGE);
         ListChannelsResponse.Builder response = ListChannelsResponse.newBuilder();
         page.forEach((channel, extent) -> response.addChannels(ChannelSummary.newBuilder()
                 .setChannel(channel)
@@ -192,6 +221,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     public void createKey(CreateKeyRequest request, StreamObserver<CreateKeyResponse> caller) {
         Reply.async(caller, () -> {
             KeyMint.Minted minted = mint.mint(request.getKey());
+            Caller creator = Caller.ofCall();
+            Error denied =
+                    creator == null ? null : creator.mayGrant(request.getKey().getCapabilitiesList());
+            if (denied != null) {
+                throw new ReplicationException(denied);
+            }
             return control.propose(ControlCommand.newBuilder().setCreateKey(minted.stored()))
                     .thenApply(done -> CreateKeyResponse.newBuilder()
                             .setKey(minted.stored().getKey())

@@ -134,6 +134,10 @@ public final class Bootstrap {
     }
 
     private Optional<NamespaceConfig> missingNamespace(ControlState state) {
+        if (state.getNamespaceDeletions() > 0) {
+            // The file describes a new cluster. It must not bring back a namespace that was deleted.
+            return Optional.empty();
+        }
         Set<String> present = state.getNamespacesList().stream()
                 .map(namespace -> namespace.getSpec().getName())
                 .collect(Collectors.toSet());

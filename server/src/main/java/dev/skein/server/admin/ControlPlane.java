@@ -15,6 +15,7 @@ import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
+import dev.skein.server.config.CapabilityRules;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.UnaryAnswer;
 import dev.skein.wire.Errors;
@@ -98,6 +99,16 @@ public final class ControlPlane {
         if (retention.getForgetChannelsAfterMs() != 0) {
             FeatureGate.require(replication.control(), FeatureLevel.BOUNDED_STATE, "forgetting idle channels");
         }
+        if (retention.getLatestPerKey()) {
+            FeatureGate.require(replication.control(), FeatureLevel.DELETION, "retention by key");
+        }
+        command.getCreateKey().getKey().getCapabilitiesList().stream()
+                .flatMap(capability -> capability.getPermissionsList().stream())
+                .filter(CapabilityRules::isSeparateFromAdmin)
+                .forEach(permission -> FeatureGate.require(
+                        replication.control(),
+                        FeatureLevel.DELETION,
+                        "the permission " + CapabilityRules.word(permission)));
         PayloadFormat payload = command.hasCreateNamespace()
                 ? command.getCreateNamespace().getPayload()
                 : command.getAlterNamespace().getPayload();
@@ -185,7 +196,8 @@ public final class ControlPlane {
 
         private void failed(Error error) {
             boolean made = error.getReason() == Reason.REASON_ALREADY_EXISTS
-                    || command.hasRemoveNode() && error.getReason() == Reason.REASON_NOT_FOUND;
+                    || (command.hasRemoveNode() && error.getReason() == Reason.REASON_NOT_FOUND)
+                    || (command.hasDeleteNamespace() && error.getReason() == Reason.REASON_UNKNOWN_NAMESPACE);
             if (uncertain && made) {
                 // By the earlier attempt, whose outcome wasn't known.
                 done.complete(replication.control().getVersion());

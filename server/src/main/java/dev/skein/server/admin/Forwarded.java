@@ -33,10 +33,15 @@ public final class Forwarded {
             @Override
             public <Q, R> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-                Context context = Context.current().withValue(MARK, headers.containsKey(HEADER));
+                Context context = Context.current().withValue(MARK, isMarked(headers));
                 return Contexts.interceptCall(context, call, headers, next);
             }
         };
+    }
+
+    /** Whether a call with these headers was passed on by another node. */
+    public static boolean isMarked(Metadata headers) {
+        return headers.containsKey(HEADER);
     }
 
     /** Whether the call being handled was passed on by another node. */

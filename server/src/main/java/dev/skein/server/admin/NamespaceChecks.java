@@ -17,7 +17,7 @@ import java.util.Collection;
  * What can be said of a namespace request without the control group: names, ranges, words. Whether the nodes can meet the goal is
  * the control group's to say.
  */
-final class NamespaceChecks {
+public final class NamespaceChecks {
 
     /** Status and gossip call the control group so. */
     private static final String RESERVED = "control";
@@ -30,7 +30,7 @@ final class NamespaceChecks {
     private NamespaceChecks() {}
 
     /** @throws IllegalArgumentException naming the first field that is wrong */
-    static void check(NamespaceSpec spec, Collection<String> regions) {
+    public static void check(NamespaceSpec spec, Collection<String> regions) {
         ChannelName.checkNamespace(spec.getName());
         Checks.check(
                 !spec.getName().equals(RESERVED), "name", RESERVED, "another name; the control group has this one");

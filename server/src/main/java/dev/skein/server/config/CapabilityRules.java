@@ -74,6 +74,12 @@ public final class CapabilityRules {
         };
     }
 
+    /** Whether it is one of the permissions of feature level 4, which an admin can neither use nor grant. */
+    public static boolean isSeparateFromAdmin(Permission permission) {
+        return permission == Permission.PERMISSION_DELETE
+                || (isClusterWide(permission) && permission != Permission.PERMISSION_ADMIN);
+    }
+
     /** What is wrong with the part of a key that a user chooses, or null. */
     public static @Nullable String problem(ApiKey key) {
         String problem = AccessRules.problem(key);

@@ -87,6 +87,9 @@ final class ClusterHash {
         if (!namespace.forgetChannelsAfter().isZero()) {
             line(out, "forgetChannelsAfter", namespace.forgetChannelsAfter().toMillis());
         }
+        if (namespace.latestPerKey()) {
+            line(out, "latestPerKey", true);
+        }
         if (namespace.payload() != NamespaceConfig.Payload.ANY) {
             line(out, "payload", namespace.payload());
         }

@@ -22,6 +22,7 @@ import java.util.List;
  * @param retentionBytes per channel, 0 means unlimited
  * @param retentionMessages per channel, 0 means unlimited
  * @param forgetChannelsAfter how long after its last message an empty channel is forgotten, 0 means never
+ * @param latestPerKey whether only the latest message of each key and channel is kept
  * @param dedupWindow how long message ids are remembered, in log time
  * @param messageSizeMax bytes of the largest message
  * @param presence whether its channels know who is in them
@@ -39,6 +40,7 @@ public record NamespaceConfig(
         long retentionBytes,
         long retentionMessages,
         Duration forgetChannelsAfter,
+        boolean latestPerKey,
         Duration dedupWindow,
         long messageSizeMax,
         PresenceConfig presence,
@@ -78,6 +80,7 @@ public record NamespaceConfig(
                 retention.get(Options.BYTES),
                 retention.get(Options.MESSAGES),
                 retention.get(Options.FORGET_CHANNELS),
+                retention.get(Options.LATEST_PER_KEY),
                 section.get(Options.DEDUP_WINDOW),
                 section.get(Options.MESSAGE_SIZE),
                 PresenceConfig.read(section),
@@ -101,7 +104,8 @@ public record NamespaceConfig(
                         .setAgeMs(retentionAge.toMillis())
                         .setBytesPerChannel(retentionBytes)
                         .setMessagesPerChannel(retentionMessages)
-                        .setForgetChannelsAfterMs(forgetChannelsAfter.toMillis()))
+                        .setForgetChannelsAfterMs(forgetChannelsAfter.toMillis())
+                        .setLatestPerKey(latestPerKey))
                 .setDedupWindowMs(dedupWindow.toMillis())
                 .setMessageBytesMax(messageSizeMax)
                 .setEdge(edge);

@@ -123,6 +123,9 @@ final class Options {
             .help("Empty channels idle for this long are deleted; new channels then start above serial 1.")
             .details("Set `age` too, because only it empties a channel. Do not forget channels that serve as locks.");
 
+    static final Option<Boolean> LATEST_PER_KEY = RETENTION.value("latestPerKey", false, ValueType.FLAG)
+            .help("A message with a key replaces the earlier one with that key in its channel.");
+
     /** The minimum covers the longest time for which a publish is retried. */
     static final Option<Duration> DEDUP_WINDOW =
             NAMESPACES.duration("dedupWindow", ofMinutes(10), ofMillis(Limits.PUBLISH_TIMEOUT_MS_MAX), ofDays(7))
@@ -259,14 +262,14 @@ final class Options {
     static final Option<String> API_KEY = secret(API_KEYS, "key").details("What callers send.");
     static final Option<Path> API_KEY_FILE = secretFile(API_KEYS, "keyFile")
             .details("The same key from a file, which is reloaded every second.");
-    static final Option<String> KEY_ALLOW = rules(API_KEYS).byDefault("every permission").help("Its capabilities.");
+    static final Option<String> KEY_ALLOW = rules(API_KEYS).byDefault("publish, subscribe, history, presence, delete and admin on `*`").help("Its capabilities.");
     static final Option<Boolean> KEY_CLIENT_PORT = API_KEYS.value("clientPort", false, ValueType.FLAG)
             .help("false: only the server API and the gateway accept it.");
 
     static final Option<String> GUESTS = ACCESS.mapping("guests").details("Admits gateway clients without a token.");
     static final Option<String> GUEST_ALLOW = rules(GUESTS)
             .help("Capabilities of gateway clients without a token.")
-            .details("`admin` is not allowed.");
+            .details("Only `publish`, `subscribe`, `history` and `presence` are allowed.");
 
     static {
         ISSUERS.children.addAll(TOKENS.children);

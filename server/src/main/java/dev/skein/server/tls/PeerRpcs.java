@@ -1,6 +1,8 @@
 package dev.skein.server.tls;
 
 import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.AuditCopiesGrpc;
+import dev.skein.proto.backup.v1.BackupPeerGrpc;
 import dev.skein.proto.gossip.v1.ExchangeRequest;
 import dev.skein.proto.gossip.v1.ExchangeResponse;
 import dev.skein.proto.gossip.v1.GossipGrpc;
@@ -10,6 +12,7 @@ import dev.skein.proto.replication.v1.JoinRequest;
 import dev.skein.proto.replication.v1.JoinResponse;
 import dev.skein.proto.replication.v1.LinkFrames;
 import dev.skein.proto.replication.v1.MembershipGrpc;
+import dev.skein.proto.replication.v1.NodeErasureGrpc;
 import dev.skein.proto.replication.v1.ProposeRequest;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.proto.replication.v1.StateCheckGrpc;
@@ -72,6 +75,10 @@ final class PeerRpcs {
         put(all, NodeServiceGrpc.getWatchMembersMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getSteerSessionsMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getDescribeEdgeMethod(), PeerRpc.ANONYMOUS);
+        put(all, AuditCopiesGrpc.getSyncAuditMethod(), PeerRpc.ANONYMOUS);
+        put(all, NodeErasureGrpc.getEraseOnNodeMethod(), PeerRpc.ANONYMOUS);
+        put(all, BackupPeerGrpc.getExportMethod(), PeerRpc.ANONYMOUS);
+        put(all, BackupPeerGrpc.getImportMethod(), PeerRpc.ANONYMOUS);
         AdminGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
         return Map.copyOf(all);
     }

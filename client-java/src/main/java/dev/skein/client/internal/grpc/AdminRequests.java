@@ -4,20 +4,26 @@ import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.AccessKey;
 import dev.skein.client.admin.Admin;
+import dev.skein.client.admin.AuditPage;
+import dev.skein.client.admin.AuditQuery;
 import dev.skein.client.admin.ChannelRow;
 import dev.skein.client.admin.ClusterStatus;
 import dev.skein.client.admin.CreatedKey;
 import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
+import dev.skein.client.admin.NamespaceContents;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.ReplicaRow;
 import dev.skein.client.internal.core.Failures;
 import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.AuditGrpc;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
 import dev.skein.proto.admin.v1.CreateNamespaceRequest;
+import dev.skein.proto.admin.v1.DeleteNamespaceRequest;
+import dev.skein.proto.admin.v1.DeleteNamespaceResponse;
 import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.DrainResponse;
 import dev.skein.proto.admin.v1.DumpReplicaRequest;
@@ -27,6 +33,7 @@ import dev.skein.proto.admin.v1.ListKeysRequest;
 import dev.skein.proto.admin.v1.ListKeysResponse;
 import dev.skein.proto.admin.v1.ListNamespacesRequest;
 import dev.skein.proto.admin.v1.ListNamespacesResponse;
+import dev.skein.proto.admin.v1.ReadAuditResponse;
 import dev.skein.proto.admin.v1.RemoveNodeRequest;
 import dev.skein.proto.admin.v1.RemoveNodeResponse;
 import dev.skein.proto.admin.v1.ReplicaDump;
@@ -72,6 +79,44 @@ public final class AdminRequests implements Admin {
         return this.<dev.skein.proto.admin.v1.Namespace>send(false, (channel, millis, answer) -> stub(channel, millis)
                         .createNamespace(request, answer))
                 .thenApply(AdminValues::namespace);
+    }
+
+    @Override
+    public CompletableFuture<NamespaceContents> previewDeleteNamespace(String name) {
+        var request = DeleteNamespaceRequest.newBuilder()
+                .setName(name)
+                .setDryRun(true)
+                .build();
+        return this.<DeleteNamespaceResponse>send(
+                        true, (channel, millis, answer) -> stub(channel, millis).deleteNamespace(request, answer))
+                .thenApply(response -> new NamespaceContents(
+                        AdminValues.namespace(response.getNamespace()),
+                        response.getChannels(),
+                        response.getMessages(),
+                        response.getShardsNotCounted()));
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteNamespace(String name, long epoch) {
+        if (epoch == 0) {
+            throw new IllegalArgumentException("epoch: 0 (expected: the epoch of the namespace)");
+        }
+        var request = DeleteNamespaceRequest.newBuilder()
+                .setName(name)
+                .setEpoch(epoch)
+                .build();
+        return this.<DeleteNamespaceResponse>send(false, (channel, millis, answer) -> stub(channel, millis)
+                        .deleteNamespace(request, answer))
+                .thenApply(done -> null);
+    }
+
+    @Override
+    public CompletableFuture<AuditPage> audit(AuditQuery query) {
+        var request = AuditValues.request(query);
+        return this.<ReadAuditResponse>send(true, (channel, millis, answer) -> AuditGrpc.newStub(channel)
+                        .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                        .readAudit(request, answer))
+                .thenApply(response -> AuditValues.page(query, response));
     }
 
     @Override

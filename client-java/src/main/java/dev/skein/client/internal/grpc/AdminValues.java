@@ -85,7 +85,8 @@ final class AdminValues {
                 namespace.getEpoch(),
                 namespace.getPlacementsList().stream()
                         .map(at -> new Namespace.Placement(at.getShard(), at.getVotersList(), at.getLearnersList()))
-                        .toList());
+                        .toList(),
+                namespace.getRestoring());
     }
 
     static ClusterStatus status(StatusResponse status) {
@@ -208,6 +209,7 @@ final class AdminValues {
                 .setBytesPerChannel(retention.bytesPerChannel())
                 .setMessagesPerChannel(retention.messagesPerChannel())
                 .setForgetChannelsAfterMs(retention.forgetChannelsAfter().toMillis())
+                .setLatestPerKey(retention.latestPerKey())
                 .build();
     }
 
@@ -216,7 +218,8 @@ final class AdminValues {
                 Duration.ofMillis(retention.getAgeMs()),
                 retention.getBytesPerChannel(),
                 retention.getMessagesPerChannel(),
-                Duration.ofMillis(retention.getForgetChannelsAfterMs()));
+                Duration.ofMillis(retention.getForgetChannelsAfterMs()),
+                retention.getLatestPerKey());
     }
 
     private static dev.skein.proto.admin.v1.SurvivalGoal goal(SurvivalGoal goal) {

@@ -1,0 +1,121 @@
+package dev.skein.server.audit;
+
+import dev.skein.core.NodeId;
+import dev.skein.proto.admin.v1.AuditCopiesGrpc;
+import dev.skein.proto.admin.v1.AuditEntry;
+import dev.skein.proto.admin.v1.SyncAuditRequest;
+import dev.skein.proto.admin.v1.SyncAuditResponse;
+import dev.skein.server.admin.Reply;
+import dev.skein.server.locate.PeerChannels;
+import dev.skein.server.locate.UnaryAnswer;
+import io.grpc.Context;
+import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the nodes' copies of the audit log equal. A new entry is pushed to every node. Each node also pulls what it
+ * lacks from the others in turn, which covers downtime, new nodes and corruption. Thread-safe; never blocks.
+ */
+final class PeerCopies extends AuditCopiesGrpc.AuditCopiesImplBase {
+
+    private static final long RPC_MILLIS = 2_000;
+
+    private final LocalCopy local;
+    private final PeerChannels channels;
+    private final Supplier<List<NodeId>> others;
+    private final AtomicBoolean pulling = new AtomicBoolean();
+    private final AtomicInteger turn = new AtomicInteger();
+
+    /** @param others all members of the cluster but this node */
+    PeerCopies(LocalCopy local, PeerChannels channels, Supplier<List<NodeId>> others) {
+        this.local = local;
+        this.channels = channels;
+        this.others = others;
+    }
+
+    /** Writes an entry on all nodes. Completes when a majority has it or all have responded, with whether any has it. */
+    CompletableFuture<Boolean> store(AuditEntry entry) {
+        SyncAuditRequest push = SyncAuditRequest.newBuilder().addEntries(entry).build();
+        List<CompletableFuture<?>> copies = new ArrayList<>();
+        copies.add(local.add(List.of(entry)));
+        others.get().forEach(node -> copies.add(call(node, push)));
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        AtomicInteger stored = new AtomicInteger();
+        AtomicInteger open = new AtomicInteger(copies.size());
+        copies.forEach(copy -> copy.whenComplete((response, failure) -> {
+            boolean majority = failure == null && stored.incrementAndGet() > copies.size() / 2;
+            if (open.decrementAndGet() == 0 || majority) {
+                done.complete(stored.get() > 0);
+            }
+        }));
+        return done;
+    }
+
+    /** Pulls from the next node, unless the previous pull is still running. */
+    void pullFromNext() {
+        List<NodeId> nodes = others.get();
+        if (!nodes.isEmpty() && pulling.compareAndSet(false, true)) {
+            pull(nodes.get(Math.floorMod(turn.getAndIncrement(), nodes.size())))
+                    .whenComplete((done, failure) -> pulling.set(false));
+        }
+    }
+
+    /** Pulls from all nodes. Completes with those from which not everything arrived in time. */
+    CompletableFuture<List<String>> pullFromAll() {
+        List<CompletableFuture<Optional<String>>> pulls = others.get().stream()
+                .map(node -> pull(node)
+                        .orTimeout(RPC_MILLIS, TimeUnit.MILLISECONDS)
+                        .handle((done, failure) -> Optional.of(node.value()).filter(name -> failure != null)))
+                .toList();
+        return CompletableFuture.allOf(pulls.toArray(CompletableFuture[]::new)).thenApply(all -> pulls.stream()
+                .flatMap(pull -> pull.join().stream())
+                .sorted()
+                .toList());
+    }
+
+    @Override
+    public void syncAudit(SyncAuditRequest request, StreamObserver<SyncAuditResponse> caller) {
+        Reply.async(caller, () -> {
+            CompletableFuture<Void> stored = request.getEntriesCount() == 0
+                    ? CompletableFuture.completedFuture(null)
+                    : local.add(request.getEntriesList());
+            return stored.thenCompose(done -> request.hasHoldings()
+                            ? local.call(store -> store.missingFrom(request.getHoldings()))
+                            : CompletableFuture.completedFuture(SyncAuditResponse.getDefaultInstance()))
+                    .exceptionallyCompose(AuditLog::unavailable);
+        });
+    }
+
+    private CompletableFuture<Void> pull(NodeId node) {
+        return local.call(AuditStore::holdings)
+                .thenCompose(held -> call(
+                        node, SyncAuditRequest.newBuilder().setHoldings(held).build()))
+                .thenCompose(response -> local.add(response.getEntriesList())
+                        .thenCompose(
+                                done -> response.getMore() ? pull(node) : CompletableFuture.completedFuture(null)));
+    }
+
+    private CompletableFuture<SyncAuditResponse> call(NodeId node, SyncAuditRequest request) {
+        Optional<ManagedChannel> channel = channels.to(node);
+        if (channel.isEmpty()) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the address of " + node + " is unknown"));
+        }
+        // The copy must outlive the call that is being audited.
+        Context previous = Context.ROOT.attach();
+        try {
+            return UnaryAnswer.of(out -> AuditCopiesGrpc.newStub(channel.get())
+                    .withDeadlineAfter(RPC_MILLIS, TimeUnit.MILLISECONDS)
+                    .syncAudit(request, out));
+        } finally {
+            Context.ROOT.detach(previous);
+        }
+    }
+}
