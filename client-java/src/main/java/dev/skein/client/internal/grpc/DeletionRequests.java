@@ -1,9 +1,9 @@
 package dev.skein.client.internal.grpc;
 
 import dev.skein.client.OutgoingMessage;
-import dev.skein.client.deletion.Deletion;
-import dev.skein.client.deletion.DeletionResult;
-import dev.skein.client.deletion.Deletions;
+import dev.skein.client.Deletion;
+import dev.skein.client.DeletionResult;
+import dev.skein.client.Deletions;
 import dev.skein.client.internal.core.Channel;
 import dev.skein.client.internal.core.EncodedMessages;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;

@@ -1,6 +1,5 @@
-package dev.skein.client.deletion;
+package dev.skein.client;
 
-import dev.skein.client.OutgoingMessage;
 import dev.skein.core.Checks;
 import java.time.Instant;
 import java.util.Optional;

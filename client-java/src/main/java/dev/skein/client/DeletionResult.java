@@ -1,4 +1,4 @@
-package dev.skein.client.deletion;
+package dev.skein.client;
 
 import java.util.OptionalLong;
 
