@@ -12,8 +12,7 @@ public interface Deletions {
     CompletableFuture<DeletionResult> preview(Deletion deletion);
 
     /**
-     * Removes the messages, and publishes the notice in the same step. A purge is first resolved to serials, so it
-     * never removes a message that is published meanwhile. The bytes leave the replicas' disks afterwards.
+     * Removes the messages, and publishes the notice in the same step. The bytes leave the replicas' disks afterwards.
      */
     CompletableFuture<DeletionResult> delete(Deletion deletion);
 }

@@ -4,12 +4,14 @@ import dev.skein.core.tls.CredentialsException;
 import dev.skein.replication.Replication;
 import dev.skein.router.RouterNode;
 import dev.skein.server.access.AccessControl;
+import dev.skein.server.audit.Audit;
 import dev.skein.server.config.Address;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.console.Console;
 import dev.skein.server.gateway.EdgePort;
 import dev.skein.server.gateway.api.ServerApiCalls;
 import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.grpc.DeletionCalls;
 import dev.skein.server.grpc.MessagingCalls;
 import dev.skein.server.grpc.PresenceCalls;
 import dev.skein.server.health.Readiness;
@@ -31,6 +33,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The messaging core with its two front ends. */
 final class RunningMessaging implements AutoCloseable {
@@ -41,8 +45,22 @@ final class RunningMessaging implements AutoCloseable {
     private final Optional<EdgeSessions> gateway;
     private final Cleanup cleanup = new Cleanup();
 
-    /** @param access who may come in; empty: everybody */
     RunningMessaging(NodeContext context, Replication replication, RouterNode router, Optional<AccessControl> access) {
+        this(context, replication, router, access, new Audit() {
+            @Override
+            public <T> CompletableFuture<T> record(Action action, Supplier<CompletableFuture<T>> work) {
+                return work.get();
+            }
+        });
+    }
+
+    /** @param access who may come in; empty: everybody */
+    RunningMessaging(
+            NodeContext context,
+            Replication replication,
+            RouterNode router,
+            Optional<AccessControl> access,
+            Audit audit) {
         this.context = context;
         services = new MessagingServices(
                 new MessagingServices.Parts(
@@ -65,8 +83,12 @@ final class RunningMessaging implements AutoCloseable {
                         context.loops().edge()));
         cleanup.add(services);
         MessagingCalls grpc = new MessagingCalls(services);
-        gateway = context.config().node().edge().map(configured -> new EdgeSessions(services, access));
-        clientServices = List.of(grpc, new PresenceCalls(services), new ServerApiCalls(gateway, services.loops()));
+        gateway = context.config().node().edge().map(configured -> new EdgeSessions(services, access, audit));
+        clientServices = List.of(
+                grpc,
+                new PresenceCalls(services),
+                new DeletionCalls(services.deleter()),
+                new ServerApiCalls(gateway, services.loops()));
     }
 
     /** For the client port. */

@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     /** Changes that the shards haven't heard of yet. Reached: OVERLOADED. */
     private static final int UNHEARD_MAX = 256;
 
-    private static final long CREDENTIAL_MILLIS = 1_000;
+    private static final long CHECK_MILLIS = 1_000;
 
     /** How long a client whose stream broke may take to come again, here or elsewhere, before it leaves. */
     private static final long GRACE_MILLIS = 5_000;
@@ -324,16 +325,30 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     // ---- the end
 
     private void lookLater() {
-        if (caller != null) {
-            loop.schedule(CREDENTIAL_MILLIS, () -> {
-                Error problem = ended ? null : caller.problem();
-                if (problem != null) {
-                    fail(problem);
-                } else if (!ended) {
-                    lookLater();
-                }
-            });
-        }
+        loop.schedule(CHECK_MILLIS, () -> {
+            Error problem = ended ? null : problem();
+            if (problem != null) {
+                fail(problem);
+            } else if (!ended) {
+                lookLater();
+            }
+        });
+    }
+
+    /** After a namespace is deleted, the client connects again and enters those of its channels that exist. */
+    private @Nullable Error problem() {
+        Error credential = caller == null ? null : caller.problem();
+        return credential != null
+                ? credential
+                : Stream.concat(
+                                entered.values().stream(),
+                                watched.values().stream().map(watch -> watch.place))
+                        .filter(desk::isDeleted)
+                        .findFirst()
+                        .map(place -> Errors.of(
+                                Reason.REASON_WRONG_EPOCH,
+                                "namespace " + place.shard().namespace() + " was deleted"))
+                        .orElse(null);
     }
 
     private void violation(String name, Object value, String expected) {
@@ -344,7 +359,8 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         if (!ended) {
             end();
             boolean comesAgain = error.getReason() == Reason.REASON_CREDENTIAL_EXPIRED
-                    || error.getReason() == Reason.REASON_SLOW_CONSUMER;
+                    || error.getReason() == Reason.REASON_SLOW_CONSUMER
+                    || error.getReason() == Reason.REASON_WRONG_EPOCH;
             loop.schedule(comesAgain ? GRACE_MILLIS : 0, this::leaveAll);
             out.onError(Errors.toStatus(error));
         }
@@ -371,12 +387,14 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     /** The client hears of a channel's members. Whoever asks for it is answered when nothing will be missed any more. */
     private final class Watch implements MemberFeeds.Listener {
 
+        private final Place place;
         private final String channel;
         private final List<Long> unanswered = new ArrayList<>();
         private final Runnable feed;
         private boolean stands;
 
         Watch(Place place) {
+            this.place = place;
             channel = place.channel();
             feed = desk.watch(place, loop, this);
         }

@@ -245,6 +245,9 @@ final class Session extends ClientStream {
     private void publish(long id, Inbound.Publishing publishing) {
         Error denied = caller == null ? null : caller.mayPublish(publishing.section());
         if (denied == null) {
+            denied = parts.publishing().check().wrongShardCount(publishing.section(), publishing.shards());
+        }
+        if (denied == null) {
             publisher.publish(publishing.section(), publishing.timeoutMs(), outcome -> {
                 requests.remove(id);
                 receipts(id, outcome);

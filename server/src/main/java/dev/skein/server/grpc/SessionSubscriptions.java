@@ -173,6 +173,18 @@ final class SessionSubscriptions implements Outlet {
                         .setCause(cause)));
     }
 
+    @Override
+    public void continued(Subscription subscription, long epoch, long serial) {
+        session.send(ServerFrame.newBuilder()
+                .setGap(Gap.newBuilder()
+                        .setSubscriptionId(subscription.id())
+                        .setEpoch(epoch)
+                        .setFirstSerial(serial + 1)
+                        .setLastSerial(serial)
+                        .setCause(GapCause.GAP_CAUSE_NEW_EPOCH)
+                        .setContinuous(true)));
+    }
+
     private static Position.Builder position(long epoch, long serial) {
         return Position.newBuilder().setEpoch(epoch).setSerial(serial);
     }

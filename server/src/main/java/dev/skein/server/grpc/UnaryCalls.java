@@ -73,8 +73,14 @@ final class UnaryCalls {
         Publish publish = request.getPublish();
         try {
             SectionView section = SectionView.of(publish.getSection().toByteString());
-            if (!isDenied(caller -> caller.mayPublish(section), out)) {
+            if (isDenied(caller -> caller.mayPublish(section), out)) {
+                return;
+            }
+            Error outdated = publishing.check().wrongShardCount(section, publish.getShards());
+            if (outdated == null) {
                 publish(section, publish.getTimeoutMs(), out);
+            } else {
+                out.onError(Errors.toStatus(outdated));
             }
         } catch (InvalidProtocolBufferException malformed) {
             String text = Checks.text("section", malformed.getMessage(), "a serialised Section");

@@ -8,6 +8,7 @@ import java.util.List;
  * What serving clients needs to know of a namespace.
  *
  * @param name its name
+ * @param epoch the epoch it was created with, which tells it from other namespaces that had its name
  * @param shards number of shards
  * @param homeRegion where its leaders should be
  * @param messageBytesMax largest message
@@ -16,6 +17,7 @@ import java.util.List;
  */
 public record NamespaceFacts(
         String name,
+        long epoch,
         int shards,
         String homeRegion,
         long messageBytesMax,

@@ -2,6 +2,7 @@ package dev.skein.server.locate;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -19,35 +20,63 @@ import dev.skein.replication.ShardReplica;
 import dev.skein.server.locate.NamespaceFacts.Placement;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.Errors;
+import dev.skein.wire.SectionView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The control state as this node knows it, arranged for look-ups. Thread-safe: readers get one immutable snapshot. */
 public final class ShardMap {
 
-    private volatile Snapshot now = new Snapshot(false, Map.of(), Map.of(), Map.of());
+    private volatile Snapshot now = new Snapshot(false, FeatureLevel.INITIAL, Map.of(), Set.of(), Map.of(), Map.of());
 
     /** Takes over a newer control state. */
     public void update(ControlState state) {
         Map<String, NamespaceFacts> namespaces = new HashMap<>();
-        state.getNamespacesList().forEach(each -> namespaces.put(each.getSpec().getName(), facts(each)));
+        Map<String, NamespaceSpec> specs = new HashMap<>();
+        Set<String> restoring = new HashSet<>();
+        for (Namespace each : state.getNamespacesList()) {
+            String name = each.getSpec().getName();
+            if (each.getRestoring()) {
+                restoring.add(name);
+            } else {
+                namespaces.put(name, facts(each));
+                specs.put(name, each.getSpec());
+            }
+        }
         // In order, so that whoever goes through them does the same in every run.
         Map<NodeId, NodeRecord> nodes = new TreeMap<>();
         state.getNodesList().forEach(each -> nodes.put(new NodeId(each.getNode()), each));
-        Map<String, NamespaceSpec> specs = new HashMap<>();
-        state.getNamespacesList().forEach(each -> specs.put(each.getSpec().getName(), each.getSpec()));
+
         now = new Snapshot(
-                state.getVersion() > 0, Map.copyOf(namespaces), Collections.unmodifiableMap(nodes), Map.copyOf(specs));
+                state.getVersion() > 0,
+                FeatureLevel.of(state.getFeatureLevel()),
+                Map.copyOf(namespaces),
+                Set.copyOf(restoring),
+                Collections.unmodifiableMap(nodes),
+                Map.copyOf(specs));
     }
 
-    /** A namespace, if it exists. */
+    /** The committed feature level of the cluster. */
+    public int featureLevel() {
+        return now.featureLevel;
+    }
+
+    /** Whether the namespace that was created with this epoch has not been deleted. */
+    public boolean exists(String namespace, long epoch) {
+        NamespaceFacts facts = now.namespaces.get(namespace);
+        return facts != null && facts.epoch() == epoch;
+    }
+
+    /** A namespace, if it exists and is not being restored. */
     public Optional<NamespaceFacts> namespace(String name) {
         return Optional.ofNullable(now.namespaces.get(name));
     }
@@ -72,8 +101,37 @@ public final class ShardMap {
                 .map(facts -> new ShardId(channel.namespace(), ChannelHash.shardOf(channel.full(), facts.shards())));
     }
 
-    /** A channel with its shard. */
-    public record Located(ChannelName name, ShardId shard) {}
+    /**
+     * Refuses a section that was routed for a deleted namespace whose successor has another shard count.
+     *
+     * @return null if its channels belong to the shard, or if the namespace is not known here
+     */
+    public @Nullable Error misrouted(ShardId shard, SectionView section) {
+        NamespaceFacts facts = now.namespaces.get(shard.namespace());
+        for (int part = 0; facts != null && part < section.parts(); part++) {
+            if (ChannelHash.shardOf(section.channelKey(part).checksum(), facts.shards()) != shard.number()) {
+                return createdAgain(facts);
+            }
+        }
+        return null;
+    }
+
+    /** The refusal of a publish that was numbered or routed for another shard count. */
+    public static Error createdAgain(NamespaceFacts facts) {
+        return Errors.of(
+                Reason.REASON_WRONG_EPOCH,
+                "namespace " + facts.name() + " was deleted and created again with " + facts.shards() + " shards",
+                Map.of("epoch", Long.toUnsignedString(facts.epoch()), "shards", Integer.toString(facts.shards())));
+    }
+
+    /** Ends what was using a namespace when it was deleted. */
+    public static Error deleted(String namespace) {
+        return Errors.of(
+                Reason.REASON_UNKNOWN_NAMESPACE, "namespace " + namespace + " was deleted", Map.of("deleted", "true"));
+    }
+
+    /** A channel with its shard, and the epoch that its namespace was created with. */
+    public record Located(ChannelName name, ShardId shard, long namespaceEpoch) {}
 
     /**
      * Finds a channel by the name that a client wrote.
@@ -87,11 +145,19 @@ public final class ShardMap {
         } catch (IllegalArgumentException invalid) {
             throw new ReplicationException(Errors.of(Reason.REASON_INVALID_CHANNEL, invalid.getMessage()));
         }
-        return new Located(name, shardOf(name).orElseThrow(() -> new ReplicationException(unknown(name.namespace()))));
+        NamespaceFacts facts =
+                namespace(name.namespace()).orElseThrow(() -> new ReplicationException(unknown(name.namespace())));
+        return new Located(
+                name, new ShardId(facts.name(), ChannelHash.shardOf(name.full(), facts.shards())), facts.epoch());
     }
 
     /** The refusal for a namespace that is not in this map. */
     public Error unknown(String namespace) {
+        if (now.restoring.contains(namespace)) {
+            return Errors.of(
+                    Reason.REASON_NAMESPACE_RESTORING,
+                    Checks.text("namespace", namespace, "one whose restore has finished"));
+        }
         return now.known
                 ? Errors.of(
                         Reason.REASON_UNKNOWN_NAMESPACE,
@@ -142,6 +208,7 @@ public final class ShardMap {
         long bytesMax = spec.getMessageBytesMax() == 0 ? Limits.MESSAGE_BYTES_DEFAULT : spec.getMessageBytesMax();
         return new NamespaceFacts(
                 spec.getName(),
+                namespace.getEpoch(),
                 shards,
                 spec.getHomeRegion(),
                 bytesMax,
@@ -168,7 +235,9 @@ public final class ShardMap {
 
     private record Snapshot(
             boolean known,
+            int featureLevel,
             Map<String, NamespaceFacts> namespaces,
+            Set<String> restoring,
             Map<NodeId, NodeRecord> nodes,
             Map<String, NamespaceSpec> specs) {}
 }

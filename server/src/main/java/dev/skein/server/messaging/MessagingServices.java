@@ -9,6 +9,9 @@ import dev.skein.server.locate.Neighbours;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loops;
+import dev.skein.server.messaging.deletion.ChannelDeleter;
+import dev.skein.server.messaging.deletion.LeaderRemovals;
+import dev.skein.server.messaging.deletion.LocalRemovals;
 import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.fanout.FanoutLimits;
 import dev.skein.server.messaging.peer.GatewayCalls;
@@ -44,6 +47,7 @@ public final class MessagingServices implements AutoCloseable {
     private final NodeProposals proposals;
     private final Sources sources;
     private final Fanout fanout;
+    private final ChannelDeleter deleter;
     private final PresenceDesk presence;
     private final SessionRegistry sessions;
     private final Publisher.Parts publishing;
@@ -86,6 +90,18 @@ public final class MessagingServices implements AutoCloseable {
                 parts.metrics);
         presence = new PresenceDesk(
                 new PresenceProposals(self, parts.replication, leaders, channels), shards, sources, loops, parts.time);
+        deleter = new ChannelDeleter(
+                parts.replication,
+                shards,
+                publishing.check(),
+                fanout.reads(),
+                new LeaderRemovals(
+                        self, new LocalRemovals(parts.replication, shards, readers), leaders, channels, loops.of(0)));
+        // Listeners are called in order, so the shard map is up to date by then.
+        parts.replication.onControl(state -> {
+            fanout.namespacesChanged();
+            presence.namespacesChanged();
+        });
         sessions = new SessionRegistry(self, parts.sessionLimits.sessionsMax(), loops, parts.time, parts.random);
         parts.metrics.gauge("deliver.readsQueued", () -> readers::queued);
     }
@@ -117,6 +133,10 @@ public final class MessagingServices implements AutoCloseable {
 
     public Fanout fanout() {
         return fanout;
+    }
+
+    public ChannelDeleter deleter() {
+        return deleter;
     }
 
     public PresenceDesk presence() {

@@ -74,6 +74,10 @@ final class Attempt {
         return false;
     }
 
+    String namespace() {
+        return publishes.get(0).channel.namespace();
+    }
+
     boolean isOfOnePublish() {
         return publishes.size() == 1;
     }

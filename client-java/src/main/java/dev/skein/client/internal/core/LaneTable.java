@@ -3,10 +3,12 @@ package dev.skein.client.internal.core;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class LaneTable {
 
     private final RandomGenerator random;
-    private final ByteString producer;
+    private ByteString producer;
 
     private final Map<String, ArrayDeque<PendingPublish>> homeless = new HashMap<>();
     private final List<PublishLane> lanes = new ArrayList<>();
@@ -41,7 +43,7 @@ final class LaneTable {
         int shard = channel.shard(ofNamespace.length);
         PublishLane lane = ofNamespace[shard];
         if (lane == null) {
-            lane = new PublishLane(producer, this::newProducer, random);
+            lane = new PublishLane(ofNamespace.length, producer, this::newProducer, random);
             ofNamespace[shard] = lane;
             lanes.add(lane);
         }
@@ -62,6 +64,19 @@ final class LaneTable {
         byShard.computeIfAbsent(namespace, unseen -> new PublishLane[shards]);
     }
 
+    /**
+     * Forgets the shard count of a namespace that was deleted. Lanes that are made later use a new producer.
+     *
+     * @return its lanes, which have left the table
+     */
+    List<PublishLane> forget(String namespace) {
+        List<PublishLane> forgotten = lanesOf(namespace);
+        byShard.remove(namespace);
+        lanes.removeAll(forgotten);
+        producer = newProducer();
+        return forgotten;
+    }
+
     /** What waited for this namespace, in order; it waits no longer. */
     Collection<PendingPublish> release(String namespace) {
         ArrayDeque<PendingPublish> queue = homeless.remove(namespace);
@@ -72,6 +87,13 @@ final class LaneTable {
     void removeHomelessIf(Predicate<PendingPublish> dealtWith) {
         homeless.values().forEach(queue -> queue.removeIf(dealtWith));
         homeless.values().removeIf(ArrayDeque::isEmpty);
+    }
+
+    List<PublishLane> lanesOf(String namespace) {
+        @Nullable PublishLane[] ofNamespace = byShard.get(namespace);
+        return ofNamespace == null
+                ? List.of()
+                : Arrays.stream(ofNamespace).filter(Objects::nonNull).toList();
     }
 
     Collection<PublishLane> lanes() {

@@ -154,6 +154,9 @@ final class PublishDesk {
         if (attempt.isOpen()) {
             sort(attempt, answer);
         }
+        if (attempt.lane.outdated != null) {
+            replaceLanes(attempt.namespace(), attempt.lane.outdated);
+        }
         lookAt(attempt.lane);
     }
 
@@ -297,7 +300,27 @@ final class PublishDesk {
             case REASON_UNKNOWN_PRODUCER -> outOfOrder(attempt, error, 1);
             // A lane exists only for a namespace that was described, so the node only hasn't heard of it yet.
             case REASON_UNKNOWN_NAMESPACE -> retry(attempt, error);
+            case REASON_WRONG_EPOCH -> table.lanesOf(attempt.namespace()).forEach(lane -> lane.outdated = error);
             default -> refusedByClass(attempt, error);
+        }
+    }
+
+    /**
+     * The namespace was created again with another shard count. Once all that was sent is answered, its lanes are replaced:
+     * a publish that may have been taken fails, and the others wait for the new description.
+     */
+    private void replaceLanes(String namespace, Error error) {
+        if (attempts.values().stream().anyMatch(open -> open.namespace().equals(namespace))) {
+            return;
+        }
+        for (PublishLane lane : table.forget(namespace)) {
+            for (PendingPublish publish : lane.drain()) {
+                if (publish.maybeTaken || publish.failed) {
+                    outcomes.end(publish, Failures.afterUnknownAttempt(error));
+                } else {
+                    publish(publish);
+                }
+            }
         }
     }
 

@@ -2,8 +2,10 @@ package dev.skein.client.internal.core;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.Backoff;
+import dev.skein.proto.error.v1.Error;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +35,9 @@ final class PublishLane {
     /** Attempts under way at once. Full sections of small messages then fill the window; more would only queue at the leader. */
     static final int ATTEMPTS_MAX = 8;
 
+    /** The shard count of the namespace that the sequences are for. */
+    final int shards;
+
     private final Supplier<ByteString> newProducer;
     private final Backoff backoff;
     private final Deque<PendingPublish> numbered = new ArrayDeque<>();
@@ -58,7 +63,12 @@ final class PublishLane {
     /** The desk's: a timer will look at it. */
     boolean wakePlanned;
 
-    PublishLane(ByteString producer, Supplier<ByteString> newProducer, RandomGenerator random) {
+    /** The desk's: the refusal that told of another shard count. While it is set, nothing is sent. */
+    @Nullable
+    Error outdated;
+
+    PublishLane(int shards, ByteString producer, Supplier<ByteString> newProducer, RandomGenerator random) {
+        this.shards = shards;
         this.producer = producer;
         this.newProducer = newProducer;
         this.backoff = Backoff.withFullJitter(Duration.ofMillis(20), Duration.ofSeconds(1), random);
@@ -85,7 +95,7 @@ final class PublishLane {
     /** The attempt to send now, numbered, or nothing. The caller must send it. */
     Optional<Attempt> next(long nowNanos, SectionSize size) {
         dueNanos = Long.MAX_VALUE;
-        if (rewinding && !finishRewind(nowNanos)) {
+        if (outdated != null || (rewinding && !finishRewind(nowNanos))) {
             return Optional.empty();
         }
         if (sendable() == null || underWay >= ATTEMPTS_MAX) {
@@ -165,6 +175,17 @@ final class PublishLane {
         return uncertain;
     }
 
+    /** Removes all publishes that are not settled, in order; the lane is not used again. */
+    List<PendingPublish> drain() {
+        List<PendingPublish> open = new ArrayList<>();
+        numbered.stream().filter(publish -> !publish.settled).forEach(open::add);
+        waiting.publishes().forEach(open::add);
+        numbered.clear();
+        resend.clear();
+        waiting.removeIf(publish -> true);
+        return open;
+    }
+
     /** The session is gone: what was under way may have been taken; everything unanswered is sent again in the next one. */
     void sessionLost() {
         for (PendingPublish publish : numbered) {
@@ -175,6 +196,7 @@ final class PublishLane {
         }
         underWay = 0;
         rewinding = true;
+        outdated = null;
         resumeAtNanos = Long.MIN_VALUE;
         backoff.reset();
     }

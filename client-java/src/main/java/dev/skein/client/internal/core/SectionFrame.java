@@ -74,7 +74,7 @@ public final class SectionFrame {
         SectionFrame write() throws IOException {
             pieces = new byte[publishes.size() + parts + 2][];
             byte[] tail = tail();
-            add(head(tail.length - timeoutSize()));
+            add(head(tail.length - afterSectionSize()));
             int part = 0;
             for (int i = 0; i < publishes.size(); i++) {
                 if (startsPart(i)) {
@@ -115,9 +115,9 @@ public final class SectionFrame {
                 section += fieldSize(Section.CHANNELS_FIELD_NUMBER, partSizes[i]);
             }
             int id = CodedOutputStream.computeUInt64Size(Publish.REQUEST_ID_FIELD_NUMBER, attempt.requestId);
-            int publish = id + fieldSize(Publish.SECTION_FIELD_NUMBER, section) + timeoutSize();
+            int publish = id + fieldSize(Publish.SECTION_FIELD_NUMBER, section) + afterSectionSize();
             int frame = fieldSize(ClientFrame.PUBLISH_FIELD_NUMBER, publish);
-            byte[] head = new byte[frame - timeoutSize() - section + numbering];
+            byte[] head = new byte[frame - afterSectionSize() - section + numbering];
             CodedOutputStream out = CodedOutputStream.newInstance(head);
             writeLength(ClientFrame.PUBLISH_FIELD_NUMBER, publish, out);
             out.writeUInt64(Publish.REQUEST_ID_FIELD_NUMBER, attempt.requestId);
@@ -137,10 +137,10 @@ public final class SectionFrame {
             return head;
         }
 
-        /** Everything behind the section's channels: its options, then the publish's timeout. */
+        /** Everything behind the section's channels: its options, then the publish's timeout and shard count. */
         private byte[] tail() throws IOException {
             PublishOptions options = publishes.get(0).options;
-            byte[] tail = new byte[optionsSize(options) + confirmationSize() + timeoutSize()];
+            byte[] tail = new byte[optionsSize(options) + confirmationSize() + afterSectionSize()];
             CodedOutputStream out = CodedOutputStream.newInstance(tail);
             if (options.expectedLastSerial().isPresent()) {
                 out.writeUInt64(
@@ -157,6 +157,7 @@ public final class SectionFrame {
                 out.writeUInt64(Section.CONFIRMED_SEQUENCE_FIELD_NUMBER, attempt.confirmedSequence);
             }
             out.writeUInt32(Publish.TIMEOUT_MS_FIELD_NUMBER, timeoutMillis);
+            out.writeUInt32(Publish.SHARDS_FIELD_NUMBER, attempt.lane.shards);
             return tail;
         }
 
@@ -182,8 +183,9 @@ public final class SectionFrame {
                     : 0;
         }
 
-        private int timeoutSize() {
-            return CodedOutputStream.computeUInt32Size(Publish.TIMEOUT_MS_FIELD_NUMBER, timeoutMillis);
+        private int afterSectionSize() {
+            return CodedOutputStream.computeUInt32Size(Publish.TIMEOUT_MS_FIELD_NUMBER, timeoutMillis)
+                    + CodedOutputStream.computeUInt32Size(Publish.SHARDS_FIELD_NUMBER, attempt.lane.shards);
         }
 
         private static int fieldSize(int field, int length) {

@@ -169,7 +169,11 @@ public final class SubscriptionState {
             return Next.RESTART;
         }
         if (cause == GapCause.NEW_EPOCH) {
-            tellGap(frame.getEpoch(), frame.getFirstSerial(), frame.getLastSerial(), cause);
+            if (!frame.getContinuous()) {
+                tellGap(frame.getEpoch(), frame.getFirstSerial(), frame.getLastSerial(), cause);
+            } else if (frame.getLastSerial() != position.serial()) {
+                return Next.RESTART;
+            }
             position = new Position(frame.getEpoch(), frame.getLastSerial());
             return Next.GO_ON;
         }
@@ -217,10 +221,12 @@ public final class SubscriptionState {
         }
     }
 
-    /** What was delivered was committed, in a namespace that exists: a node that doesn't have it yet is only late. */
+    /** What was delivered was committed, in a namespace that exists: a node that doesn't have it yet is only late.
+     * A namespace that is being restored will be back. */
     private static boolean isLate(Error error) {
         return error.getReason() == Reason.REASON_FUTURE_POSITION
-                || error.getReason() == Reason.REASON_UNKNOWN_NAMESPACE;
+                || error.getReason() == Reason.REASON_NAMESPACE_RESTORING
+                || (error.getReason() == Reason.REASON_UNKNOWN_NAMESPACE && !error.containsMetadata("deleted"));
     }
 
     /** Epoch 0 stands for a history that has not begun; the first epoch seen is the one that began it. */
@@ -233,7 +239,9 @@ public final class SubscriptionState {
     private static boolean refusedForGood(Error error, boolean running) {
         RetryClass retry = Failures.retryClass(error);
         boolean never = retry == RetryClass.RETRY_CLASS_NEVER || retry == RetryClass.RETRY_CLASS_UNSPECIFIED;
-        return never || (!running && error.getReason() == Reason.REASON_WRONG_EPOCH);
+        return never
+                || error.getReason() == Reason.REASON_POSITION_LOST
+                || (!running && error.getReason() == Reason.REASON_WRONG_EPOCH);
     }
 
     /** Everything of the new epoch is delivered: what of it repeats the old one can't be known, and nothing may be skipped. */

@@ -1,6 +1,6 @@
 package dev.skein.client.internal.grpc;
 
-import dev.skein.client.OutgoingMessage;
+import com.google.protobuf.ByteString;
 import dev.skein.client.Deletion;
 import dev.skein.client.DeletionResult;
 import dev.skein.client.Deletions;
@@ -10,22 +10,18 @@ import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.DeleteMessagesResponse;
 import dev.skein.proto.admin.v1.DeletionGrpc;
 import dev.skein.proto.admin.v1.SerialRange;
-import dev.skein.proto.client.v1.MessageBody;
-import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Sends deletions. Only requests that are safe to repeat go out: fixed serials, and a notice with a message id. */
+/** Sends deletions. Each has a request id, so that it is safe to repeat. */
 public final class DeletionRequests implements Deletions {
 
-    private final Requests requests;
-    private final Duration timeout;
+    private final AdminCalls calls;
 
-    public DeletionRequests(Requests requests, Duration timeout) {
-        this.requests = requests;
-        this.timeout = timeout;
+    public DeletionRequests(AdminCalls calls) {
+        this.calls = calls;
     }
 
     @Override
@@ -35,15 +31,13 @@ public final class DeletionRequests implements Deletions {
 
     @Override
     public CompletableFuture<DeletionResult> delete(Deletion deletion) {
-        boolean fixed = deletion.selection() instanceof Deletion.Serials
-                || deletion.selection() instanceof Deletion.BeforeSerial;
-        return fixed
-                ? send(request(deletion).build())
-                : preview(deletion).thenCompose(preview -> delete(deletion.limitedTo(preview)));
+        return send(request(deletion)
+                .setRequestId(ByteString.copyFromUtf8(UUID.randomUUID().toString()))
+                .build());
     }
 
     private CompletableFuture<DeletionResult> send(DeleteMessagesRequest request) {
-        return requests.<DeleteMessagesResponse>send(timeout, true, (via, millis, answer) -> DeletionGrpc.newStub(via)
+        return calls.<DeleteMessagesResponse>send(true, (via, millis, answer) -> DeletionGrpc.newStub(via)
                         .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                         .deleteMessages(request, answer))
                 .thenApply(DeletionRequests::result);
@@ -53,7 +47,7 @@ public final class DeletionRequests implements Deletions {
         DeleteMessagesRequest.Builder request = DeleteMessagesRequest.newBuilder()
                 .setChannel(Channel.parse(deletion.channel()).full())
                 .setEpoch(deletion.epoch().orElse(0));
-        deletion.notice().map(DeletionRequests::notice).ifPresent(request::setNotice);
+        deletion.notice().map(EncodedMessages::body).ifPresent(request::setNotice);
         if (deletion.selection() instanceof Deletion.Serials serials) {
             return request.setSerials(
                     SerialRange.newBuilder().setFirst(serials.first()).setLast(serials.last()));
@@ -67,13 +61,6 @@ public final class DeletionRequests implements Deletions {
         return request.setAll(true);
     }
 
-    private static MessageBody notice(OutgoingMessage message) {
-        return EncodedMessages.body(
-                message.messageId().isPresent()
-                        ? message
-                        : message.withMessageId(UUID.randomUUID().toString()));
-    }
-
     private static DeletionResult result(DeleteMessagesResponse response) {
         return new DeletionResult(
                 response.getChannel(),
@@ -81,8 +68,6 @@ public final class DeletionRequests implements Deletions {
                 response.getFirstSerial(),
                 response.getLastSerial(),
                 response.getMessages(),
-                response.getNoticeSerial() == 0 ? OptionalLong.empty() : OptionalLong.of(response.getNoticeSerial()),
-                response.getShard(),
-                response.getIndex());
+                response.getNoticeSerial() == 0 ? OptionalLong.empty() : OptionalLong.of(response.getNoticeSerial()));
     }
 }

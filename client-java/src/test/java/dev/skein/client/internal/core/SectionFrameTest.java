@@ -70,7 +70,8 @@ class SectionFrameTest {
                 .setPublish(Publish.newBuilder()
                         .setRequestId(attempt.requestId)
                         .setSection(expected)
-                        .setTimeoutMs(timeout))
+                        .setTimeoutMs(timeout)
+                        .setShards(300))
                 .build()
                 .toByteArray();
         assertArrayEquals(generated, bytes.toByteArray());
@@ -113,6 +114,9 @@ class SectionFrameTest {
             message = message.withHeader(new Header("k\u00e9y" + i, Payload.of(new byte[random.nextInt(200)])));
         }
         if (random.nextBoolean()) {
+            message = message.withKey("k\u00e9y" + random.nextInt());
+        }
+        if (random.nextBoolean()) {
             message = message.withMessageId("\u00efd" + random.nextInt());
         }
         return random.nextBoolean() ? message.withTimeToLive(Duration.ofMillis(1 + random.nextInt(1 << 20))) : message;
@@ -131,6 +135,7 @@ class SectionFrameTest {
         MessageBody.Builder body = MessageBody.newBuilder()
                 .setPayload(ByteString.copyFrom(message.payload().toByteArray()));
         message.messageId().ifPresent(body::setMessageId);
+        message.key().ifPresent(body::setKey);
         message.timeToLive().map(Duration::toMillis).ifPresent(body::setTtlMs);
         for (Header header : message.headers()) {
             body.addHeaders(dev.skein.proto.client.v1.Header.newBuilder()
@@ -141,6 +146,6 @@ class SectionFrameTest {
     }
 
     private PublishLane lane() {
-        return new PublishLane(PRODUCER, () -> PRODUCER, random);
+        return new PublishLane(300, PRODUCER, () -> PRODUCER, random);
     }
 }

@@ -1,8 +1,12 @@
 package dev.skein.server.gateway.api;
 
+import dev.skein.proto.admin.v1.DeleteMessagesRequest;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
+import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
+import dev.skein.proto.edge.v1.ApiHistoryRemoveResult;
 import dev.skein.proto.edge.v1.ApiHistoryResult;
 import dev.skein.proto.edge.v1.ApiInfoRequest;
 import dev.skein.proto.edge.v1.ApiPublication;
@@ -15,13 +19,18 @@ import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.PresenceRequest;
 import dev.skein.proto.edge.v1.PresenceStatsRequest;
 import dev.skein.proto.edge.v1.Publication;
+import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.token.PrivateChannels;
+import dev.skein.server.audit.Audit;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.Histories;
 import dev.skein.server.gateway.channel.MemberReads;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Publications;
+import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.messaging.source.ChannelReads;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +39,7 @@ import java.util.function.Supplier;
 /** What applications' servers may ask for, once it is known who asks; each looks itself at what its caller may. Called on event loops. */
 final class ApiMethods {
 
+    private final EdgeParts parts;
     private final Codec codec;
     private final Histories histories;
     private final MemberReads members;
@@ -38,7 +48,7 @@ final class ApiMethods {
 
     /** @param codec of who asks: what bytes it can be told */
     ApiMethods(EdgeSessions sessions, Codec codec) {
-        EdgeParts parts = sessions.parts();
+        this.parts = sessions.parts();
         this.codec = codec;
         this.histories = new Histories(parts);
         this.members = new MemberReads(parts);
@@ -93,6 +103,26 @@ final class ApiMethods {
         Optional<CompletableFuture<ApiAnswer>> denied =
                 Optional.ofNullable(caller.mayRead(request.getChannel())).map(ApiAnswer::refused);
         return denied.orElseGet(() -> histories.read(request).thenApply(this::history));
+    }
+
+    /** Purges a channel. Refused attempts are audited too. */
+    CompletableFuture<ApiAnswer> historyRemove(Caller caller, ApiHistoryRemoveRequest request) {
+        DeleteMessagesRequest purge = DeleteMessagesRequest.newBuilder()
+                .setChannel(PrivateChannels.normalize(request.getChannel()))
+                .setAll(true)
+                .build();
+        dev.skein.proto.error.v1.Error denied = caller.may(Permission.PERMISSION_DELETE, request.getChannel());
+        return parts.audit()
+                .record(
+                        new Audit.Action(caller.holder(), "", "channel.purge", purge.getChannel(), "history_remove"),
+                        () -> denied == null
+                                ? parts.deleter().delete(purge)
+                                : CompletableFuture.failedFuture(new ReplicationException(denied)))
+                .handleAsync(
+                        (done, failure) -> failure == null
+                                ? new ApiAnswer.Result(ApiHistoryRemoveResult.getDefaultInstance())
+                                : new ApiAnswer.Refused(Refusal.of(ChannelReads.errorOf(failure))),
+                        parts.loops().here(0)::execute);
     }
 
     CompletableFuture<ApiAnswer> presence(Caller caller, PresenceRequest request) {

@@ -92,6 +92,7 @@ final class ApiPublishes {
                 .putAllTags(request.getTagsMap())
                 .setIdempotencyKey(request.getIdempotencyKey())
                 .setVersion(request.getVersion())
+                .setKey(request.getKey())
                 .build();
     }
 
@@ -150,7 +151,7 @@ final class ApiPublishes {
     }
 
     private static SectionView section(ApiPublishRequest request, ByteString payload) {
-        MessageBody.Builder body = MessageBody.newBuilder().setPayload(payload);
+        MessageBody.Builder body = MessageBody.newBuilder().setPayload(payload).setKey(request.getKey());
         if (!request.getSkipHistory()) {
             // One of its own lets it be sent again while a leader changes.
             body.setMessageId(

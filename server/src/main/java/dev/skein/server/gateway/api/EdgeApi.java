@@ -6,6 +6,7 @@ import dev.skein.proto.edge.v1.ApiBatchRequest;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
+import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
 import dev.skein.proto.edge.v1.ApiInfoRequest;
 import dev.skein.proto.edge.v1.ApiPublishRequest;
 import dev.skein.proto.edge.v1.ApiRefreshRequest;
@@ -79,8 +80,7 @@ public final class EdgeApi {
         method("refresh", ApiRefreshRequest.getDefaultInstance(), api::refresh);
         method("channels", ApiChannelsRequest.getDefaultInstance(), api::channels);
         method("info", ApiInfoRequest.getDefaultInstance(), api::info);
-        // What is kept goes with the namespace's retention only: no message is taken out of the middle of a log.
-        refused("history_remove", HistoryRequest.getDefaultInstance(), Refusal.NOT_AVAILABLE);
+        method("history_remove", ApiHistoryRemoveRequest.getDefaultInstance(), api::historyRemove);
         refused("rpc", RPCRequest.getDefaultInstance(), Refusal.METHOD_NOT_FOUND);
     }
 

@@ -6,6 +6,8 @@ import dev.skein.proto.edge.v1.ApiBroadcastResponse;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
 import dev.skein.proto.edge.v1.ApiChannelsResponse;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
+import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
+import dev.skein.proto.edge.v1.ApiHistoryRemoveResponse;
 import dev.skein.proto.edge.v1.ApiHistoryResponse;
 import dev.skein.proto.edge.v1.ApiInfoRequest;
 import dev.skein.proto.edge.v1.ApiInfoResponse;
@@ -60,6 +62,11 @@ public final class ServerApiCalls extends ServerApiGrpc.ServerApiImplBase {
     @Override
     public void history(HistoryRequest request, StreamObserver<ApiHistoryResponse> out) {
         answer(ApiMethods::history, request, ApiHistoryResponse.getDefaultInstance(), out);
+    }
+
+    @Override
+    public void historyRemove(ApiHistoryRemoveRequest request, StreamObserver<ApiHistoryRemoveResponse> out) {
+        answer(ApiMethods::historyRemove, request, ApiHistoryRemoveResponse.getDefaultInstance(), out);
     }
 
     @Override

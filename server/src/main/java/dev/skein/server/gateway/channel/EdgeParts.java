@@ -2,10 +2,12 @@ package dev.skein.server.gateway.channel;
 
 import dev.skein.core.TimeSource;
 import dev.skein.server.access.AccessControl;
+import dev.skein.server.audit.Audit;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.messaging.deletion.ChannelDeleter;
 import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.messaging.publish.Publisher;
@@ -20,6 +22,8 @@ import java.util.random.RandomGenerator;
  * @param access who may come in; empty: everybody
  * @param publishing to publish
  * @param fanout to subscribe and to read
+ * @param deleter to purge channels
+ * @param audit records purges
  * @param presence who of its clients is in which channels
  * @param shards which there are
  * @param loops the event loops of the connections
@@ -32,6 +36,8 @@ public record EdgeParts(
         Optional<AccessControl> access,
         Publisher.Parts publishing,
         Fanout fanout,
+        ChannelDeleter deleter,
+        Audit audit,
         PresenceDesk presence,
         ShardMap shards,
         Loops loops,
@@ -41,13 +47,15 @@ public record EdgeParts(
     /** What the gateway says its version is. */
     public static final String VERSION = "skein";
 
-    public EdgeParts(MessagingServices messaging, Optional<AccessControl> access) {
+    public EdgeParts(MessagingServices messaging, Optional<AccessControl> access, Audit audit) {
         this(
                 messaging.parts().self().node().value(),
                 messaging.peers(),
                 access,
                 messaging.publishing().ofGateway(),
                 messaging.fanout(),
+                messaging.deleter(),
+                audit,
                 messaging.presence(),
                 messaging.shards(),
                 messaging.loops(),

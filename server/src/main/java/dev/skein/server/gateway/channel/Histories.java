@@ -5,6 +5,7 @@ import dev.skein.core.ShardId;
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.Publication;
+import dev.skein.proto.edge.v1.StreamPosition;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
@@ -15,6 +16,7 @@ import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.messaging.source.Positions;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -61,8 +63,7 @@ public final class Histories {
     private CompletableFuture<Answer> read(HistoryRequest request, ChannelName channel, ShardId shard) {
         ChannelReads reads = parts.fanout().reads();
         return reads.head(shard, channel.full(), true).thenCompose(extent -> {
-            String wanted = request.getSince().getEpoch();
-            if (!wanted.isEmpty() && !wanted.equals(Publications.epoch(extent.epoch()))) {
+            if (!isValid(request.getSince(), extent)) {
                 return refused(Refusal.UNRECOVERABLE_POSITION.error());
             }
             long from = from(request, extent);
@@ -81,6 +82,12 @@ public final class Histories {
                     OptionalLong.empty());
             return reads.page(shard, query, true).thenApply(page -> new Answer.Page(page.extent(), publications(page)));
         });
+    }
+
+    private static boolean isValid(StreamPosition since, ChannelExtent extent) {
+        OptionalLong epoch = Publications.epoch(since.getEpoch());
+        return since.getEpoch().isEmpty()
+                || (epoch.isPresent() && Positions.refusal(extent, epoch.getAsLong(), since.getOffset()) == null);
     }
 
     private static CompletableFuture<Answer> refused(Error error) {

@@ -228,7 +228,8 @@ public final class Feed implements Outlet, Live {
     @Override
     public void ended(Subscription subscription, @Nullable Error error) {
         Reason reason = error == null ? Reason.REASON_UNSPECIFIED : error.getReason();
-        if (!started && (reason == Reason.REASON_WRONG_EPOCH || reason == Reason.REASON_FUTURE_POSITION)) {
+        boolean unusable = reason == Reason.REASON_WRONG_EPOCH || reason == Reason.REASON_FUTURE_POSITION;
+        if (reason == Reason.REASON_POSITION_LOST || (unusable && !started)) {
             sink.reset();
             start(Start.newBuilder().setLatest(true));
         } else if (error != null) {

@@ -5,6 +5,7 @@ import dev.skein.proto.node.v1.DescribeEdgeResponse;
 import dev.skein.proto.node.v1.EdgeChannel;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.server.access.AccessControl;
+import dev.skein.server.audit.Audit;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
@@ -44,8 +45,8 @@ public final class EdgeSessions implements GatewayCalls {
     private volatile @Nullable Long startedNanos;
 
     /** @param access who may come in; empty: everybody */
-    public EdgeSessions(MessagingServices messaging, Optional<AccessControl> access) {
-        parts = new EdgeParts(messaging, access);
+    public EdgeSessions(MessagingServices messaging, Optional<AccessControl> access, Audit audit) {
+        parts = new EdgeParts(messaging, access, audit);
         registry = messaging.sessions();
         open = registry.newGroup(SWEEP_MILLIS);
         messaging.parts().metrics().gauge("edge.sessions", () -> open::count);

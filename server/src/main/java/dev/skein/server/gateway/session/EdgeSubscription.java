@@ -295,13 +295,22 @@ final class EdgeSubscription {
         }
     }
 
+    /** Only the answer to a subscribe carries the epoch, so a client that has its answer must subscribe again. */
+    void continued(long epoch) {
+        if (phase == Phase.PROVING) {
+            startEpoch = epoch;
+        } else {
+            gap();
+        }
+    }
+
     void ended(@Nullable Error error) {
         Reason reason = error == null ? Reason.REASON_UNSPECIFIED : error.getReason();
         boolean live = phase == Phase.LIVE;
         endSource();
         if (live) {
             endByService();
-        } else if (recovering && (reason == Reason.REASON_WRONG_EPOCH || reason == Reason.REASON_FUTURE_POSITION)) {
+        } else if (recovering && Refusal.of(reason) == Refusal.UNRECOVERABLE_POSITION) {
             beginAnew();
         } else {
             refuse(error == null ? Refusal.INTERNAL.error() : Refusal.of(error));

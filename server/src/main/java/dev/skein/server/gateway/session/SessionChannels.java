@@ -155,7 +155,15 @@ final class SessionChannels implements Outlet {
 
     @Override
     public void gap(Subscription subscription, long epoch, long first, long last, GapCause cause) {
-        of(subscription, EdgeSubscription::gap);
+        // The protocol has no gap event. Messages that were removed on purpose are not a loss, so recovery goes on.
+        if (cause != GapCause.GAP_CAUSE_DELETED && cause != GapCause.GAP_CAUSE_SUPERSEDED) {
+            of(subscription, EdgeSubscription::gap);
+        }
+    }
+
+    @Override
+    public void continued(Subscription subscription, long epoch, long serial) {
+        of(subscription, mine -> mine.continued(epoch));
     }
 
     @Override

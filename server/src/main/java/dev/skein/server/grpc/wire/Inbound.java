@@ -12,8 +12,9 @@ public sealed interface Inbound {
      * @param requestId of the client
      * @param section as it came
      * @param timeoutMs as it came, unsigned
+     * @param shards the shard count that it was numbered for; 0: not said
      */
-    record Publishing(long requestId, SectionView section, int timeoutMs) implements Inbound {}
+    record Publishing(long requestId, SectionView section, int timeoutMs, int shards) implements Inbound {}
 
     /** Any frame that isn't a publish. */
     record Framed(ClientFrame frame) implements Inbound {}

@@ -28,6 +28,7 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
     private static final int REQUEST_ID = numberTag(Publish.REQUEST_ID_FIELD_NUMBER);
     private static final int SECTION = bytesTag(Publish.SECTION_FIELD_NUMBER);
     private static final int TIMEOUT = numberTag(Publish.TIMEOUT_MS_FIELD_NUMBER);
+    private static final int SHARDS = numberTag(Publish.SHARDS_FIELD_NUMBER);
 
     @Override
     public InputStream stream(Inbound frame) {
@@ -67,7 +68,7 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
         }
         Publish publish = frame.getPublish();
         SectionView section = SectionView.of(publish.getSection().toByteString());
-        return new Publishing(publish.getRequestId(), section, publish.getTimeoutMs());
+        return new Publishing(publish.getRequestId(), section, publish.getTimeoutMs(), publish.getShards());
     }
 
     /** Null when the frame isn't one publish, written the usual way. */
@@ -88,6 +89,7 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
     private static @Nullable Inbound publishing(byte[] bytes, WireReader in) throws InvalidProtocolBufferException {
         long requestId = 0;
         int timeoutMs = 0;
+        int shards = 0;
         ByteRange section = null;
         for (int tag = in.tag(); tag != 0; tag = in.tag()) {
             if (tag == REQUEST_ID) {
@@ -97,11 +99,13 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
                 section = new ByteRange(bytes, in.position() - length, in.position());
             } else if (tag == TIMEOUT) {
                 timeoutMs = (int) in.varint();
+            } else if (tag == SHARDS) {
+                shards = (int) in.varint();
             } else {
                 return null;
             }
         }
-        return section == null ? null : new Publishing(requestId, SectionView.of(section), timeoutMs);
+        return section == null ? null : new Publishing(requestId, SectionView.of(section), timeoutMs, shards);
     }
 
     private static int bytesTag(int field) {

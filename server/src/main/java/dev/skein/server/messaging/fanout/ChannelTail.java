@@ -3,8 +3,10 @@ package dev.skein.server.messaging.fanout;
 import dev.skein.core.Backoff;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.TailBatch;
+import dev.skein.server.locate.ShardMap.Located;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.source.ChannelSource;
 import dev.skein.server.messaging.source.ChannelSource.Follow;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChannelTail {
 
+    private final Located located;
     private final String channel;
     private final ShardId shard;
     private final TailRing ring;
@@ -41,16 +44,36 @@ final class ChannelTail {
 
     private boolean closed;
 
+    private volatile boolean deleted;
+
     /** Tells a listener of an earlier follow from the present one. Written by the loop. */
     private volatile int generation;
 
-    ChannelTail(String channel, ShardId shard, TailRing ring, Sources sources, Loop loop, RandomGenerator random) {
-        this.channel = channel;
-        this.shard = shard;
+    ChannelTail(Located located, TailRing ring, Sources sources, Loop loop, RandomGenerator random) {
+        this.located = located;
+        this.channel = located.name().full();
+        this.shard = located.shard();
         this.ring = ring;
         this.sources = sources;
         this.loop = loop;
         this.backoff = Backoff.withEqualJitter(Duration.ofMillis(20), Duration.ofSeconds(1), random);
+    }
+
+    Located located() {
+        return located;
+    }
+
+    /** The channel's namespace was deleted. Each subscription ends when it is next pumped. */
+    void namespaceDeleted() {
+        if (!deleted) {
+            deleted = true;
+            close();
+            wakeReaders();
+        }
+    }
+
+    boolean isDeleted() {
+        return deleted;
     }
 
     TailRing ring() {
@@ -159,6 +182,13 @@ final class ChannelTail {
             if (ofGeneration == generation) {
                 ring.append(batch);
                 wakeReaders();
+            }
+        }
+
+        @Override
+        public void removed(HistoryGap gap) {
+            if (ofGeneration == generation) {
+                ring.removed(gap);
             }
         }
 

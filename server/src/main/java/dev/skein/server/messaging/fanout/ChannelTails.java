@@ -1,12 +1,13 @@
 package dev.skein.server.messaging.fanout;
 
-import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.server.locate.ShardMap.Located;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.source.Sources;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ final class ChannelTails implements AutoCloseable {
     private final RandomGenerator random;
     private final FanoutLimits limits;
     private final RingBudget budget;
-    private final Map<String, Held> tails = new ConcurrentHashMap<>();
+    private final Map<Located, Held> tails = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     ChannelTails(Sources sources, Loops loops, TimeSource time, RandomGenerator random, FanoutLimits limits) {
@@ -45,12 +46,12 @@ final class ChannelTails implements AutoCloseable {
     }
 
     /** One more subscription of a channel; empty when the node follows too many channels. Balanced by {@link #release}. */
-    Optional<ChannelTail> acquire(String channel, ShardId shard) {
+    Optional<ChannelTail> acquire(Located channel) {
         if (tails.size() >= limits.channelsMax() && !tails.containsKey(channel)) {
             return Optional.empty();
         }
         Held held = tails.compute(channel, (key, present) -> {
-            Held grown = present == null ? open(channel, shard) : present;
+            Held grown = present == null ? open(channel) : present;
             grown.subscriptions++;
             return grown;
         });
@@ -58,11 +59,15 @@ final class ChannelTails implements AutoCloseable {
     }
 
     /** One subscription less. */
-    void release(String channel) {
+    void release(Located channel) {
         tails.computeIfPresent(channel, (key, held) -> {
             held.subscriptions--;
             return held.subscriptions > 0 ? held : ended(held);
         });
+    }
+
+    void forEach(Consumer<ChannelTail> action) {
+        tails.values().forEach(held -> action.accept(held.tail));
     }
 
     @Override
@@ -72,9 +77,10 @@ final class ChannelTails implements AutoCloseable {
         tails.clear();
     }
 
-    private Held open(String channel, ShardId shard) {
+    private Held open(Located channel) {
         TailRing ring = new TailRing(limits.ringMessagesMax(), limits.ringBytesMax(), budget, time);
-        ChannelTail tail = new ChannelTail(channel, shard, ring, sources, loops.of(channel.hashCode()), random);
+        ChannelTail tail = new ChannelTail(
+                channel, ring, sources, loops.of(channel.name().full().hashCode()), random);
         tail.open();
         return new Held(tail);
     }

@@ -77,15 +77,27 @@ public final class Fanout implements AutoCloseable {
             refused.accept(unknown.error());
             return null;
         }
-        Optional<ChannelTail> tail = tails.acquire(channel.name().full(), channel.shard());
+        Optional<ChannelTail> tail = tails.acquire(channel);
         if (tail.isEmpty()) {
             refused.accept(Subscription.tooManyChannels(tails.size()));
             return null;
         }
-        Subscription opened =
-                new Subscription(parts, loop, outlet, request, channel.name(), channel.shard(), tail.get());
+        // The namespace may have been deleted before the tail was there to be told.
+        endIfDeleted(tail.get());
+        Subscription opened = new Subscription(parts, loop, outlet, request, tail.get());
         opened.start(request.getStart());
         return opened;
+    }
+
+    /** Ends the subscriptions of deleted namespaces. Call it after each change of the shard map. */
+    public void namespacesChanged() {
+        tails.forEach(this::endIfDeleted);
+    }
+
+    private void endIfDeleted(ChannelTail tail) {
+        if (!shards.exists(tail.located().name().namespace(), tail.located().namespaceEpoch())) {
+            tail.namespaceDeleted();
+        }
     }
 
     @Override

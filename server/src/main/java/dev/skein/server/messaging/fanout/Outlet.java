@@ -30,6 +30,9 @@ public interface Outlet {
     /** Serials that will never come; 0 and 0 when the history was broken and goes on in a new epoch. */
     void gap(Subscription subscription, long epoch, long first, long last, GapCause cause);
 
+    /** A restore or a forced recovery began an epoch that holds everything up to the serial; delivery goes on in it. */
+    default void continued(Subscription subscription, long epoch, long serial) {}
+
     /** A retention gap in which no message ever was: the client has missed nothing. */
     default void unused(Subscription subscription, long epoch, long first, long last) {
         gap(subscription, epoch, first, last, GapCause.GAP_CAUSE_RETENTION);

@@ -7,6 +7,7 @@ import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.client.v1.ResumeTokenContent;
 import dev.skein.proto.client.v1.Start;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
@@ -15,13 +16,14 @@ import dev.skein.replication.Mutation;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.messaging.source.Positions;
 import dev.skein.wire.Errors;
 import dev.skein.wire.ResumeTokens;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns what a client asks for into the first serial to send. A position that the nearest replica knows needs no leader, so that a
@@ -82,11 +84,14 @@ final class StartResolver {
                         ? CompletableFuture.completedFuture(extent)
                         : confirmedHead(shard, channel))
                 .thenApply(extent -> {
-                    if (!isBeforeHistory(position)) {
-                        checkEpoch(extent, position.getEpoch());
+                    Error refusal =
+                            isBeforeHistory(position) ? null : Positions.refusal(extent, position.getEpoch(), seen);
+                    if (refusal != null) {
+                        throw new ReplicationException(refusal);
                     }
                     checkReached(extent, seen);
-                    return at(extent, nextAfter(seen));
+                    long ancestor = position.getEpoch() == extent.epoch() ? 0 : position.getEpoch();
+                    return new StartPoint(extent.epoch(), nextAfter(seen), extent.lastSerial(), ancestor);
                 });
     }
 
@@ -98,17 +103,36 @@ final class StartResolver {
                     Checks.text("start.resume_token", token.size() + " bytes", "an unmodified resume token"));
         }
         ResumeTokenContent content = decoded.get();
-        if (!content.getClusterId().equals(clusterId)) {
-            return refuse(
+        Error foreign = foreign(content, channel);
+        Position position = content.getPosition();
+        if (foreign == null) {
+            return after(shard, channel, position);
+        }
+        if (!withoutNamespace(content.getChannel()).equals(withoutNamespace(channel))) {
+            return CompletableFuture.failedFuture(new ReplicationException(foreign));
+        }
+        // A restore may change the cluster and the namespace's name. The random epoch proves the descent.
+        return confirmedHead(shard, channel)
+                .thenCompose(extent -> extent.sharedWith(position.getEpoch()).isPresent()
+                        ? after(shard, channel, position)
+                        : CompletableFuture.failedFuture(new ReplicationException(foreign)));
+    }
+
+    private @Nullable Error foreign(ResumeTokenContent token, String channel) {
+        if (!token.getClusterId().equals(clusterId)) {
+            return Errors.of(
                     Reason.REASON_FOREIGN_TOKEN,
-                    Checks.text("start.resume_token cluster", content.getClusterId(), clusterId));
+                    Checks.text("start.resume_token cluster", token.getClusterId(), clusterId));
         }
-        if (!content.getChannel().equals(channel)) {
-            return refuse(
-                    Reason.REASON_INVALID_TOKEN,
-                    Checks.text("start.resume_token channel", content.getChannel(), channel));
-        }
-        return after(shard, channel, content.getPosition());
+        return token.getChannel().equals(channel)
+                ? null
+                : Errors.of(
+                        Reason.REASON_INVALID_TOKEN,
+                        Checks.text("start.resume_token channel", token.getChannel(), channel));
+    }
+
+    private static String withoutNamespace(String channel) {
+        return channel.substring(channel.indexOf(':') + 1);
     }
 
     /** Given out before the channel had an epoch: whatever epoch it has now, the client has seen nothing of another. */
@@ -151,14 +175,6 @@ final class StartResolver {
 
     private static StartPoint at(ChannelExtent extent, long nextSerial) {
         return new StartPoint(extent.epoch(), nextSerial, extent.lastSerial());
-    }
-
-    private static void checkEpoch(ChannelExtent extent, long epoch) {
-        if (extent.epoch() != epoch) {
-            String text = Checks.text("epoch", Long.toUnsignedString(epoch), Long.toUnsignedString(extent.epoch()));
-            throw new ReplicationException(
-                    Errors.of(Reason.REASON_WRONG_EPOCH, text, Map.of("epoch", Long.toUnsignedString(extent.epoch()))));
-        }
     }
 
     private static void checkReached(ChannelExtent extent, long seen) {

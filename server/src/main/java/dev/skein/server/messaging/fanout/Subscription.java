@@ -11,11 +11,14 @@ import dev.skein.proto.client.v1.Start;
 import dev.skein.proto.client.v1.Subscribe;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.TailMessage;
+import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.messaging.source.Positions;
 import dev.skein.wire.Errors;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,28 +71,24 @@ public final class Subscription {
     /** Ephemeral messages before this slot were there before the subscription. */
     private long attachSlot;
 
+    /** Messages up to this serial may have been superseded before the start, so the ring must not supply them. */
+    private long storeThrough;
+
     private boolean reading;
     private int fruitless;
 
     /** Where a client that comes back has been. */
     private @Nullable Position seen;
 
-    Subscription(
-            Parts parts,
-            Loop loop,
-            Outlet outlet,
-            Subscribe request,
-            ChannelName channel,
-            ShardId shard,
-            ChannelTail tail) {
+    Subscription(Parts parts, Loop loop, Outlet outlet, Subscribe request, ChannelTail tail) {
         this.parts = parts;
         this.loop = loop;
         this.outlet = outlet;
         this.id = request.getSubscriptionId();
         // Without a sign on the wire: what is negative here is more than anybody can send.
         this.demand = request.getDemand() < 0 ? Long.MAX_VALUE : request.getDemand();
-        this.channel = channel;
-        this.shard = shard;
+        this.channel = tail.located().name();
+        this.shard = tail.located().shard();
         this.tail = tail;
         this.readers = tail.readers(loop);
     }
@@ -120,7 +119,7 @@ public final class Subscription {
         if (phase != Phase.CLOSED) {
             phase = Phase.CLOSED;
             readers.forget(this);
-            parts.tails.release(channel.full());
+            parts.tails.release(tail.located());
         }
     }
 
@@ -130,13 +129,20 @@ public final class Subscription {
      * @return whether more could be sent at once
      */
     boolean pump(Pump pump) {
-        if (phase != Phase.LIVE || reading || demand == 0) {
+        if (phase == Phase.LIVE && tail.isDeleted()) {
+            end(ShardMap.deleted(channel.namespace()));
+        }
+        if (phase != Phase.LIVE || reading || demand == 0 || !adopt(tail.ring().epoch())) {
             return false;
         }
         if (slot == TailRing.NOT_COVERED) {
-            slot = tail.ring().join(next, attachSlot);
+            slot = joinRing();
         }
         return slot == TailRing.NOT_COVERED ? readStore(pump) : takeFromRing();
+    }
+
+    private long joinRing() {
+        return next <= storeThrough ? TailRing.NOT_COVERED : tail.ring().join(next, attachSlot);
     }
 
     void start(Start start) {
@@ -192,7 +198,14 @@ public final class Subscription {
         epoch = point.epoch();
         next = point.nextSerial();
         caughtUpAt = point.lastSerial();
-        outlet.started(this, epoch, next - 1, point.lastSerial());
+        storeThrough = Math.min(tail.ring().supersededThrough(), point.lastSerial());
+        if (point.ancestor() == 0) {
+            outlet.started(this, epoch, next - 1, point.lastSerial());
+        } else {
+            // Clients of the first release accept only their own epoch in the first frame.
+            outlet.started(this, point.ancestor(), next - 1, point.lastSerial());
+            outlet.continued(this, epoch, next - 1);
+        }
         tellCaughtUp();
         outlet.wantsToSend(this);
     }
@@ -214,7 +227,7 @@ public final class Subscription {
             return false;
         }
         if (!adopt(slice.epoch())) {
-            return true;
+            return false;
         }
         List<TailMessage> messages = withoutEarlierEphemerals(slice.messages());
         slot += slice.messages().size();
@@ -260,7 +273,10 @@ public final class Subscription {
 
     private void wasRead(@Nullable ChannelPage page) {
         long before = next;
-        if (page != null && adopt(page.extent().epoch())) {
+        if (page != null) {
+            if (!adopt(page.extent().epoch())) {
+                return;
+            }
             deliver(page);
         }
         if (next > before) {
@@ -274,7 +290,7 @@ public final class Subscription {
     /** The store had nothing: either the ring will, or the replica is behind, or nobody answered. */
     private void awaitOrRetry(boolean failed) {
         TailRing ring = tail.ring();
-        if (!failed && ring.join(next, attachSlot) != TailRing.NOT_COVERED) {
+        if (!failed && joinRing() != TailRing.NOT_COVERED) {
             outlet.wantsToSend(this);
         } else if (!failed && !ring.isStarted()) {
             readers.await(this);
@@ -370,23 +386,63 @@ public final class Subscription {
     }
 
     /**
-     * Takes over the epoch of what was read.
+     * Takes over the channel's first epoch.
      *
-     * @return false when the history was broken: the client has been told and delivery starts over in the new epoch
+     * @return false if what was read is of another epoch and must not be sent
      */
     private boolean adopt(long readEpoch) {
+        if (epoch == 0) {
+            epoch = readEpoch;
+        }
         if (readEpoch == epoch || readEpoch == 0) {
             return true;
         }
-        boolean broken = epoch != 0;
-        epoch = readEpoch;
-        if (broken) {
+        askForEpoch();
+        return false;
+    }
+
+    /** Either the epoch has changed, or a replica has not heard of the present one yet. The leader knows which. */
+    private void askForEpoch() {
+        reading = true;
+        slot = TailRing.NOT_COVERED;
+        parts.reads
+                .head(shard, channel.full(), true)
+                .whenComplete((extent, failure) -> loop.execute(() -> {
+                    if (phase != Phase.LIVE) {
+                        return;
+                    }
+                    if (extent != null && extent.epoch() != 0 && extent.epoch() != epoch && !tail.isDeleted()) {
+                        reading = false;
+                        changeEpoch(extent);
+                    } else {
+                        loop.schedule(PAUSES.delay(fruitless++).toMillis(), () -> {
+                            reading = false;
+                            outlet.wantsToSend(this);
+                        });
+                    }
+                }));
+    }
+
+    private void changeEpoch(ChannelExtent extent) {
+        reportSkipped();
+        Error refusal = Positions.refusal(extent, epoch, next - 1);
+        if (refusal != null && refusal.getReason() == Reason.REASON_POSITION_LOST) {
+            end(refusal);
+            return;
+        }
+        epoch = extent.epoch();
+        storeThrough = 0;
+        caughtUpAt = Math.min(caughtUpAt, extent.lastSerial());
+        if (refusal == null) {
+            outlet.continued(this, epoch, next - 1);
+        } else {
             outlet.gap(this, epoch, 0, 0, GapCause.GAP_CAUSE_NEW_EPOCH);
             next = 1;
-            skippedEarly = 0;
-            slot = TailRing.NOT_COVERED;
         }
-        return !broken;
+        if (phase == Phase.LIVE) {
+            tellCaughtUp();
+            outlet.wantsToSend(this);
+        }
     }
 
     private void tellCaughtUp() {

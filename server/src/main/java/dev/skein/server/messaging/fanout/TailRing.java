@@ -1,6 +1,8 @@
 package dev.skein.server.messaging.fanout;
 
 import dev.skein.core.TimeSource;
+import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.TailBatch;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * messages share a serial with the stored message they came after; the log time tells which of them a source that is behind the
  * one before it repeats.
  *
- * <p>Nothing is handed out once it has expired: it leaves the ring with everything before it, and the store tells the gap.
+ * <p>Nothing is handed out once it has expired: it leaves the ring with everything before it, and the store tells the gap. So does a
+ * deleted message.
  */
 final class TailRing {
 
@@ -36,7 +39,7 @@ final class TailRing {
     private long bytes;
     private boolean started;
     private boolean closed;
-    private long epoch;
+    private volatile long epoch;
     private long lastSerial;
     private long coveredFrom;
 
@@ -52,6 +55,9 @@ final class TailRing {
     // The last such jump: no message ever had a serial in this range.
     private long unusedFrom;
     private long unusedTo = -1;
+
+    /** Messages up to this serial may have been superseded. */
+    private long supersededThrough;
 
     /** Nothing in the ring expires before this. */
     private long soonestExpiry = Long.MAX_VALUE;
@@ -71,9 +77,25 @@ final class TailRing {
         if (!started || differs(extent.epoch()) || extent.lastSerial() > lastSerial) {
             restart(extent.epoch(), extent.lastSerial());
         }
+        // This source does not report deletions from before its start.
+        dropThrough(extent.lastSerial());
         epoch = extent.epoch() == 0 ? epoch : extent.epoch();
         repeating = true;
         exact = true;
+    }
+
+    /** Earlier messages were deleted or superseded. Readers that are in the ring already still get superseded ones. */
+    synchronized void removed(HistoryGap gap) {
+        if (gap.getCause() == GapCause.GAP_CAUSE_SUPERSEDED) {
+            supersededThrough = Math.max(supersededThrough, gap.getLastSerial());
+        } else {
+            dropThrough(gap.getLastSerial());
+        }
+    }
+
+    /** A new reader must take the messages up to this serial from the store, which knows the superseded ones. */
+    synchronized long supersededThrough() {
+        return supersededThrough;
     }
 
     /** The source is gone; messages may be missed until the next one has started. */
@@ -176,7 +198,7 @@ final class TailRing {
         return firstSlot + entries.size();
     }
 
-    synchronized long epoch() {
+    long epoch() {
         return epoch;
     }
 
@@ -248,6 +270,7 @@ final class TailRing {
         firstSlot++;
         started = true;
         epoch = newEpoch;
+        supersededThrough = 0;
         lastSerial = serial;
         coveredFrom = serial + 1;
         newestMillis = 0;
@@ -277,6 +300,15 @@ final class TailRing {
             }
         }
         drop(gone);
+    }
+
+    /** Drops the stored messages up to a serial, and the ephemeral ones among them. */
+    private void dropThrough(long serial) {
+        int count = firstFrom(serial + 1);
+        while (count > 0 && entries.get(count - 1).ephemeral()) {
+            count--;
+        }
+        drop(count);
     }
 
     private void drop(int count) {

@@ -2,6 +2,7 @@ package dev.skein.server.messaging.peer;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.FollowBatch;
@@ -155,18 +156,23 @@ final class FollowAdapter implements StreamObserver<FollowRequest> {
         }
     }
 
-    private synchronized void appended(Entry entry, TailBatch batch) {
-        if (follows.get(entry.id) != entry) {
-            return;
-        }
+    private void appended(Entry entry, TailBatch batch) {
         FollowBatch.Builder messages = FollowBatch.newBuilder().setEpoch(batch.epoch());
         for (TailMessage each : batch.messages()) {
             messages.addMessages(each.encoded());
         }
-        FollowEvent event = FollowEvent.newBuilder()
-                .setFollowId(entry.id)
-                .setBatch(messages)
-                .build();
+        forward(
+                entry,
+                FollowEvent.newBuilder()
+                        .setFollowId(entry.id)
+                        .setBatch(messages)
+                        .build());
+    }
+
+    private synchronized void forward(Entry entry, FollowEvent event) {
+        if (follows.get(entry.id) != entry) {
+            return;
+        }
         if (queueBytes + event.getSerializedSize() > QUEUE_BYTES_MAX || entry.early.size() > 1_000) {
             cut(entry, Errors.of(Reason.REASON_SLOW_CONSUMER, "the stream takes messages too slowly"));
         } else if (entry.following == null) {
@@ -259,6 +265,13 @@ final class FollowAdapter implements StreamObserver<FollowRequest> {
         @Override
         public void appended(TailBatch batch) {
             FollowAdapter.this.appended(this, batch);
+        }
+
+        @Override
+        public void removed(HistoryGap gap) {
+            forward(
+                    this,
+                    FollowEvent.newBuilder().setFollowId(id).setRemoved(gap).build());
         }
 
         @Override

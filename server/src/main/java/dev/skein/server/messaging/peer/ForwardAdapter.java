@@ -12,6 +12,7 @@ import dev.skein.proto.node.v1.ForwardResult;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ShardReplica;
+import dev.skein.server.locate.ShardMap;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -33,14 +34,16 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
     private static final int FRAMES_REQUESTED = 64;
 
     private final Replication replication;
+    private final ShardMap shards;
     private final ServerCallStreamObserver<ForwardResult> out;
 
     // Guards `out` and what follows.
     private final Object lock = new Object();
     private int answered;
 
-    ForwardAdapter(Replication replication, ServerCallStreamObserver<ForwardResult> out) {
+    ForwardAdapter(Replication replication, ShardMap shards, ServerCallStreamObserver<ForwardResult> out) {
         this.replication = replication;
+        this.shards = shards;
         this.out = out;
         out.disableAutoRequest();
         out.setOnCancelHandler(() -> {});
@@ -86,7 +89,12 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
             answer(refusal(call, Errors.of(Reason.REASON_INVALID_ARGUMENT, text)));
             return;
         }
-        replica.publish(section, outcome -> answer(result(call, outcome)));
+        Error misrouted = shards.misrouted(replica.shard(), section);
+        if (misrouted != null) {
+            answer(refusal(call, misrouted));
+        } else {
+            replica.publish(section, outcome -> answer(result(call, outcome)));
+        }
     }
 
     private Optional<ShardReplica> replica(String group) {

@@ -26,6 +26,8 @@ import dev.skein.proto.node.v1.ReadChannelRequest;
 import dev.skein.proto.node.v1.ReadChannelResponse;
 import dev.skein.proto.node.v1.ReadMembersRequest;
 import dev.skein.proto.node.v1.ReadMembersResponse;
+import dev.skein.proto.node.v1.RemoveMessagesRequest;
+import dev.skein.proto.node.v1.RemoveMessagesResponse;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.proto.node.v1.SteerSessionsResponse;
 import dev.skein.proto.node.v1.WatchMembersRequest;
@@ -37,6 +39,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loops;
+import dev.skein.server.messaging.deletion.LocalRemovals;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.wire.Errors;
@@ -73,7 +76,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public StreamObserver<ForwardFrame> forward(StreamObserver<ForwardResult> out) {
-        return new ForwardAdapter(replication, (ServerCallStreamObserver<ForwardResult>) out);
+        return new ForwardAdapter(replication, shards, (ServerCallStreamObserver<ForwardResult>) out);
     }
 
     @Override
@@ -134,6 +137,18 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     }
 
     @Override
+    public void removeMessages(RemoveMessagesRequest request, StreamObserver<RemoveMessagesResponse> out) {
+        respond(
+                new LocalRemovals(replication, shards, readers)
+                        .remove(request)
+                        .thenApply(result -> RemoveMessagesResponse.newBuilder()
+                                .setResult(result)
+                                .build()),
+                error -> RemoveMessagesResponse.newBuilder().setError(error).build(),
+                out);
+    }
+
+    @Override
     public void readMembers(ReadMembersRequest request, StreamObserver<ReadMembersResponse> out) {
         respond(
                 read(
@@ -187,6 +202,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                 .setEpoch(page.extent().epoch())
                 .setFirstSerial(page.extent().firstSerial())
                 .setLastSerial(page.extent().lastSerial())
+                .addAllAncestors(page.extent().ancestors())
                 .addAllGaps(page.gaps())
                 .setNextSerial(page.nextSerial());
         page.messages().forEach(message -> response.addMessages(message.stored()));
@@ -198,6 +214,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                 .setEpoch(extent.epoch())
                 .setFirstSerial(extent.firstSerial())
                 .setLastSerial(extent.lastSerial())
+                .addAllAncestors(extent.ancestors())
                 .build();
     }
 

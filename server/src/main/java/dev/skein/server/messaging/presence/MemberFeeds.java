@@ -56,14 +56,16 @@ public final class MemberFeeds {
         Loop home = loops.of(channel.hashCode());
         Map<String, Feed> mine = Objects.requireNonNull(feeds.get(home));
         Watcher watcher = new Watcher(loop, listener);
-        home.execute(() -> mine.computeIfAbsent(channel, name -> new Feed(shard, name, home))
+        // A namespace that is created again may put the channel into another shard.
+        String key = shard + " " + channel;
+        home.execute(() -> mine.computeIfAbsent(key, absent -> new Feed(shard, channel, home))
                 .add(watcher));
         return () -> {
             watcher.closed = true;
             home.execute(() -> {
-                Feed feed = mine.get(channel);
+                Feed feed = mine.get(key);
                 if (feed != null && feed.remove(watcher)) {
-                    mine.remove(channel);
+                    mine.remove(key);
                 }
             });
         };

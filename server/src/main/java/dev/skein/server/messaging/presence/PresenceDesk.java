@@ -12,6 +12,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.shard.presence.PresenceShape;
+import dev.skein.server.locate.NamespaceFacts;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.loop.Loops;
@@ -61,8 +62,22 @@ public final class PresenceDesk implements AutoCloseable {
         this.time = time;
     }
 
-    /** A channel with presence, by its full name. */
-    public record Place(ShardId shard, String channel, Presence options) {}
+    /** A channel with presence, by its full name, and the epoch that its namespace was created with. */
+    public record Place(ShardId shard, String channel, Presence options, long namespaceEpoch) {}
+
+    /** Whether the place's namespace has been deleted. */
+    public boolean isDeleted(Place place) {
+        return !shards.exists(place.shard().namespace(), place.namespaceEpoch());
+    }
+
+    /** Forgets this node's members of deleted namespaces. Call it after each change of the shard map. */
+    public void namespacesChanged() {
+        desks.forEach((shard, desk) -> {
+            if (!shards.exists(shard.namespace(), desk.namespaceEpoch()) && desks.remove(shard, desk)) {
+                desk.abandon();
+            }
+        });
+    }
 
     /** Empty when there is no such channel, or its namespace has presence off. */
     public Optional<Place> find(String written) {
@@ -85,7 +100,7 @@ public final class PresenceDesk implements AutoCloseable {
 
     private Optional<Place> place(ShardMap.Located channel) {
         return shards.presence(channel.name().namespace())
-                .map(options -> new Place(channel.shard(), channel.name().full(), options));
+                .map(options -> new Place(channel.shard(), channel.name().full(), options, channel.namespaceEpoch()));
     }
 
     /** Reads pages of up to {@code max} members after that client, until there are no more or there are enough. */
@@ -130,7 +145,9 @@ public final class PresenceDesk implements AutoCloseable {
 
     /** A client is in a channel no more. */
     public void leave(Place place, String client) {
-        desk(place.shard()).leave(place.channel(), client);
+        if (!isDeleted(place)) {
+            desk(place.shard()).leave(place.channel(), client);
+        }
     }
 
     /** Completes when the shard has heard of what clients here did so far, however long that takes. */
@@ -167,9 +184,16 @@ public final class PresenceDesk implements AutoCloseable {
         return desks.computeIfAbsent(
                 shard,
                 wanted -> new ShardDesk(
-                        wanted, life, loop(wanted), time, proposals, () -> leaseMillis(wanted), () -> shards.presence(
-                                        wanted.namespace())
-                                .isPresent()));
+                        wanted,
+                        shards.namespace(wanted.namespace())
+                                .map(NamespaceFacts::epoch)
+                                .orElse(0L),
+                        life,
+                        loop(wanted),
+                        time,
+                        proposals,
+                        () -> leaseMillis(wanted),
+                        () -> shards.presence(wanted.namespace()).isPresent()));
     }
 
     private Loop loop(ShardId shard) {

@@ -30,6 +30,7 @@ final class ShardDesk {
     private static final int SIGNS_PER_LEASE = 5;
 
     private final ShardId shard;
+    private final long namespaceEpoch;
     private final HolderLedger ledger;
     private final Loop loop;
     private final TimeSource time;
@@ -39,10 +40,12 @@ final class ShardDesk {
     private final List<Waiting> waiting = new ArrayList<>();
     private boolean scheduled;
     private boolean living;
+    private boolean abandoned;
     private long lastNanos;
 
     ShardDesk(
             ShardId shard,
+            long namespaceEpoch,
             long life,
             Loop loop,
             TimeSource time,
@@ -50,6 +53,7 @@ final class ShardDesk {
             LongSupplier leaseMillis,
             BooleanSupplier isOn) {
         this.shard = shard;
+        this.namespaceEpoch = namespaceEpoch;
         this.ledger = new HolderLedger(life);
         this.loop = loop;
         this.time = time;
@@ -57,6 +61,19 @@ final class ShardDesk {
         this.leaseMillis = leaseMillis;
         this.isOn = isOn;
         this.lastNanos = time.nanoTime();
+    }
+
+    long namespaceEpoch() {
+        return namespaceEpoch;
+    }
+
+    /** The namespace was deleted: nothing is sent any more, and nobody waits. */
+    void abandon() {
+        loop.execute(() -> {
+            abandoned = true;
+            waiting.forEach(each -> each.told.complete(null));
+            waiting.clear();
+        });
     }
 
     void enter(PresenceEnter enter) {
@@ -78,7 +95,7 @@ final class ShardDesk {
     CompletableFuture<Void> told() {
         CompletableFuture<Void> told = new CompletableFuture<>();
         loop.execute(() -> {
-            if (ledger.isTold()) {
+            if (abandoned || ledger.isTold()) {
                 told.complete(null);
             } else {
                 waiting.add(new Waiting(told, ledger.changesToTell()));
@@ -108,7 +125,7 @@ final class ShardDesk {
     }
 
     private void send() {
-        if (!isOn.getAsBoolean()) {
+        if (abandoned || !isOn.getAsBoolean()) {
             // The leader has ended the holder; should presence be switched on again, everything is told anew.
             return;
         }
@@ -154,7 +171,7 @@ final class ShardDesk {
 
     private void sign() {
         living = false;
-        if (!ledger.isIdle()) {
+        if (!abandoned && !ledger.isIdle()) {
             send();
             live();
         }

@@ -69,6 +69,11 @@ public final class NodeProposals implements Proposals, AutoCloseable {
 
     @Override
     public void propose(NodeId target, ShardId shard, SectionView section, Consumer<PublishOutcome> whenDone) {
+        Error misrouted = shards.misrouted(shard, section);
+        if (misrouted != null) {
+            whenDone.accept(new PublishOutcome.Refused(misrouted));
+            return;
+        }
         if (target.equals(self)) {
             proposeHere(shard, section, whenDone);
             return;

@@ -6,16 +6,20 @@ import static dev.skein.server.messaging.publish.SectionRefusals.tooLarge;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.server.locate.NamespaceFacts;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.ChannelKey;
+import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +68,27 @@ public final class PublishCheck {
     Verdict check(SectionView section, int timeoutMs) {
         Error wrong = wrongShape(section);
         return wrong == null ? checkChannels(section, timeoutMs) : new Refused(wrong);
+    }
+
+    /** Why a section can never be taken, or null. */
+    public @Nullable Error refusal(SectionView section) {
+        return check(section, 0) instanceof Refused refused ? refused.error() : null;
+    }
+
+    /**
+     * Refuses a section that its producer numbered for another shard count.
+     *
+     * @param numberedFor as it came on the wire; 0: not checked
+     */
+    public @Nullable Error wrongShardCount(SectionView section, int numberedFor) {
+        if (numberedFor == 0 || section.parts() == 0) {
+            return null;
+        }
+        String channel = section.channel(0);
+        int colon = channel.indexOf(':');
+        NamespaceFacts facts = shards.namespace(colon < 0 ? ChannelName.DEFAULT_NAMESPACE : channel.substring(0, colon))
+                .orElse(null);
+        return facts == null || facts.shards() == numberedFor ? null : ShardMap.createdAgain(facts);
     }
 
     private static @Nullable Error wrongShape(SectionView section) {
@@ -176,6 +201,9 @@ public final class PublishCheck {
                 return new Refused(wrong);
             }
         }
+        if (bodies.anyKeyed() && shards.featureLevel() < FeatureLevel.DELETION) {
+            return new Refused(keysNotEnabled());
+        }
         if (section.size() > Limits.PUBLISH_BYTES_MAX) {
             return new Refused(tooLarge("section bytes", section.size(), "at most " + Limits.PUBLISH_BYTES_MAX));
         }
@@ -185,6 +213,14 @@ public final class PublishCheck {
                 ? new Refused(invalid("section", section.size() + " bytes", "a serialised Section"))
                 : new Passed(
                         new CheckedPublish(Objects.requireNonNull(place.shard), full, repeatable, timeout(timeoutMs)));
+    }
+
+    private Error keysNotEnabled() {
+        int level = shards.featureLevel();
+        return Errors.of(
+                Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                Checks.text("feature level of the cluster", level, FeatureLevel.DELETION + " for message keys"),
+                Map.of("needed", String.valueOf(FeatureLevel.DELETION), "level", String.valueOf(level)));
     }
 
     /** Whether the generated parser takes it, which looks at the channels' bytes. */

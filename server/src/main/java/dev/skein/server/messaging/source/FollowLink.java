@@ -98,6 +98,7 @@ final class FollowLink {
         switch (event.getEventCase()) {
             case FOLLOWING -> entry.listener.started(extent(event.getFollowing()));
             case BATCH -> appended(entry, event.getBatch());
+            case REMOVED -> entry.listener.removed(event.getRemoved());
             case ENDED -> entry.listener.lost();
             case EVENT_NOT_SET -> {}
         }

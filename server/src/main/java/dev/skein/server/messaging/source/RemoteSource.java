@@ -119,14 +119,16 @@ final class RemoteSource implements ChannelSource {
     }
 
     private static ChannelPage page(ReadChannelResponse response) {
-        var extent = new ChannelExtent(response.getEpoch(), response.getFirstSerial(), response.getLastSerial());
+        var extent = new ChannelExtent(
+                response.getEpoch(), response.getFirstSerial(), response.getLastSerial(), response.getAncestorsList());
         var messages =
                 response.getMessagesList().stream().map(RemoteSource::message).toList();
         return new ChannelPage(extent, messages, response.getGapsList(), response.getNextSerial());
     }
 
     private static ChannelExtent extent(ChannelHeadResponse response) {
-        return new ChannelExtent(response.getEpoch(), response.getFirstSerial(), response.getLastSerial());
+        return new ChannelExtent(
+                response.getEpoch(), response.getFirstSerial(), response.getLastSerial(), response.getAncestorsList());
     }
 
     private static TailMessage message(StoredMessage stored) {

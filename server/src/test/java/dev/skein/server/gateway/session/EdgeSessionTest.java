@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.audit.Audit;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
@@ -21,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +39,12 @@ class EdgeSessionTest {
     private final ManualLoop loop = new ManualLoop();
     private final MessagingServices messaging =
             loop.messaging(SELF, new LoopbackReplication(SELF, List.of()), FanoutLimits.DEFAULT);
-    private final EdgeSessions sessions = new EdgeSessions(messaging, Optional.empty());
+    private final EdgeSessions sessions = new EdgeSessions(messaging, Optional.empty(), new Audit() {
+        @Override
+        public <T> CompletableFuture<T> record(Action action, Supplier<CompletableFuture<T>> work) {
+            return work.get();
+        }
+    });
     private final Client client = new Client(false);
 
     @AfterEach
