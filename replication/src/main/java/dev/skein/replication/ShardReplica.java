@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 public interface ShardReplica {
 
     /** Serialised size of an {@link ImportBatch}: room for the largest message. Aim for 1 MiB. */
-    int IMPORT_BYTES_MAX = 3 << 20;
+    int IMPORT_BYTES_MAX = 2 << 20;
 
     /** The shard. */
     ShardId shard();

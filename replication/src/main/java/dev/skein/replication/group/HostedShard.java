@@ -2,11 +2,18 @@ package dev.skein.replication.group;
 
 import static dev.skein.replication.group.ShardLog.Status.nodes;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ImportBatch;
+import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.RemovalResult;
+import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.CatchUpReport;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
@@ -17,15 +24,24 @@ import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicaRole;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.ShardExport;
 import dev.skein.replication.ShardReplica;
+import dev.skein.replication.ShardReplica.Following;
+import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.disk.DiskFitness;
+import dev.skein.replication.group.GroupMachine.CommittedEntries;
+import dev.skein.replication.group.GroupMachine.SnapshotWrite;
 import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.presence.ShardPresence;
 import dev.skein.replication.shard.ApplyBatch;
+import dev.skein.replication.shard.CommandOutcome;
+import dev.skein.replication.shard.ImportEntries;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.read.EntryMissingException;
+import dev.skein.replication.shard.removal.Erasure;
 import dev.skein.replication.shard.row.AppliedPoint;
+import dev.skein.replication.shard.row.Refusals;
 import dev.skein.replication.store.StoreException;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
@@ -39,6 +55,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -200,6 +217,69 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         } else {
             proposer.publish(section, whenDone, this::notLeading);
         }
+    }
+
+    // A leader that refuses publishes for lack of space still deletes, which frees some.
+    @Override
+    public CompletableFuture<RemovalResult> remove(Removal removal, Optional<ByteString> notice) {
+        // Apply stops at a field that it does not know, so a caller's unknown fields must not reach the log.
+        ShardEntry.Builder entry = ShardEntry.newBuilder()
+                .setRemoval(removal.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()));
+        notice.ifPresent(body -> entry.addSectionsBuilder()
+                .addChannelsBuilder()
+                .setChannel(removal.getChannel())
+                .addMessages(body));
+        Optional<Error> refused = notice.isPresent() ? refusal.or(this::clockInDoubt) : clockInDoubt();
+        return command(entry, refused, outcome -> ((CommandOutcome.Removed) outcome).result());
+    }
+
+    @Override
+    public RemovalResult previewRemoval(Removal removal) {
+        requireRunning();
+        return machine.previewRemoval(removal);
+    }
+
+    @Override
+    public CompletableFuture<Long> importBatch(ImportBatch batch) {
+        Optional<Error> invalid = ImportEntries.refusal(batch, clock.wallMillis());
+        if (invalid.isPresent()) {
+            return CompletableFuture.failedFuture(new ReplicationException(invalid.get()));
+        }
+        return command(ImportEntries.entry(batch), refusal.or(this::clockInDoubt), outcome -> ((CommandOutcome.Imported)
+                        outcome)
+                .through());
+    }
+
+    private <T> CompletableFuture<T> command(
+            ShardEntry.Builder entry, Optional<Error> refused, Function<CommandOutcome, T> result) {
+        // Below the level, another replica may be of a release that stops at such an entry.
+        Optional<Error> why = machine.featureLevel() < FeatureLevel.DELETION
+                ? Optional.of(Refusals.level(machine.featureLevel()))
+                : refused;
+        if (why.isPresent()) {
+            return CompletableFuture.failedFuture(new ReplicationException(isLeader() ? why.get() : notLeading()));
+        }
+        CompletableFuture<T> done = new CompletableFuture<>();
+        Consumer<CommandOutcome> whenDone = outcome -> {
+            if (outcome instanceof CommandOutcome.Refused failure) {
+                done.completeExceptionally(new ReplicationException(failure.error()));
+            } else {
+                done.complete(result.apply(outcome));
+            }
+        };
+        proposer.command(entry.build().toByteString(), whenDone, this::notLeading);
+        return done;
+    }
+
+    @Override
+    public ShardExport export(long afterIndex) {
+        requireWhole();
+        return machine.export(afterIndex);
+    }
+
+    /** What this replica must erase from its log. */
+    public Erasure erasure() {
+        return machine.erasure();
     }
 
     private Optional<Error> clockInDoubt() {
@@ -551,6 +631,9 @@ public final class HostedShard implements ShardReplica, GroupMachine {
             } else if (proposal instanceof Proposer.ProposedPresence proposed) {
                 List<PresenceOutcome> changes = batch.presence();
                 mine.add(new Applied(proposed, () -> proposed.applied(changes)));
+            } else if (proposal instanceof Proposer.ProposedCommand proposed) {
+                Optional<CommandOutcome> outcome = batch.command();
+                mine.add(new Applied(proposed, () -> proposed.applied(outcome)));
             }
         }
         batch.finish();

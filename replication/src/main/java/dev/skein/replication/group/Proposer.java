@@ -1,5 +1,6 @@
 package dev.skein.replication.group;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.Limits;
@@ -12,6 +13,7 @@ import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.presence.PresenceOutcome;
+import dev.skein.replication.shard.CommandOutcome;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +57,9 @@ final class Proposer {
     /** After a standstill the delay says how long it was, not how much there is to do. */
     private static final long RETRY_AFTER_MILLIS_MAX = 1_000;
 
+    /** Removals and imports in flight. Reached: they are refused as OVERLOADED. */
+    private static final int COMMANDS_IN_FLIGHT_MAX = 256;
+
     private static final long ANY_TERM = -1;
 
     private final Supplier<ShardLog> log;
@@ -68,6 +74,7 @@ final class Proposer {
     private long queueBytes;
     private int inFlight;
     private int presenceInFlight;
+    private int commandsInFlight;
 
     /** Entries in flight without publishes: trims, and now and then a policy. */
     private int bareInFlight;
@@ -102,6 +109,7 @@ final class Proposer {
             opening++;
             inFlight = 0;
             presenceInFlight = 0;
+            commandsInFlight = 0;
             bareInFlight = 0;
         }
     }
@@ -226,6 +234,34 @@ final class Proposer {
         }
         if (refusal != null) {
             whenDone.accept(new PresenceOutcome.Refused(refusal));
+        }
+    }
+
+    /**
+     * Proposes a removal or an import at once, in an entry of its own.
+     *
+     * @param untimed the serialised entry without its time
+     */
+    void command(ByteString untimed, Consumer<CommandOutcome> whenDone, Supplier<Error> whenClosed) {
+        Error refusal = null;
+        synchronized (this) {
+            if (term == 0) {
+                refusal = whenClosed.get();
+            } else if (commandsInFlight >= COMMANDS_IN_FLIGHT_MAX) {
+                refusal =
+                        Errors.overloaded("removals and imports in flight: " + commandsInFlight + " (expected: fewer)");
+            } else if (!unapplied.take(untimed.size())) {
+                refusal = Errors.overloaded("node: " + unapplied.max() + " bytes in flight (expected: fewer)");
+            } else {
+                commandsInFlight++;
+                ByteString time =
+                        ShardEntry.newBuilder().setTimeMs(clock.stamp()).build().toByteString();
+                ByteBuffer entry = ByteBuffer.wrap(time.concat(untimed).toByteArray());
+                log.get().propose(entry, term, new ProposedCommand(whenDone, untimed.size(), opening));
+            }
+        }
+        if (refusal != null) {
+            whenDone.accept(new CommandOutcome.Refused(refusal));
         }
     }
 
@@ -408,6 +444,38 @@ final class Proposer {
             } catch (RuntimeException defect) {
                 LOG.error("a publish callback failed", defect);
             }
+        }
+    }
+
+    /** An entry with a removal or an import, on its way. */
+    final class ProposedCommand implements Proposal {
+        private final Consumer<CommandOutcome> whenDone;
+        private final int bytes;
+        private final long countedIn;
+
+        ProposedCommand(Consumer<CommandOutcome> whenDone, int bytes, long countedIn) {
+            this.whenDone = whenDone;
+            this.bytes = bytes;
+            this.countedIn = countedIn;
+        }
+
+        /** The entry was applied here and is visible to readers. */
+        void applied(Optional<CommandOutcome> outcome) {
+            tell(outcome.orElseGet(() ->
+                    new CommandOutcome.Refused(Errors.of(Reason.REASON_OUTCOME_UNKNOWN, "entry: applied before"))));
+        }
+
+        @Override
+        public void failed(Error error) {
+            tell(new CommandOutcome.Refused(error));
+        }
+
+        private void tell(CommandOutcome outcome) {
+            unapplied.giveBack(bytes);
+            synchronized (Proposer.this) {
+                commandsInFlight -= countedIn == opening ? 1 : 0;
+            }
+            whenDone.accept(outcome);
         }
     }
 }

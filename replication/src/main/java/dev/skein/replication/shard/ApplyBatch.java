@@ -7,6 +7,8 @@ import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.shard.read.EntryView;
 import dev.skein.replication.shard.row.StateBrokenException;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Committed entries applied together. Nothing is visible to readers or followers before {@link #finish}. Only for the apply
@@ -17,6 +19,7 @@ public final class ApplyBatch {
     private final ShardMachine machine;
     private final ShardState state;
     private List<PresenceOutcome> presence = List.of();
+    private @Nullable CommandOutcome command;
     private boolean changed;
     private boolean finished;
 
@@ -32,6 +35,7 @@ public final class ApplyBatch {
      */
     public List<PublishOutcome> apply(long index, long term, ByteString shardEntryBytes) {
         presence = List.of();
+        command = null;
         if (wasApplied(index, term)) {
             return List.of();
         }
@@ -39,6 +43,7 @@ public final class ApplyBatch {
             long previous = state.progress.index;
             List<PublishOutcome> outcomes = apply(index, term, EntryView.of(shardEntryBytes));
             presence = state.presenceOutcomes;
+            command = state.commandOutcome;
             machine.points().applied(previous, index, state.progress.digest.value());
             machine.metrics().applied(outcomes);
             changed = true;
@@ -59,6 +64,11 @@ public final class ApplyBatch {
         List<PublishOutcome> outcomes = state.apply(index, term, entry);
         machine.housekeeping().cleanupTook(machine.nanoTime() - started);
         return outcomes;
+    }
+
+    /** What became of the last entry's removal or import; empty when it has none, or was applied before. */
+    public Optional<CommandOutcome> command() {
+        return Optional.ofNullable(command);
     }
 
     /** What became of the last entry's changes of presence, in order; empty when it was applied before. */

@@ -3,6 +3,7 @@ package dev.skein.replication.shard;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelLimits;
+import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.RunCursor;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
@@ -39,6 +40,7 @@ public final class ChannelBacklog {
 
     private ChannelLimits limits = new ChannelLimits(0, 0, 0);
     private boolean scanWanted;
+    private boolean scannedForGaps;
     private long scanEndedMillis;
 
     /** Null between scans. */
@@ -47,7 +49,7 @@ public final class ChannelBacklog {
     /**
      * Work that is due.
      *
-     * @param trim full names of channels that hold more than the policy grants
+     * @param trim full names of channels that hold more than the policy grants, or begin with deleted runs
      * @param forget full names of idle channels
      */
     public record Due(List<String> trim, List<String> forget) {
@@ -75,6 +77,11 @@ public final class ChannelBacklog {
     public Due step(ShardPolicy policy, long nowMillis) {
         follow(ChannelLimits.of(policy));
         scanWanted |= shard.moveLeftOver(channels);
+        if (!scannedForGaps && shard.hasGaps()) {
+            // An earlier leader may have left deleted runs to trim.
+            scannedForGaps = true;
+            scanWanted = true;
+        }
         if (scanFrom == null && (scanWanted || isIdleScanDue(nowMillis))) {
             scanWanted = false;
             scanFrom = Keys.start(Keys.HEADS);
@@ -99,6 +106,7 @@ public final class ChannelBacklog {
         if (!present.equals(limits)) {
             limits = present;
             scanFrom = null;
+            scannedForGaps = false;
             scanWanted = limits.trims() || limits.idleMillis() > 0;
         }
     }
@@ -132,7 +140,12 @@ public final class ChannelBacklog {
         if (limits.isIdle(head, nowMillis)) {
             return due.forget().add(head.channel());
         }
-        boolean surplus = limits.isExceeded(head) && limits.isSurplus(head, RunCursor.at(view, head, head.firstSerial));
-        return surplus && due.trim().add(head.channel());
+        if (!limits.isExceeded(head) && head.firstReadable() == head.firstSerial) {
+            return false;
+        }
+        Run oldest = RunCursor.at(view, head, head.firstSerial);
+        boolean surplus = limits.isExceeded(head) && limits.isSurplus(head, oldest);
+        return (surplus || oldest.lastSerial() < head.firstReadable())
+                && due.trim().add(head.channel());
     }
 }

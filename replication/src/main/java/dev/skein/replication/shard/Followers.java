@@ -1,5 +1,6 @@
 package dev.skein.replication.shard;
 
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.ShardReplica.TailListener;
@@ -9,9 +10,11 @@ import dev.skein.replication.shard.read.ChannelListeners;
 import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.wire.ChannelKey;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who follows which channel. The lock is also what makes a following exact: a batch is made visible to readers, and the
@@ -20,7 +23,7 @@ import java.util.Map;
  */
 final class Followers {
 
-    private final ChannelListeners<ChannelKey, TailBatch> byChannel = new ChannelListeners<>();
+    private final ChannelListeners<ChannelKey, Consumer<TailListener>> byChannel = new ChannelListeners<>();
 
     /** Hold it to make a batch visible and to start a following. */
     Object lock() {
@@ -28,27 +31,53 @@ final class Followers {
     }
 
     Following add(String channel, ChannelExtent start, TailListener listener) {
-        return new Follower(start, byChannel.add(ChannelKey.of(channel), listener::appended, listener::lost));
+        return new Follower(
+                start, byChannel.add(ChannelKey.of(channel), event -> event.accept(listener), listener::lost));
     }
 
-    /** The part of a batch that somebody follows. */
-    List<Delivery> pick(List<TailSlice> slices) {
+    /** The part of a batch that somebody follows, in log order for each channel. */
+    List<Delivery> pick(List<TailSlice> slices, List<TailGap> gaps) {
         if (byChannel.isEmpty()) {
             return List.of();
         }
-        Map<ChannelKey, Delivery> deliveries = new LinkedHashMap<>();
-        for (TailSlice slice : slices) {
-            var followers = byChannel.of(slice.channel());
-            if (!followers.isEmpty()) {
-                deliveries
-                        .computeIfAbsent(
-                                slice.channel(),
-                                channel -> new Delivery(channel.toString(), new ArrayList<>(), followers))
-                        .slices
-                        .add(slice);
+        List<Delivery> deliveries = new ArrayList<>();
+        Map<ChannelKey, Delivery> open = new HashMap<>();
+        int gap = 0;
+        for (int slice = 0; slice <= slices.size(); slice++) {
+            for (; gap < gaps.size() && gaps.get(gap).afterSlices() == slice; gap++) {
+                Delivery delivery = delivery(gaps.get(gap).channel(), open, deliveries);
+                if (delivery != null) {
+                    delivery.gaps.add(gaps.get(gap).gap());
+                }
+            }
+            if (slice < slices.size()) {
+                add(slices.get(slice), open, deliveries);
             }
         }
-        return List.copyOf(deliveries.values());
+        return deliveries;
+    }
+
+    private void add(TailSlice slice, Map<ChannelKey, Delivery> open, List<Delivery> deliveries) {
+        Delivery delivery = delivery(slice.channel(), open, deliveries);
+        if (delivery != null && !delivery.gaps.isEmpty()) {
+            open.remove(slice.channel());
+            delivery = delivery(slice.channel(), open, deliveries);
+        }
+        if (delivery != null) {
+            delivery.slices.add(slice);
+        }
+    }
+
+    /** The channel's last delivery; null when nobody follows it. */
+    private @Nullable Delivery delivery(ChannelKey channel, Map<ChannelKey, Delivery> open, List<Delivery> deliveries) {
+        var followers = byChannel.of(channel);
+        Delivery delivery = followers.isEmpty() ? null : open.get(channel);
+        if (delivery == null && !followers.isEmpty()) {
+            delivery = new Delivery(channel.toString(), new ArrayList<>(), new ArrayList<>(), followers);
+            open.put(channel, delivery);
+            deliveries.add(delivery);
+        }
+        return delivery;
     }
 
     /** Tells everybody that the tail is lost, and forgets them. */
@@ -70,12 +99,14 @@ final class Followers {
      *
      * @param channel full name
      * @param slices the messages, in order
+     * @param gaps what was removed after those messages
      * @param followers at the moment the messages became visible
      */
     record Delivery(
             String channel,
             List<TailSlice> slices,
-            List<ChannelListeners<ChannelKey, TailBatch>.Registration> followers) {
+            List<HistoryGap> gaps,
+            List<ChannelListeners<ChannelKey, Consumer<TailListener>>.Registration> followers) {
 
         /** Encodes once, for all. */
         void run(long epoch) {
@@ -85,8 +116,15 @@ final class Followers {
                     encoded.add(slice.at(i).encode());
                 }
             }
-            TailBatch batch = new TailBatch(channel, epoch, encoded);
-            followers.forEach(follower -> follower.deliver(batch));
+            if (!encoded.isEmpty()) {
+                TailBatch batch = new TailBatch(channel, epoch, encoded);
+                tell(listener -> listener.appended(batch));
+            }
+            gaps.forEach(gap -> tell(listener -> listener.removed(gap)));
+        }
+
+        private void tell(Consumer<TailListener> event) {
+            followers.forEach(follower -> follower.deliver(event));
         }
     }
 }

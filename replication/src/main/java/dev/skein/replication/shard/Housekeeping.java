@@ -20,6 +20,7 @@ public final class Housekeeping {
     private @Nullable ShardState state;
     private boolean paused;
     private boolean wanted;
+    private boolean hasGaps;
     private long nextExpiryMillis = Long.MAX_VALUE;
 
     /** Channels that apply left over the limit, for the leader. On a follower it fills up and stays so. */
@@ -74,6 +75,11 @@ public final class Housekeeping {
         return dropped;
     }
 
+    /** Whether any channel has ever had a stored gap. */
+    synchronized boolean hasGaps() {
+        return hasGaps;
+    }
+
     StoreView view() {
         return guard.view(store);
     }
@@ -94,6 +100,7 @@ public final class Housekeeping {
     /** The state after a batch, a start or a snapshot load. */
     synchronized void show(ShardState present) {
         state = present;
+        hasGaps = present.progress.hasGaps;
         nextExpiryMillis = present.nextExpiryMillis();
         for (String channel : present.takeLeftOver()) {
             if (leftOver.size() < ChannelBacklog.CHANNELS_MAX) {

@@ -70,7 +70,7 @@ final class SectionShape {
         return marks;
     }
 
-    private static boolean validChannel(ChannelKey channel) {
+    static boolean validChannel(ChannelKey channel) {
         return channel.size() > 0
                 && channel.size() <= CHANNEL_BYTES_MAX
                 && (channel.isPlain() || channel.toString().indexOf('\0') < 0);

@@ -5,6 +5,9 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
@@ -12,12 +15,15 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.ShardExport;
 import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.ShardPresence;
+import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.channel.TrimTotals;
 import dev.skein.replication.shard.presence.PresenceHolder;
 import dev.skein.replication.shard.presence.PresenceReader;
@@ -27,9 +33,11 @@ import dev.skein.replication.shard.read.ChannelReader;
 import dev.skein.replication.shard.read.EntrySource;
 import dev.skein.replication.shard.read.RetainedEntries;
 import dev.skein.replication.shard.read.TailSlice;
+import dev.skein.replication.shard.removal.Erasure;
 import dev.skein.replication.shard.row.AppliedPoint;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.LoadGuard;
+import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.StateBrokenException;
 import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.replication.shard.snapshot.SnapshotFile;
@@ -73,11 +81,14 @@ public final class ShardMachine implements AutoCloseable {
     private final PresenceReader presence;
     private final TrimTotals trimmed = new TrimTotals();
     private final Housekeeping housekeeping;
+    private final Erasure erasure;
+    private final OpenExports exports = new OpenExports();
 
     private ShardState state;
     private volatile AppliedPoint applied = AppliedPoint.START;
     private volatile ShardPolicy policy = ShardPolicy.getDefaultInstance();
     private volatile Map<ByteString, PresenceHolder> holders = Map.of();
+    private volatile boolean thinsLog;
     private volatile @Nullable Throwable broken;
     private IntConsumer markLevel = level -> {};
 
@@ -104,6 +115,7 @@ public final class ShardMachine implements AutoCloseable {
         this.time = time;
         this.reader = new ChannelReader(store, entries, time, guard);
         this.housekeeping = new Housekeeping(store, guard);
+        this.erasure = new Erasure(store, guard);
         this.presence = new PresenceReader(store, guard);
         this.snapshots = new StateSnapshots(shard, store, guard, index, this::trimmedRuns);
         if (store.get(Keys.meta()) == null) {
@@ -198,7 +210,17 @@ public final class ShardMachine implements AutoCloseable {
         return housekeeping;
     }
 
-    /** Runs (a channel's messages of one entry) that retention has removed since this machine was opened. */
+    /** What this replica must erase from its log. */
+    public Erasure erasure() {
+        return erasure;
+    }
+
+    /** Whether entries may have become needless anywhere in the log, and not only at its beginning. */
+    public boolean thinsLog() {
+        return thinsLog;
+    }
+
+    /** Runs (a channel's messages of one entry) that were trimmed or lost messages since this machine was opened. */
     public long trimmedRuns() {
         return trimmed.runs();
     }
@@ -260,6 +282,25 @@ public final class ShardMachine implements AutoCloseable {
     /** See {@link dev.skein.replication.ShardReplica#dump}. Expired messages are there until retention takes them. */
     public void dump(Consumer<DumpedMessage> rows) {
         reader.dump(rows);
+    }
+
+    /** See {@link dev.skein.replication.ShardReplica#previewRemoval}. */
+    public RemovalResult previewRemoval(Removal removal) {
+        try (StoreView view = guard.view(store)) {
+            Progress progress = Progress.of(view);
+            ChannelHead head = ChannelHead.of(view, progress, removal.getChannel());
+            Optional<Error> refusal = RemovalRules.refusal(removal, view, progress, head);
+            if (refusal.isPresent()) {
+                throw new ReplicationException(refusal.get());
+            }
+
+            return RemovalRules.resolve(removal, view, progress, head).build();
+        }
+    }
+
+    /** See {@link dev.skein.replication.ShardReplica#export}. */
+    public ShardExport export(long afterIndex) {
+        return exports.add(() -> reader.export(afterIndex));
     }
 
     /** See {@link dev.skein.replication.ShardReplica#follow}. */
@@ -328,7 +369,7 @@ public final class ShardMachine implements AutoCloseable {
                     0,
                     logTimeMillis()));
         }
-        followers.pick(slices).forEach(delivery -> delivery.run(epoch()));
+        followers.pick(slices, List.of()).forEach(delivery -> delivery.run(epoch()));
     }
 
     /** Tells all followers that the tail is lost: the replica is fenced or closes. The store stays open. */
@@ -340,6 +381,7 @@ public final class ShardMachine implements AutoCloseable {
     @Override
     public void close() {
         loseFollowers();
+        exports.close();
     }
 
     /** For measuring only. */
@@ -363,8 +405,13 @@ public final class ShardMachine implements AutoCloseable {
                 throw e;
             }
             show();
-            deliveries = followers.pick(batch.tails);
+            deliveries = batch.breaksTails ? List.of() : followers.pick(batch.tails, batch.tailGaps);
             batch.tails.clear();
+            batch.tailGaps.clear();
+        }
+        if (batch.breaksTails) {
+            batch.breaksTails = false;
+            followers.loseAll();
         }
         deliveries.forEach(delivery -> delivery.run(epoch()));
         List<PresenceTable.ChannelEvent> events = batch.presence.takeEvents();
@@ -394,6 +441,7 @@ public final class ShardMachine implements AutoCloseable {
     private void show() {
         applied = state.progress.point();
         policy = state.progress.policy;
+        thinsLog = ChannelLimits.thinsLog(state.progress);
         holders = state.presence.holders();
         trimmed.show();
         housekeeping.show(state);

@@ -1,12 +1,24 @@
 package dev.skein.replication.shard;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.replication.v1.Cleanup;
+import dev.skein.proto.replication.v1.ImportBatch;
+import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.TailMessage;
 import dev.skein.replication.presence.PresenceOutcome;
+import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.DeadEntries;
+import dev.skein.replication.shard.channel.Deletions;
+import dev.skein.replication.shard.channel.Gaps;
+import dev.skein.replication.shard.channel.RestoredRuns;
 import dev.skein.replication.shard.channel.Retention;
 import dev.skein.replication.shard.channel.TrimTotals;
 import dev.skein.replication.shard.dedup.MessageIdWindow;
@@ -14,12 +26,20 @@ import dev.skein.replication.shard.dedup.ProducerTable;
 import dev.skein.replication.shard.presence.PresenceTable;
 import dev.skein.replication.shard.read.EntryView;
 import dev.skein.replication.shard.read.TailSlice;
+import dev.skein.replication.shard.row.ErasureJournal;
 import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.Refusals;
 import dev.skein.replication.store.ShardStore;
+import dev.skein.wire.ChannelKey;
+import dev.skein.wire.SectionView;
+import dev.skein.wire.WireReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that applying an entry may change, put together. Memory holds only what the present batch changed and a few recent
@@ -41,6 +61,16 @@ final class ShardState {
     /** The batch's new messages, in order. They refer to the entries' bytes; nothing is copied yet. */
     final List<TailSlice> tails = new ArrayList<>();
 
+    /** What the batch has deleted or superseded, in order. */
+    final List<TailGap> tailGaps = new ArrayList<>();
+
+    /** Whether the batch has changed channels in a way that their followers can't be told. */
+    boolean breaksTails;
+
+    /** What became of the last entry, if it deletes or restores messages. */
+    @Nullable
+    CommandOutcome commandOutcome;
+
     private final PendingWrites writes;
     private final ChannelTable channels;
     private final ProducerTable producers;
@@ -48,6 +78,10 @@ final class ShardState {
     private final DeadEntries dead;
     private final Retention retention;
     private final SectionApplier sections;
+    private final ErasureJournal journal;
+    private final Deletions deletions;
+    private final RecentRemovals removals;
+    private final ImportApplier imports;
     final PresenceTable presence;
 
     /** What became of the last entry's changes of presence, in order. */
@@ -63,12 +97,18 @@ final class ShardState {
         producers = new ProducerTable(writes, progress);
         ids = new MessageIdWindow(writes, progress);
         dead = new DeadEntries(writes, progress, channels);
-        retention = new Retention(writes, progress, channels, dead, totals);
+        journal = new ErasureJournal(writes, progress);
+        retention = new Retention(writes, progress, channels, dead, totals, journal);
+        deletions = new Deletions(writes, progress, channels, retention, dead, journal);
+        removals = new RecentRemovals(writes, progress);
+        imports = new ImportApplier(
+                progress, channels, new RestoredRuns(writes, progress, channels), deletions, ids, journal);
         sections = new SectionApplier(progress, channels, producers, ids, tails);
         presence = new PresenceTable(writes, progress, store);
     }
 
-    /** Applies an entry: policy first, then the publishes in order, then retention, then presence. */
+    /** Applies an entry: policy and epoch first, then a removal, an import or the publishes in order,
+     * then retention, then presence. */
     List<PublishOutcome> apply(long index, long term, EntryView entry) throws InvalidProtocolBufferException {
         progress.index = index;
         progress.term = term;
@@ -78,21 +118,105 @@ final class ShardState {
         if (entry.policy() != null) {
             adopt(entry.policy());
         }
-        List<PublishOutcome> outcomes = new ArrayList<>(entry.sections());
-        for (int i = 0; i < entry.sections(); i++) {
-            outcomes.add(sections.apply(entry.section(i), i));
-        }
+        breaksTails |= progress.beginEpoch(entry.newEpoch());
+        commandOutcome = command(entry);
+        List<PublishOutcome> outcomes = commandOutcome == null ? publish(entry) : List.of();
         ids.endEntry();
-        retention.enforce(channels.endEntry());
+        List<ChannelHead> grown = channels.endEntry();
+        deletions.endEntry();
+        retention.enforce(grown);
         if (progress.isBounded()) {
             cleanUp(entry);
         } else {
             sweepAtFirstLevel(entry);
         }
+        journal.endEntry();
         presenceOutcomes = entry.presence().isEmpty()
                 ? List.of()
                 : entry.presence().stream().map(presence::apply).toList();
         return outcomes;
+    }
+
+    private List<PublishOutcome> publish(EntryView entry) throws InvalidProtocolBufferException {
+        List<PublishOutcome> outcomes = new ArrayList<>(entry.sections());
+        int firstSlice = tails.size();
+        long ifAllStored = progress.shardSerial;
+        for (int i = 0; i < entry.sections(); i++) {
+            SectionView section = entry.section(i);
+            ifAllStored += section.messages();
+            outcomes.add(sections.apply(section, i));
+        }
+        if (progress.erases()) {
+            if (progress.shardSerial != ifAllStored) {
+                journal.entry(progress.index);
+            }
+            for (int i = firstSlice; i < tails.size(); i++) {
+                inspect(tails.get(i));
+            }
+        }
+        return outcomes;
+    }
+
+    /** Notes when new messages expire, and lets those with a key supersede earlier ones. */
+    private void inspect(TailSlice slice) {
+        SectionView section = slice.section();
+        boolean keyed = progress.policy.getRetention().getLatestPerKey();
+        WireReader reader = section.reader();
+        for (int i = 0; i < slice.count() && !section.ephemeral(); i++) {
+            int ordinal = slice.ordinal() + i;
+            journal.expires(TailMessage.expiry(slice.timeMillis(), MessageFields.ttlMillis(section, ordinal, reader)));
+            ByteString key = keyed ? MessageFields.key(section, ordinal, reader) : ByteString.EMPTY;
+            if (!key.isEmpty()) {
+                deletions
+                        .supersede(slice.channel().toString(), key, slice.serial() + i)
+                        .ifPresent(gap -> tailGaps.add(new TailGap(slice.channel(), gap, tails.size())));
+            }
+        }
+    }
+
+    /** Null for an entry that neither deletes nor restores. */
+    private @Nullable CommandOutcome command(EntryView entry) throws InvalidProtocolBufferException {
+        Removal removal = entry.removal();
+        ImportBatch batch = entry.restore();
+        if ((removal != null || batch != null) && !progress.erases()) {
+            return new CommandOutcome.Refused(Refusals.level(progress.policy.getFeatureLevel()));
+        }
+        if (batch != null) {
+            long before = progress.importedThrough;
+            CommandOutcome outcome = imports.apply(batch, entry);
+            breaksTails |= progress.importedThrough != before;
+            return outcome;
+        }
+        return removal == null ? null : remove(removal, entry);
+    }
+
+    private CommandOutcome remove(Removal removal, EntryView entry) throws InvalidProtocolBufferException {
+        String channel = removal.getChannel();
+        ChannelHead head = channels.head(channel);
+        Optional<CommandOutcome> settled = removals.find(removal)
+                .<CommandOutcome>map(first -> new CommandOutcome.Removed(
+                        first.toBuilder().setDuplicate(true).build()))
+                .or(() -> RemovalRules.refusal(removal, writes, progress, head).map(CommandOutcome.Refused::new));
+        if (settled.isPresent()) {
+            if (entry.sections() > 0) {
+                journal.entry(progress.index);
+            }
+            return settled.get();
+        }
+        RemovalResult.Builder result = RemovalRules.resolve(removal, writes, progress, head);
+        if (result.getLastSerial() != 0) {
+            HistoryGap gap = Gaps.of(result.getFirstSerial(), result.getLastSerial(), GapCause.GAP_CAUSE_DELETED);
+            deletions.hide(channel, gap);
+            tailGaps.add(new TailGap(ChannelKey.of(channel), gap, tails.size()));
+        }
+        for (PublishOutcome notice : publish(entry)) {
+            if (notice instanceof PublishOutcome.Accepted accepted) {
+                result.setNoticeSerial(accepted.receipts().get(0).getSerial());
+            }
+        }
+        removals.remember(removal, result.build());
+        progress.digest.add(result.getMessages());
+        return new CommandOutcome.Removed(result.build());
     }
 
     /** Writes the batch. */
@@ -109,7 +233,7 @@ final class ShardState {
 
     /** The rows come from a snapshot or from level 1, and may include dead ones. */
     void loaded() {
-        if (progress.isBounded() && retention.limitsChannels()) {
+        if (progress.isBounded() && ChannelLimits.thinsLog(progress)) {
             dead.suspectAll();
         }
     }
@@ -136,7 +260,12 @@ final class ShardState {
 
     private void adopt(ShardPolicy policy) {
         boolean wasBounded = progress.isBounded();
+        boolean hadPolicy = progress.policy.getVersion() > 0;
+        boolean erased = progress.erases();
         progress.adopt(policy);
+        if (progress.erases() && !erased && hadPolicy) {
+            ErasureJournal.scan(writes, 0, progress.index);
+        }
         ids.policyChanged();
         retention.policyChanged();
         if (progress.isBounded() && !wasBounded) {

@@ -50,6 +50,11 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
     @Nullable
     Deque<Run> oldest;
 
+    HeadMarks marks = HeadMarks.NONE;
+
+    /** Whether a reader made this head for a channel without a row. */
+    boolean atFloor;
+
     // As of the last write. A block's bytes are only added to until it is closed.
     private long writtenLastSerial;
     private long writtenFirstSerial;
@@ -59,6 +64,7 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
     private long writtenOpen;
     private byte[] writtenRuns = NONE;
     private int writtenRunsSize;
+    private HeadMarks writtenMarks = HeadMarks.NONE;
 
     ChannelHead(String channel) {
         key = Keys.head(channel);
@@ -74,6 +80,7 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
             head.trimmedTime = reader.number();
             head.firstBlock = reader.number();
             head.open = RunBlock.read(reader.number(), reader.bytes().toByteArray());
+            head.marks = HeadMarks.read(reader);
         }
         return head;
     }
@@ -81,6 +88,7 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
     /** The head as readers see it: a channel without a row lies at the shard's floor. */
     public static ChannelHead of(StoreReader view, Progress progress, String channel) {
         ChannelHead head = read(channel, view.get(Keys.head(channel)));
+        head.atFloor = !head.exists();
         head.startAtFloor(progress);
         return head;
     }
@@ -88,12 +96,17 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
     /** A channel without a row may have been forgotten, so it counts as having lost all serials up to the floor. */
     void startAtFloor(Progress progress) {
         if (!exists() && progress.serialFloor != 0) {
-            lastSerial = progress.serialFloor;
-            firstSerial = lastSerial + 1;
-            firstBlock = firstSerial;
+            startAfter(progress.serialFloor);
             trimmedTime = progress.floorTime;
-            open = new RunBlock(firstSerial);
         }
+    }
+
+    /** Moves a channel that retains nothing on to a serial. */
+    void startAfter(long serial) {
+        lastSerial = serial;
+        firstSerial = serial + 1;
+        firstBlock = firstSerial;
+        open = new RunBlock(firstSerial);
     }
 
     /** Full name. */
@@ -137,6 +150,9 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
             // Stored only when it is another: a collector looks through all old memory where references were stored.
             writtenRuns = runs;
         }
+        if (!writtenMarks.equals(marks)) {
+            writtenMarks = marks;
+        }
     }
 
     @Override
@@ -146,15 +162,15 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
 
     @Override
     public synchronized byte[] value() {
-        return new RowWriter(size())
+        RowWriter row = new RowWriter(size())
                 .number(writtenLastSerial)
                 .number(writtenFirstSerial)
                 .number(writtenBytes)
                 .number(writtenTrimmedTime)
                 .number(writtenFirstBlock)
                 .number(writtenOpen)
-                .bytes(writtenRuns, 0, writtenRunsSize)
-                .done();
+                .bytes(writtenRuns, 0, writtenRunsSize);
+        return writtenMarks.write(row).done();
     }
 
     /**
@@ -182,5 +198,15 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
 
     public boolean isEmpty() {
         return firstSerial > lastSerial;
+    }
+
+    /** The first serial that is neither trimmed nor in a gap; {@code lastSerial + 1} when there is none. */
+    public long firstReadable() {
+        return Math.max(firstSerial, marks.clearedThrough() + 1);
+    }
+
+    /** Whether a stored gap may begin at or below a serial. */
+    public boolean mayHaveGapsThrough(long serial) {
+        return marks.firstGap() != 0 && marks.firstGap() <= serial;
     }
 }

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.channel;
 
 import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.replication.shard.row.Progress;
 
 /**
  * What a policy lets one channel keep. Apply and the leader's scan decide by the same rules. 0 means no limit.
@@ -17,6 +18,11 @@ public record ChannelLimits(long messagesMax, long bytesMax, long idleMillis) {
                 retention.getMessagesPerChannel(),
                 retention.getBytesPerChannel(),
                 retention.getForgetChannelsAfterMs());
+    }
+
+    /** Whether entries may have become needless anywhere in the log, and not only at its beginning. */
+    public static boolean thinsLog(Progress progress) {
+        return progress.hasGaps || of(progress.policy).trims();
     }
 
     /** Whether there is a limit by count or bytes. */

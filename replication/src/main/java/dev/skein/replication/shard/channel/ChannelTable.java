@@ -60,6 +60,13 @@ public final class ChannelTable {
         return heads.get(ChannelKey.of(channel));
     }
 
+    /** The channel's head, which is about to be changed. */
+    ChannelHead changing(String channel) {
+        ChannelHead head = head(channel);
+        heads.changed(head);
+        return head;
+    }
+
     /** The serial that the channel's next message follows. */
     public long lastSerial(String channel) {
         ChannelHead head = head(channel);
@@ -72,6 +79,7 @@ public final class ChannelTable {
         progress.floorTime = Math.max(progress.floorTime, head.trimmedTime);
         heads.remove(ChannelKey.of(head.channel()));
         writes.remove(head.key());
+        Lineage.forget(writes, progress, head);
         progress.digest.add(Arrays.hashCode(head.key()));
         progress.digest.add(progress.serialFloor);
     }
@@ -92,6 +100,7 @@ public final class ChannelTable {
     public RunBuilder run(ChannelHead head) {
         heads.changed(head);
         if (head.runOfEntry == 0) {
+            Lineage.beforeGrowth(writes, progress, head);
             head.startAtFloor(progress);
             ofEntry.add(new RunBuilder(head));
             head.runOfEntry = ofEntry.size();
@@ -174,6 +183,10 @@ public final class ChannelTable {
     private void index(RunBuilder run) {
         ChannelHead head = run.head;
         run.addTo(head.open, progress.index, progress.logTime);
+        closeIfFull(head);
+    }
+
+    void closeIfFull(ChannelHead head) {
         if (head.open.isFull()) {
             byte[] key = Keys.run(head.key(), head.open.firstSerial());
             writes.append(key, head.closeBlock());

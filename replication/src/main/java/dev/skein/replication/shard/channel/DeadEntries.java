@@ -9,7 +9,8 @@ import java.util.TreeMap;
 
 /**
  * Removes dead rows of {@link Keys#ENTRIES}: those whose runs were all trimmed by count or bytes. Used from level 2 on,
- * where a dead row has no effect on any result, so each replica does this at its own pace.
+ * where a dead row has no effect on any result, so each replica does this at its own pace. A row whose
+ * retained runs all lie in gaps is marked as {@linkplain EntryRuns#hollow hollow} instead.
  *
  * <p>An entry that lost a run is a suspect, and is checked once however many it lost meanwhile. Suspects are kept in
  * memory only. Those that a restart or the memory limit dropped are found by a scan of the table.
@@ -52,6 +53,11 @@ public final class DeadEntries {
         }
     }
 
+    /** Any entry from this one on may have lost a run. */
+    void suspectFrom(long index) {
+        droppedFrom = Math.min(droppedFrom, index);
+    }
+
     /** Any row may be dead. */
     public void suspectAll() {
         droppedFrom = 1;
@@ -70,7 +76,8 @@ public final class DeadEntries {
     }
 
     /**
-     * Checks suspects, and returns what is left of the budget of rows. Opens no cursor, which would flush the store.
+     * Checks suspects, and returns what is left of the budget of rows. Opens a cursor, which flushes the store, only for
+     * channels with gaps.
      */
     public long check(long rowsMax) {
         long left = rowsMax;
@@ -140,6 +147,12 @@ public final class DeadEntries {
         if (!EntryRuns.anyRun(row, channels::isRetained)) {
             writes.remove(key);
             removedSome = true;
+        } else if (progress.hasGaps && !EntryRuns.isHollow(row) && !EntryRuns.anyRun(row, this::isReadable)) {
+            writes.put(key, EntryRuns.hollow(row));
         }
+    }
+
+    private boolean isReadable(EntryRuns.Name run) {
+        return Gaps.isReadable(writes, channels.head(run.channel()), run.firstSerial());
     }
 }

@@ -4,6 +4,7 @@ import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -40,6 +41,18 @@ public record EntryRuns(long timeMillis, List<Name> runs) {
     static void add(RowWriter row, ChannelHead head, long firstSerial) {
         byte[] key = head.key();
         row.bytes(key, Keys.HEAD_NAME_AT, key.length - Keys.HEAD_NAME_AT - 1).number(firstSerial);
+    }
+
+    /**
+     * The row with a mark that gaps hide all its retained runs. The log no longer needs such an entry, but retention by
+     * age needs the row. The mark is a zero byte, with which no serial ends.
+     */
+    static byte[] hollow(byte[] row) {
+        return Arrays.copyOf(row, row.length + 1);
+    }
+
+    public static boolean isHollow(byte[] row) {
+        return row[row.length - 1] == 0;
     }
 
     /** Only the time. */

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.channel;
 
+import dev.skein.replication.shard.row.ErasureJournal;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
@@ -29,6 +30,9 @@ public final class Retention {
     private final ChannelTable channels;
     private final DeadEntries dead;
     private final TrimTotals totals;
+    private final ErasureJournal journal;
+    private final GapTable gaps;
+    private final KeyTable keys;
     private final List<String> leftOver = new ArrayList<>();
     private ChannelLimits limits;
 
@@ -36,12 +40,20 @@ public final class Retention {
     private boolean dirty = true;
 
     public Retention(
-            PendingWrites writes, Progress progress, ChannelTable channels, DeadEntries dead, TrimTotals totals) {
+            PendingWrites writes,
+            Progress progress,
+            ChannelTable channels,
+            DeadEntries dead,
+            TrimTotals totals,
+            ErasureJournal journal) {
         this.writes = writes;
         this.progress = progress;
         this.channels = channels;
         this.dead = dead;
         this.totals = totals;
+        this.journal = journal;
+        this.gaps = new GapTable(writes, progress);
+        this.keys = new KeyTable(writes, progress);
         this.limits = ChannelLimits.of(progress.policy);
     }
 
@@ -66,7 +78,9 @@ public final class Retention {
     public void enforce(List<String> names, long runsMax) {
         long left = runsMax;
         for (int i = 0; i < names.size() && left > 0; i++) {
-            left -= enforce(channels.head(names.get(i)), left);
+            ChannelHead head = channels.head(names.get(i));
+            left -= trimCleared(head, left);
+            left -= enforce(head, left);
         }
     }
 
@@ -75,9 +89,37 @@ public final class Retention {
         for (String name : names) {
             ChannelHead head = channels.head(name);
             if (limits.isIdle(head, progress.logTime)) {
+                gaps.dropTrimmed(head);
                 channels.forget(head);
             }
         }
+    }
+
+    /** A gap hides messages of an entry, so the log may no longer need it. */
+    void hidden(long index) {
+        dead.suspect(index);
+        totals.add();
+    }
+
+    /** Trims some of the runs that lie in the gaps at a channel's beginning, and leaves the rest to the leader's timer. */
+    void trimCleared(ChannelHead head) {
+        if (trimCleared(head, RUNS_PER_CHANNEL_AND_ENTRY) == RUNS_PER_CHANNEL_AND_ENTRY) {
+            leftOver.add(head.channel());
+        }
+    }
+
+    private long trimCleared(ChannelHead head, long runsMax) {
+        long runs = 0;
+        for (; runs < runsMax && startsWithClearedRun(head); runs++) {
+            Run run = takeOldest(head);
+            dead.suspect(run.index());
+            journal.entry(run.index());
+        }
+        return runs;
+    }
+
+    private boolean startsWithClearedRun(ChannelHead head) {
+        return head.firstReadable() > head.firstSerial && channels.oldest(head).lastSerial() < head.firstReadable();
     }
 
     /** Channels that reached the cap on runs per entry since the last call. */
@@ -95,6 +137,7 @@ public final class Retention {
             if (progress.isBounded()) {
                 dead.suspect(run.index());
             }
+            journal.entry(run.index());
             dirty = true;
         }
         return runs;
@@ -196,7 +239,21 @@ public final class Retention {
     }
 
     private Run trim(ChannelHead head) {
+        long readable = head.firstReadable();
+        Run run = takeOldest(head);
+        if (run.lastSerial() >= readable) {
+            gaps.dropTrimmed(head);
+            // Retention may have uncovered a gap.
+            if (head.firstReadable() > head.firstSerial) {
+                leftOver.add(head.channel());
+            }
+        }
+        return run;
+    }
+
+    private Run takeOldest(ChannelHead head) {
         Run run = channels.trim(head);
+        keys.forget(head, run, run.firstSerial(), run.lastSerial());
         totals.add();
         return run;
     }

@@ -56,6 +56,31 @@ public final class RunCursor implements AutoCloseable {
         }
     }
 
+    /** The runs of the block that holds a retained serial, ascending. */
+    public static List<Run> block(StoreReader view, ChannelHead head, long serial) {
+        if (serial >= head.open.firstSerial()) {
+            return head.open.runs();
+        }
+        try (Cursor found = stored(view, head, serial)) {
+            return found.next() ? RunBlock.runs(Keys.lastNumber(found.key()), found.value()) : List.of();
+        }
+    }
+
+    /** The first retained serial whose time is not before this one, by binary search: times never decrease. */
+    public static long firstSince(StoreReader view, ChannelHead head, long sinceMillis) {
+        long from = head.firstSerial;
+        long to = head.lastSerial + 1;
+        while (from < to) {
+            Run run = at(view, head, from + (to - from) / 2);
+            if (run.timeMillis() >= sinceMillis) {
+                to = run.firstSerial();
+            } else {
+                from = run.lastSerial() + 1;
+            }
+        }
+        return from;
+    }
+
     /** @throws StateBrokenException when there is none, or it doesn't follow the one before: only retained serials may be asked for */
     public Run next() {
         fill();

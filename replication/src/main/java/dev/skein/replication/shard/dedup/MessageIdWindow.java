@@ -72,11 +72,21 @@ public final class MessageIdWindow {
 
     /** The message that was just given a serial. */
     public void remember(String channel, ByteString id, long serial) {
+        remember(channel, id, serial, progress.shardSerial, progress.logTime);
+    }
+
+    /** Whether the id of a message of this log time is within the window. */
+    public boolean covers(long timeMillis) {
+        return window() != 0 && !isExpired(timeMillis);
+    }
+
+    /** A message of the present entry that may be older than it, as a restored one is. */
+    public void remember(String channel, ByteString id, long serial, long shardSerial, long timeMillis) {
         byte[] row = new RowWriter()
                 .number(progress.index)
                 .number(serial)
-                .number(progress.shardSerial)
-                .number(progress.logTime)
+                .number(shardSerial)
+                .number(timeMillis)
                 .done();
         writes.put(Keys.messageId(channel, id), row);
         ofEntry.add(new Id(channel, id));

@@ -5,9 +5,12 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
+import dev.skein.replication.ShardExport;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.EntryRuns;
+import dev.skein.replication.shard.channel.Gaps;
+import dev.skein.replication.shard.channel.Lineage;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.LoadGuard;
@@ -48,7 +51,7 @@ public final class ChannelReader {
         try (StoreView view = guard.view(store)) {
             Progress progress = Progress.of(view);
             ChannelHead head = ChannelHead.of(view, progress, channel);
-            return new ChannelExtent(progress.epoch(), head.firstSerial, head.lastSerial);
+            return Lineage.extent(view, progress, head);
         }
     }
 
@@ -57,7 +60,7 @@ public final class ChannelReader {
         try (StoreView view = guard.view(store);
                 Cursor heads =
                         view.ascending(after.isEmpty() ? Keys.heads(prefix) : Keys.head(after), Keys.end(Keys.HEADS))) {
-            long epoch = Progress.of(view).epoch();
+            Progress progress = Progress.of(view);
             while (found.size() < max && heads.next()) {
                 String channel = Keys.headChannel(heads.key());
                 if (!channel.startsWith(prefix)) {
@@ -65,7 +68,7 @@ public final class ChannelReader {
                 }
                 if (!channel.equals(after)) {
                     ChannelHead head = ChannelHead.read(channel, heads.value());
-                    found.put(channel, new ChannelExtent(epoch, head.firstSerial, head.lastSerial));
+                    found.put(channel, Lineage.extent(view, progress, head));
                 }
             }
         }
@@ -95,6 +98,11 @@ public final class ChannelReader {
         }
     }
 
+    /** See {@link dev.skein.replication.ShardReplica#export}. */
+    public ShardExport export(long afterIndex) {
+        return new ExportReader(() -> guard.view(store), entries, time, afterIndex);
+    }
+
     public OptionalLong oldestRetainedMillis() {
         try (StoreView view = guard.view(store);
                 Cursor runs = retained(view, 0)) {
@@ -110,7 +118,7 @@ public final class ChannelReader {
                 Cursor rows = retained(view, entries.from())) {
             while (rows.next() && Keys.number(rows.key()) <= entries.to()) {
                 for (EntryRuns.Name run : EntryRuns.read(rows.value()).runs()) {
-                    if (head(view, run.channel()).retains(run.firstSerial())) {
+                    if (Gaps.isReadable(view, head(view, run.channel()), run.firstSerial())) {
                         return true;
                     }
                 }
@@ -126,7 +134,7 @@ public final class ChannelReader {
             return RunMessages.read(entries::fromLog, ChannelKey.of(channel), run);
         } catch (EntryMissingException e) {
             try (StoreView now = guard.view(store)) {
-                if (!head(now, channel).retains(run.lastSerial())) {
+                if (!Gaps.isReadable(now, head(now, channel), run.firstSerial())) {
                     return null;
                 }
             }

@@ -6,6 +6,7 @@ import dev.skein.replication.disk.Crc32c;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.RunCursor;
+import dev.skein.replication.shard.row.ErasedBody;
 import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.StoreView;
@@ -42,9 +43,13 @@ final class Dump {
     }
 
     private void run(ChannelHead head, Run run) {
-        RunMessages messages = reader.messages(head.channel(), run);
+        IndexedRun indexed = IndexedRun.of(view, head, run);
+        RunMessages messages = indexed.isHidden() ? null : reader.messages(head.channel(), run);
         for (long serial = run.firstSerial(); messages != null && serial <= run.lastSerial(); serial++) {
-            rows.accept(row(head, messages.at(serial)));
+            PlacedMessage message = messages.at(serial);
+            if (indexed.causeAt(serial) == null && ErasedBody.causeOf(message.body()) == null) {
+                rows.accept(row(head, message));
+            }
         }
     }
 
@@ -59,7 +64,7 @@ final class Dump {
                 ByteString.EMPTY,
                 0,
                 0,
-                head.firstSerial,
+                head.firstReadable(),
                 progress.index);
     }
 
@@ -75,7 +80,7 @@ final class Dump {
                 message.producer(),
                 message.sequence(),
                 Crc32c.of(fields.payload()),
-                head.firstSerial,
+                head.firstReadable(),
                 progress.index);
     }
 }

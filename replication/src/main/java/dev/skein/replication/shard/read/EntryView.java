@@ -6,13 +6,17 @@ import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import dev.skein.core.Checks;
 import dev.skein.proto.replication.v1.Cleanup;
+import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.PresenceChange;
+import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.wire.ByteRange;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,18 +25,27 @@ import org.jspecify.annotations.Nullable;
 /** A serialised {@link ShardEntry}, read where it lies. A section is looked at when it is asked for. */
 public final class EntryView {
 
+    private static final int NEW_EPOCH_TAG = ShardEntry.NEW_EPOCH_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_FIXED64;
+
     private final List<ByteRange> sections = new ArrayList<>();
     private final List<PresenceChange> presence = new ArrayList<>();
     private long timeMillis;
     private long trimBeforeMillis;
     private @Nullable ShardPolicy policy;
     private @Nullable Cleanup cleanup;
+    private @Nullable Removal removal;
+    private @Nullable ImportBatch restore;
+    private long newEpoch;
 
     private EntryView() {}
 
     /** @throws UnsupportedFormatException if a later release wrote the entry */
     public static EntryView of(ByteString bytes) throws InvalidProtocolBufferException {
-        ByteRange range = ByteRange.of(bytes);
+        return of(ByteRange.of(bytes));
+    }
+
+    /** See {@link #of(ByteString)}. The sections are views of the range's array. */
+    public static EntryView of(ByteRange range) throws InvalidProtocolBufferException {
         EntryView entry = new EntryView();
         WireReader in = new WireReader(range.array(), range.from(), range.to());
         for (int tag = in.tag(); tag != 0; tag = in.tag()) {
@@ -58,6 +71,19 @@ public final class EntryView {
         return cleanup;
     }
 
+    public @Nullable Removal removal() {
+        return removal;
+    }
+
+    public @Nullable ImportBatch restore() {
+        return restore;
+    }
+
+    /** 0: none. */
+    public long newEpoch() {
+        return newEpoch;
+    }
+
     public int sections() {
         return sections.size();
     }
@@ -80,7 +106,10 @@ public final class EntryView {
             case WireFormat.WIRETYPE_VARINT -> number(field, in.varint());
             default -> {
                 in.skip(tag);
-                throw unknown("a shard entry", field);
+                if (tag != NEW_EPOCH_TAG) {
+                    throw unknown("a shard entry", field);
+                }
+                newEpoch = ByteBuffer.wrap(array).order(ByteOrder.LITTLE_ENDIAN).getLong(in.position() - Long.BYTES);
             }
         }
     }
@@ -97,6 +126,12 @@ public final class EntryView {
         } else if (field == ShardEntry.CLEANUP_FIELD_NUMBER) {
             cleanup = Cleanup.parseFrom(value.toByteString());
             checkKnown("a shard entry's cleanup", cleanup);
+        } else if (field == ShardEntry.REMOVAL_FIELD_NUMBER) {
+            removal = Removal.parseFrom(value.toByteString());
+            checkKnown("a shard entry's removal", removal);
+        } else if (field == ShardEntry.RESTORE_FIELD_NUMBER) {
+            restore = ImportBatch.parseFrom(value.toByteString());
+            checkKnown("a shard entry's import", restore);
         } else {
             throw unknown("a shard entry", field);
         }

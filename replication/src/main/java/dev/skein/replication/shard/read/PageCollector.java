@@ -6,13 +6,14 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.row.ErasedBody;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Gathers a page within its limits, in the query's direction. */
 final class PageCollector {
 
-    /** Expired messages a page may pass over besides what it returns: keeps a page's work bounded. */
+    /** Expired messages and gaps that a page may pass over besides what it returns: keeps a page's work bounded. */
     private static final int PASSED_OVER_MAX = 1_000;
 
     private final ChannelQuery query;
@@ -30,15 +31,21 @@ final class PageCollector {
 
     /** Takes a message, or notes that it expired; false when the page is full and the message wasn't taken. */
     boolean take(PlacedMessage message) {
-        long expiresMillis = message.expiresMillis();
-        if (nowMillis < expiresMillis) {
+        GapCause erased = ErasedBody.causeOf(message.body());
+        long expiresMillis = erased == null ? message.expiresMillis() : 0;
+        if (erased == null && nowMillis < expiresMillis) {
             return takeAlive(message, expiresMillis);
         }
+        return pass(message.serial(), message.serial(), erased == null ? GapCause.GAP_CAUSE_EXPIRED : erased);
+    }
+
+    /** Notes serials that can't be read; false when the page has passed over too much, and they were not noted. */
+    boolean pass(long first, long last, GapCause cause) {
         if (passedOver == PASSED_OVER_MAX) {
             return false;
         }
         passedOver++;
-        gap(message.serial(), message.serial(), GapCause.GAP_CAUSE_EXPIRED);
+        gap(first, last, cause);
         return true;
     }
 

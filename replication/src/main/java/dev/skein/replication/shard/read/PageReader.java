@@ -1,10 +1,13 @@
 package dev.skein.replication.shard.read;
 
 import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.Gaps;
+import dev.skein.replication.shard.channel.Lineage;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.RunCursor;
 import dev.skein.replication.shard.row.Progress;
@@ -29,7 +32,7 @@ final class PageReader {
         this.channel = ChannelKey.of(query.channel());
         Progress progress = Progress.of(view);
         this.head = ChannelHead.of(view, progress, query.channel());
-        this.extent = new ChannelExtent(progress.epoch(), head.firstSerial, head.lastSerial);
+        this.extent = Lineage.extent(view, progress, head);
         this.page = new PageCollector(query, Math.max(wallMillis, progress.logTime));
     }
 
@@ -37,68 +40,98 @@ final class PageReader {
         if (query.sinceMillis().isPresent()) {
             noteTrimmedSince();
         }
-        return query.backward() ? backward(startBackward()) : forward(startForward());
+        return page.page(
+                extent, query.backward() ? backward(startBackward()) : forward(startForward(), head.lastSerial));
     }
 
-    private ChannelPage forward(long start) {
-        long next = start;
-        if (next < head.firstSerial && next <= head.lastSerial) {
-            page.gap(next, head.firstSerial - 1, GapCause.GAP_CAUSE_RETENTION);
-            next = head.firstSerial;
+    /** Reads gaps and what lies between them in turn. Returns where the next page starts, or 0. */
+    private long forward(long start, long last) {
+        for (long next = start; next <= last; ) {
+            HistoryGap gap = Gaps.from(view, head, next);
+            long beforeGap = gap == null ? last : Math.min(last, gap.getFirstSerial() - 1);
+            long end;
+            long reached;
+            if (gap != null && beforeGap < next) {
+                end = Math.min(last, gap.getLastSerial());
+                reached = page.pass(next, end, gap.getCause()) ? end + 1 : next;
+            } else if (next < head.firstSerial) {
+                end = Math.min(beforeGap, head.firstSerial - 1);
+                page.gap(next, end, GapCause.GAP_CAUSE_RETENTION);
+                reached = end + 1;
+            } else {
+                end = beforeGap;
+                reached = messagesUp(next, end);
+            }
+            if (reached <= end) {
+                return reached;
+            }
+            next = reached;
         }
-        if (next > head.lastSerial) {
-            return page.page(extent, 0);
+        return 0;
+    }
+
+    private long backward(long start) {
+        for (long next = start; next >= 1; ) {
+            HistoryGap gap = Gaps.upTo(view, head, next);
+            long afterGap = gap == null ? 1 : gap.getLastSerial() + 1;
+            long end;
+            long reached;
+            if (gap != null && afterGap > next) {
+                end = gap.getFirstSerial();
+                reached = page.pass(end, next, gap.getCause()) ? end - 1 : next;
+            } else if (next < head.firstSerial) {
+                end = afterGap;
+                page.gap(end, next, GapCause.GAP_CAUSE_RETENTION);
+                reached = end - 1;
+            } else {
+                end = Math.max(afterGap, head.firstSerial);
+                reached = messagesDown(next, end);
+            }
+            if (reached >= end) {
+                return reached;
+            }
+            next = reached;
         }
+        return 0;
+    }
+
+    /** Takes retained messages outside gaps; returns the first serial that it did not take. */
+    private long messagesUp(long first, long last) {
+        long next = first;
         try (RunCursor runs = RunCursor.up(view, head, next)) {
-            while (next <= head.lastSerial) {
-                if (page.hasCostEnough()) {
-                    return page.page(extent, next);
-                }
+            while (next <= last && !page.hasCostEnough()) {
                 Run run = runs.next();
                 RunMessages messages = messages(run);
-                for (; next <= run.lastSerial(); next++) {
+                for (; next <= Math.min(last, run.lastSerial()); next++) {
                     if (!page.take(messages.at(next))) {
-                        return page.page(extent, next);
+                        return next;
                     }
                 }
             }
         }
-        return page.page(extent, 0);
+        return next;
     }
 
-    private ChannelPage backward(long start) {
-        long next = start;
-        if (next < head.firstSerial) {
-            return endBackward(next);
-        }
+    private long messagesDown(long last, long first) {
+        long next = last;
         try (RunCursor runs = RunCursor.down(view, head, next)) {
-            while (next >= head.firstSerial) {
-                if (page.hasCostEnough()) {
-                    return page.page(extent, next);
-                }
+            while (next >= first && !page.hasCostEnough()) {
                 Run run = runs.next();
                 RunMessages messages = messages(run);
-                for (; next >= run.firstSerial(); next--) {
+                for (; next >= Math.max(first, run.firstSerial()); next--) {
                     if (!page.take(messages.at(next))) {
-                        return page.page(extent, next);
+                        return next;
                     }
                 }
             }
         }
-        return endBackward(next);
+        return next;
     }
 
     private RunMessages messages(Run run) {
         RunMessages messages = RunMessages.read(entries::shared, channel, run);
         page.lookedThrough(messages.entryBytes());
         return messages;
-    }
-
-    private ChannelPage endBackward(long next) {
-        if (next >= 1) {
-            page.gap(1, next, GapCause.GAP_CAUSE_RETENTION);
-        }
-        return page.page(extent, 0);
     }
 
     private long startForward() {
@@ -118,22 +151,19 @@ final class PageReader {
     /** Retention took messages of the time asked for; how many of them is no longer known, so that all are named. */
     private void noteTrimmedSince() {
         if (head.firstSerial > 1 && head.trimmedTime >= query.sinceMillis().getAsLong()) {
-            page.gap(1, head.firstSerial - 1, GapCause.GAP_CAUSE_RETENTION);
+            long last = head.firstSerial - 1;
+            HistoryGap gap = Gaps.upTo(view, head, last);
+            long deletedFrom = gap != null && gap.getLastSerial() >= last ? gap.getFirstSerial() : last + 1;
+            if (deletedFrom > 1) {
+                page.gap(1, deletedFrom - 1, GapCause.GAP_CAUSE_RETENTION);
+            }
+            if (gap != null && deletedFrom <= last) {
+                page.gap(deletedFrom, last, gap.getCause());
+            }
         }
     }
 
-    /** By halves: times never decrease along a channel. */
     private long firstSerialSince(long sinceMillis) {
-        long from = head.firstSerial;
-        long to = head.lastSerial + 1;
-        while (from < to) {
-            Run run = RunCursor.at(view, head, from + (to - from) / 2);
-            if (run.timeMillis() >= sinceMillis) {
-                to = run.firstSerial();
-            } else {
-                from = run.lastSerial() + 1;
-            }
-        }
-        return from;
+        return RunCursor.firstSince(view, head, sinceMillis);
     }
 }

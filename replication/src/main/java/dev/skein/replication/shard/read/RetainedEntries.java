@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.read;
 
 import dev.skein.replication.nodelog.IndexRange;
+import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
@@ -35,7 +36,7 @@ public record RetainedEntries(long from, List<IndexRange> gaps) {
         }
     }
 
-    /** Adds the gaps within a range of entries, both ends included; returns how many entries of it are retained. */
+    /** Adds the gaps within a range of entries, both ends included; returns how many entries of it have a row. */
     public static long findGaps(StoreReader state, long from, long to, List<IndexRange> gaps) {
         long retained = 0;
         long next = from;
@@ -45,8 +46,10 @@ public record RetainedEntries(long from, List<IndexRange> gaps) {
                 if (index > to) {
                     break;
                 }
-                addUnlessEmpty(gaps, next, index - 1);
-                next = index + 1;
+                if (!EntryRuns.isHollow(rows.value())) {
+                    addUnlessEmpty(gaps, next, index - 1);
+                    next = index + 1;
+                }
                 retained++;
             }
         }

@@ -42,6 +42,30 @@ public final class Keys {
     /** Channel name, user to the number of its members. */
     public static final byte MEMBER_USERS = 'U';
 
+    /** Channel name, last serial to the first serial and cause of a gap: see {@code Gaps}. */
+    public static final byte GAPS = 'D';
+
+    /** Channel name, hash of a message key to the serial and Raft index of its latest message. */
+    public static final byte LATEST = 'K';
+
+    /** Channel name, serial to the hash of the message's key: {@link #LATEST} the other way round. */
+    public static final byte KEYED = 'J';
+
+    /** Channel name to what it shares with earlier epochs: see {@code Lineage}. */
+    public static final byte LINEAGE = 'A';
+
+    /** Request id to the result of a recent removal, and ordinal of the removal to its request id. */
+    public static final byte REMOVALS = 'V';
+
+    /** Raft index, kind to an {@link ErasureTask}. Local to a replica, like the next two: no snapshot holds it. */
+    public static final byte ERASURES = 'Y';
+
+    /** Time, Raft index: when to look for expired messages in an entry. */
+    public static final byte EXPIRIES = 'T';
+
+    /** Raft index to the first of the entries up to it that may lack a row of {@link #EXPIRIES}. */
+    public static final byte EXPIRY_SCANS = 'W';
+
     /** Where the name is in a key of {@link #HEADS}; one byte follows it. */
     public static final int HEAD_NAME_AT = 1;
 
@@ -78,9 +102,31 @@ public final class Keys {
 
     /** Of the block that starts with a serial, by its channel's key of {@link #HEADS}. */
     public static byte[] run(byte[] head, long firstSerial) {
+        return ofChannel(RUNS, head, firstSerial);
+    }
+
+    /** A channel's key in another table, by its key of {@link #HEADS}, with more bytes after the name. */
+    public static byte[] ofChannel(byte table, byte[] head, byte[] more) {
+        byte[] key = Arrays.copyOf(head, head.length + more.length);
+        key[0] = table;
+        System.arraycopy(more, 0, key, head.length, more.length);
+        return key;
+    }
+
+    /** The same with a number after the name. */
+    public static byte[] ofChannel(byte table, byte[] head, long number) {
         byte[] key = Arrays.copyOf(head, head.length + Long.BYTES);
-        key[0] = RUNS;
-        return ByteBuffer.wrap(key).putLong(head.length, firstSerial).array();
+        key[0] = table;
+        return ByteBuffer.wrap(key).putLong(head.length, number).array();
+    }
+
+    /** A key of two numbers. */
+    public static byte[] numbered(byte table, long first, long second) {
+        return ByteBuffer.allocate(1 + 2 * Long.BYTES)
+                .put(table)
+                .putLong(first)
+                .putLong(second)
+                .array();
     }
 
     /** Past the last block of a channel. */

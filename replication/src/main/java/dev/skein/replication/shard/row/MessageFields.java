@@ -21,6 +21,9 @@ public record MessageFields(ByteString messageId, ByteString payload, long ttlMi
     private static final int MESSAGE_ID_TAG =
             MessageBody.MESSAGE_ID_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
+    private static final int KEY_TAG = MessageBody.KEY_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    private static final int TTL_TAG = MessageBody.TTL_MS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
+
     private static final MessageFields NONE = new MessageFields(ByteString.EMPTY, ByteString.EMPTY, 0);
 
     public static MessageFields of(ByteString body) {
@@ -35,18 +38,45 @@ public record MessageFields(ByteString messageId, ByteString payload, long ttlMi
 
     /** Only the id of a section's message, by a reader of the section. */
     public static ByteString messageId(SectionView section, int ordinal, WireReader reader) {
+        return bytes(MESSAGE_ID_TAG, section, ordinal, reader);
+    }
+
+    /** Only the key. */
+    public static ByteString key(SectionView section, int ordinal, WireReader reader) {
+        return bytes(KEY_TAG, section, ordinal, reader);
+    }
+
+    /** Only the time to live. */
+    public static long ttlMillis(SectionView section, int ordinal, WireReader reader) {
         section.body(ordinal, reader);
-        ByteString messageId = ByteString.EMPTY;
+        long ttl = 0;
         try {
             for (int tag = reader.tag(); tag != 0; tag = reader.tag()) {
-                if (tag == MESSAGE_ID_TAG) {
-                    int length = reader.length();
-                    messageId = reader.slice(reader.position() - length, reader.position());
+                if (tag == TTL_TAG) {
+                    ttl = reader.varint();
                 } else {
                     reader.skip(tag);
                 }
             }
-            return messageId;
+            return ttl;
+        } catch (IOException notAMessageBody) {
+            return 0;
+        }
+    }
+
+    private static ByteString bytes(int wanted, SectionView section, int ordinal, WireReader reader) {
+        section.body(ordinal, reader);
+        ByteString value = ByteString.EMPTY;
+        try {
+            for (int tag = reader.tag(); tag != 0; tag = reader.tag()) {
+                if (tag == wanted) {
+                    int length = reader.length();
+                    value = reader.slice(reader.position() - length, reader.position());
+                } else {
+                    reader.skip(tag);
+                }
+            }
+            return value;
         } catch (IOException notAMessageBody) {
             return ByteString.EMPTY;
         }

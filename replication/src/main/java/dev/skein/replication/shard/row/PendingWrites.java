@@ -37,7 +37,8 @@ public final class PendingWrites implements StoreReader, StoreChanges {
     }
 
     /**
-     * A new row of {@link Keys#RUNS} or {@link Keys#ENTRIES}, whose key nothing else uses.
+     * A new row of {@link Keys#RUNS}, {@link Keys#ENTRIES} or a table that apply never reads, whose key nothing else
+     * uses.
      */
     public void append(byte[] key, byte[] value) {
         appended.add(key);

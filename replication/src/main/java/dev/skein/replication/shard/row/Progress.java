@@ -5,6 +5,9 @@ import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.store.StoreReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** How far the shard is: the row that is written with every batch. Owned by the apply thread. */
@@ -33,6 +36,24 @@ public final class Progress {
     /** See {@code DeadEntries.uncheckedFrom}. Like {@link #trimmedBelow} at level 2, it may differ between replicas. */
     public long uncheckedFrom;
 
+    /** Whether any channel has ever had a stored gap. */
+    public boolean hasGaps;
+
+    /** Removals whose result was remembered. */
+    public long removals;
+
+    /** How far a restore has come, in its own numbering. */
+    public long importedThrough;
+
+    /** Equal to {@link #shardSerial} until the first message is published. */
+    public long importedSerial;
+
+    /** Epochs that forced recoveries have begun. */
+    public long era;
+
+    /** Newest first; immutable. */
+    public List<Ancestor> ancestors = List.of();
+
     public static Progress of(StoreReader store) {
         return read(store.get(Keys.meta()));
     }
@@ -51,10 +72,13 @@ public final class Progress {
             progress.idsForgottenBelow = reader.number();
             progress.policy = policyOf(reader);
             UnsupportedFormatException.checkLevel("a shard's state", progress.policy.getFeatureLevel());
-            if (progress.isBounded()) {
+            if (progress.isBounded() || reader.hasMore()) {
                 progress.serialFloor = reader.number();
                 progress.floorTime = reader.number();
                 progress.uncheckedFrom = reader.number();
+            }
+            if (reader.hasMore()) {
+                progress.readDeletionState(reader);
             }
         }
         return progress;
@@ -71,10 +95,33 @@ public final class Progress {
                 .number(trimmedBelow)
                 .number(idsForgottenBelow)
                 .bytes(policy.toByteString());
-        if (isBounded()) {
+        boolean extended = hasGaps || removals != 0 || importedThrough != 0 || !ancestors.isEmpty();
+        if (isBounded() || extended) {
             row.number(serialFloor).number(floorTime).number(uncheckedFrom);
         }
+        if (extended) {
+            writeDeletionState(row);
+        }
         return row.done();
+    }
+
+    private void writeDeletionState(RowWriter row) {
+        row.number(hasGaps ? 1 : 0).number(removals).number(importedThrough).number(importedSerial);
+        row.number(era).number(ancestors.size());
+        ancestors.forEach(each -> row.fixed(each.epoch()).number(each.era()).number(each.serialFloor()));
+    }
+
+    private void readDeletionState(RowReader reader) {
+        hasGaps = reader.number() != 0;
+        removals = reader.number();
+        importedThrough = reader.number();
+        importedSerial = reader.number();
+        era = reader.number();
+        List<Ancestor> read = new ArrayList<>();
+        for (int left = reader.count(Long.BYTES); left > 0; left--) {
+            read.add(new Ancestor(reader.fixedLong(), reader.number(), reader.number()));
+        }
+        ancestors = List.copyOf(read);
     }
 
     public AppliedPoint point() {
@@ -89,6 +136,37 @@ public final class Progress {
     /** Whether the rules of {@link FeatureLevel#BOUNDED_STATE} are in force. */
     public boolean isBounded() {
         return hasLevel(FeatureLevel.BOUNDED_STATE);
+    }
+
+    /** Whether the rules of {@link FeatureLevel#DELETION} are in force. */
+    public boolean erases() {
+        return hasLevel(FeatureLevel.DELETION);
+    }
+
+    /** Begins an epoch; the present one becomes its ancestor. Returns whether anything changed. */
+    public boolean beginEpoch(long next) {
+        if (next == 0 || next == epoch()) {
+            return false;
+        }
+        if (epoch() != 0) {
+            era++;
+            ancestors = Stream.concat(Stream.of(new Ancestor(epoch(), era, serialFloor)), ancestors.stream())
+                    .limit(Ancestor.REMEMBERED)
+                    .toList();
+        }
+        policy = policy.toBuilder().setEpoch(next).build();
+        digest.add(next);
+        return true;
+    }
+
+    /** Adds an epoch of a backup as the oldest ancestor, unless it is known or there are too many. */
+    public void descendFrom(long epoch) {
+        boolean known = epoch == epoch() || ancestors.stream().anyMatch(each -> each.epoch() == epoch);
+        if (!known && ancestors.size() < Ancestor.REMEMBERED) {
+            ancestors = Stream.concat(ancestors.stream(), Stream.of(new Ancestor(epoch, 0, 0)))
+                    .toList();
+            digest.add(epoch);
+        }
     }
 
     public long epoch() {

@@ -2,6 +2,7 @@ package dev.skein.replication.shard.row;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -22,6 +23,13 @@ public final class Refusals {
         return Errors.of(
                 Reason.REASON_INVALID_CHANNEL,
                 Checks.text("channel", channel.length() + " characters", "namespace:name without control characters"));
+    }
+
+    /** The cluster's level reaches a shard with its next policy, so the caller may retry. */
+    public static Error level(int level) {
+        return Errors.of(
+                Reason.REASON_STARTING,
+                Checks.text("feature level of the shard", FeatureLevel.of(level), "at least " + FeatureLevel.DELETION));
     }
 
     public static Error presenceOff(String channel) {

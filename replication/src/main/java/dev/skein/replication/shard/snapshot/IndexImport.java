@@ -6,6 +6,7 @@ import com.google.common.cache.LoadingCache;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.ShardStore;
 import java.io.IOException;
@@ -47,11 +48,12 @@ final class IndexImport {
 
     /** The progress row goes first and comes back last: a store without it is cleared at the next start. */
     void load(SnapshotFile state, Path directory) throws IOException {
-        SnapshotLoad load = new SnapshotLoad(store);
+        SnapshotLoad load = new SnapshotLoad(store, Progress.of(store).erases() ? applied : 0);
         load.remove(Keys.meta());
         for (byte table : SnapshotSections.withoutIndex(SnapshotSections.ALL)) {
             remove(load, Keys.start(table), Keys.end(table));
         }
+        SnapshotSections.DELETION.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
         load.writeChunk();
         state.read(directory, load);
         load.writeChunk();

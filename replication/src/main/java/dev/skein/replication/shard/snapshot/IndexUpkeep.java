@@ -73,7 +73,7 @@ final class IndexUpkeep {
         List<IndexRange> gaps = new ArrayList<>();
         long trims = trimmedRunsNow - trimmedRuns;
         trimmedRuns = trimmedRunsNow;
-        if (ChannelLimits.of(progress.policy).trims()) {
+        if (ChannelLimits.thinsLog(progress)) {
             uninspected = trims > 0 ? progress.index : Math.min(uninspected, progress.index);
             inspect(view, pieces, INSPECTED_ROWS + INSPECTED_ROWS_PER_TRIM * trims, rewritten, gaps);
             // Rows that are dead and not removed yet were counted as retained.

@@ -2,6 +2,7 @@ package dev.skein.replication.shard.snapshot;
 
 import com.google.protobuf.ByteString;
 import dev.skein.replication.Mutation;
+import dev.skein.replication.shard.channel.KeyTable;
 import dev.skein.replication.shard.dedup.Producer;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
@@ -12,7 +13,7 @@ import dev.skein.replication.store.StoreReader;
 import java.io.IOException;
 
 /**
- * Enumerates a table for a snapshot. Three tables delete a row for nearly every publish, and the store keeps those
+ * Enumerates a table for a snapshot. Four tables delete a row for nearly every publish, and the store keeps those
  * tombstones until a full compaction, so a scan of them would take time in proportion to the history. Their rows are
  * found through the rows that refer to them.
  */
@@ -26,6 +27,8 @@ final class LiveRows {
             case Keys.SEQUENCES -> forEach(view, Keys.PRODUCERS, (key, row) -> sequences(view, key, row, rows));
             case Keys.MESSAGE_IDS ->
                 forEach(view, Keys.ID_EXPIRY, (key, row) -> ids(view, Keys.number(key), row, rows));
+            case Keys.KEYED ->
+                forEach(view, Keys.LATEST, (key, row) -> rows.row(KeyTable.keyedKey(key, row), KeyTable.keyedRow(key)));
             case Keys.ID_EXPIRY -> {
                 long first = Progress.of(view).idsForgottenBelow;
                 scan(view, Keys.numbered(table, first), Keys.end(table), rows);

@@ -115,7 +115,7 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
 
     /** Fills an empty store. The progress row comes last: without it the rows mean nothing. */
     void load(Path directory, ShardStore store) throws IOException {
-        SnapshotLoad load = new SnapshotLoad(store);
+        SnapshotLoad load = new SnapshotLoad(store, 0);
         read(directory, load);
         load.finish();
     }
@@ -150,6 +150,12 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
         long rows = writeTable(out, view, Keys.META);
         for (byte table : tables) {
             rows += writeTable(out, view, table);
+        }
+        Progress progress = Progress.of(view);
+        if (progress.erases() || !progress.ancestors.isEmpty()) {
+            for (byte table : SnapshotSections.DELETION) {
+                rows += writeTable(out, view, table);
+            }
         }
         out.writeByte(END_OF_TABLES);
         return rows;

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.snapshot;
 
+import dev.skein.replication.shard.row.ErasureJournal;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
@@ -14,10 +15,13 @@ final class SnapshotLoad implements SnapshotFile.SnapshotRows {
 
     private final ShardStore store;
     private final PendingWrites chunk;
+    private final long journaled;
     private long chunkBytes;
     private byte @Nullable [] progress;
 
-    SnapshotLoad(ShardStore store) {
+    /** @param journaled the last entry for which the store keeps this replica's record of what to erase */
+    SnapshotLoad(ShardStore store, long journaled) {
+        this.journaled = journaled;
         this.store = store;
         this.chunk = new PendingWrites(store);
     }
@@ -53,6 +57,10 @@ final class SnapshotLoad implements SnapshotFile.SnapshotRows {
         writeChunk();
         if (progress == null) {
             throw new StateBrokenException("snapshot without progress");
+        }
+        Progress loaded = progress();
+        if (loaded.erases()) {
+            ErasureJournal.scan(chunk, journaled, loaded.index);
         }
         chunk.put(Keys.meta(), progress);
         writeChunk();

@@ -27,6 +27,9 @@ public record SnapshotSections(List<Byte> tables) {
             Keys.MEMBER_COUNTS,
             Keys.MEMBER_USERS);
 
+    /** Written from feature level 4 on, or after a forced recovery. */
+    static final List<Byte> DELETION = List.of(Keys.GAPS, Keys.LATEST, Keys.KEYED, Keys.LINEAGE, Keys.REMOVALS);
+
     /** Everything; the switch is for checking that the checkers notice when something is missing. */
     public static SnapshotSections all() {
         return new SnapshotSections(Mutation.SNAPSHOT_WITHOUT_DEDUP.isOn() ? MESSAGES : ALL);

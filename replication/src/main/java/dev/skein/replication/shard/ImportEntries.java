@@ -1,0 +1,125 @@
+package dev.skein.replication.shard;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.Limits;
+import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.replication.v1.ChannelState;
+import dev.skein.proto.replication.v1.ImportBatch;
+import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.proto.replication.v1.SectionChannel;
+import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.replication.ReplicationException;
+import dev.skein.replication.ShardReplica;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.Refusals;
+import dev.skein.wire.ChannelKey;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Checks an {@link ImportBatch}, and turns it into an entry whose messages are read like published ones. */
+public final class ImportEntries {
+
+    /** Far above any real serial, and low enough that a skipped range takes few runs. */
+    private static final long SERIAL_MAX = 1L << 40;
+
+    /** Log time follows restored messages and never goes back, so a time far ahead would stay for good. */
+    private static final long AHEAD_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
+
+    private ImportEntries() {}
+
+    /** Why a leader must not propose a batch. Apply relies on this check. */
+    public static Optional<Error> refusal(ImportBatch batch, long nowMillis) {
+        long timeMax = nowMillis + AHEAD_MILLIS_MAX;
+        try {
+            within("batch bytes", batch.getSerializedSize(), 0, ShardReplica.IMPORT_BYTES_MAX);
+            within("after", batch.getAfter(), 0, Long.MAX_VALUE);
+            within("through", batch.getThrough(), batch.getAfter(), Long.MAX_VALUE);
+            batch.getRunsList().forEach(run -> check(run, timeMax));
+            batch.getChannelsList().forEach(ImportEntries::check);
+            within("serial floor", batch.getSummary().getSerialFloor(), 0, SERIAL_MAX);
+            within("floor time", batch.getSummary().getFloorTimeMs(), 0, timeMax);
+            return Optional.empty();
+        } catch (ReplicationException invalid) {
+            return Optional.of(invalid.error());
+        }
+    }
+
+    /** The entry, without its time. It has none of the batch's unknown fields, at which apply would stop. */
+    public static ShardEntry.Builder entry(ImportBatch batch) {
+        ShardEntry.Builder entry = ShardEntry.newBuilder();
+        ImportBatch.Builder places = ImportBatch.newBuilder()
+                .setAfter(batch.getAfter())
+                .setThrough(batch.getThrough())
+                .addAllChannels(batch.getChannelsList())
+                .setSummary(batch.getSummary());
+        for (MessageRun run : batch.getRunsList()) {
+            places.addRuns(MessageRun.newBuilder()
+                    .setFirstSerial(run.getFirstSerial())
+                    .setTimeMs(run.getTimeMs())
+                    .build());
+            entry.addSections(PublishSection.newBuilder()
+                    .setProducer(run.getProducer())
+                    .setFirstSequence(run.getFirstSequence())
+                    .addChannels(SectionChannel.newBuilder()
+                            .setChannel(run.getChannel())
+                            .addAllMessages(run.getBodiesList()))
+                    .build());
+        }
+        return entry.setRestore(places);
+    }
+
+    private static void check(MessageRun run, long timeMax) {
+        channel(run.getChannel());
+        within("first serial", run.getFirstSerial(), 1, SERIAL_MAX);
+        within("message time", run.getTimeMs(), 0, timeMax);
+        within("messages of a run", run.getBodiesCount(), 1, Integer.MAX_VALUE);
+        if (!run.getProducer().isEmpty()) {
+            within("producer bytes", run.getProducer().size(), Keys.PRODUCER_BYTES, Keys.PRODUCER_BYTES);
+        }
+        for (ByteString body : run.getBodiesList()) {
+            within("body bytes", parse(body).getSerializedSize(), 0, Limits.ENTRY_BYTES_MAX);
+        }
+    }
+
+    private static MessageBody parse(ByteString body) {
+        try {
+            return MessageBody.parseFrom(body);
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new ReplicationException(Refusals.malformed("body", body.size() + " bytes", "a MessageBody"));
+        }
+    }
+
+    private static void check(ChannelState state) {
+        channel(state.getChannel());
+        within("first serial", state.getFirstSerial(), 0, SERIAL_MAX);
+        within("last serial", state.getLastSerial(), 0, SERIAL_MAX);
+        within("trimmed time", state.getTrimmedTimeMs(), 0, Long.MAX_VALUE);
+        state.getEpochsList().forEach(epoch -> within("shared serial", epoch.getSerial(), 0, SERIAL_MAX));
+        for (HistoryGap gap : state.getGapsList()) {
+            within("first serial of a gap", gap.getFirstSerial(), 1, SERIAL_MAX);
+            within("last serial of a gap", gap.getLastSerial(), gap.getFirstSerial(), SERIAL_MAX);
+            switch (gap.getCause()) {
+                case GAP_CAUSE_RETENTION, GAP_CAUSE_EXPIRED, GAP_CAUSE_DELETED, GAP_CAUSE_SUPERSEDED -> {}
+                default ->
+                    throw new ReplicationException(Refusals.malformed(
+                            "cause of a gap", gap.getCauseValue(), "retention, expired, deleted or superseded"));
+            }
+        }
+    }
+
+    private static void channel(String name) {
+        if (!SectionShape.validChannel(ChannelKey.of(name))) {
+            throw new ReplicationException(Refusals.channel(name));
+        }
+    }
+
+    private static void within(String name, long value, long min, long max) {
+        if (value < min || value > max) {
+            throw new ReplicationException(Refusals.malformed(name, Long.toUnsignedString(value), min + " to " + max));
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package dev.skein.replication.shard;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.RemovalResult;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.RowWriter;
+import java.util.Optional;
+
+/** The results of a shard's latest removals by request id, so that a retry has no effect. Owned by the apply thread. */
+record RecentRemovals(PendingWrites writes, Progress progress) {
+
+    static final int REMEMBERED = 4_096;
+
+    private static final byte BY_ID = 0;
+    private static final long BY_ORDINAL = 1L << 56;
+
+    Optional<RemovalResult> find(Removal removal) throws InvalidProtocolBufferException {
+        byte[] row = removal.getRequestId().isEmpty() ? null : writes.get(key(removal));
+        return row == null ? Optional.empty() : Optional.of(RemovalResult.parseFrom(row));
+    }
+
+    void remember(Removal removal, RemovalResult result) {
+        if (removal.getRequestId().isEmpty()) {
+            return;
+        }
+        byte[] slot = Keys.numbered(Keys.REMOVALS, BY_ORDINAL + progress.removals++ % REMEMBERED);
+        byte[] oldest = writes.get(slot);
+        if (oldest != null) {
+            writes.remove(oldest);
+        }
+        writes.put(slot, key(removal));
+        writes.put(key(removal), result.toByteArray());
+    }
+
+    /** With the channel, so that a caller cannot affect another channel's removals by its choice of id. */
+    private static byte[] key(Removal removal) {
+        RowWriter key = new RowWriter().number(Keys.REMOVALS).number(BY_ID);
+        return key.text(removal.getChannel()).bytes(removal.getRequestId()).done();
+    }
+}

@@ -1,0 +1,11 @@
+package dev.skein.replication.shard;
+
+import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.wire.ChannelKey;
+
+/**
+ * Messages that an entry of the present batch has removed.
+ *
+ * @param afterSlices how many of the batch's new slices came before
+ */
+record TailGap(ChannelKey channel, HistoryGap gap, int afterSlices) {}

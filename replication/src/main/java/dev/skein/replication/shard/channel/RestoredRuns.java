@@ -1,0 +1,116 @@
+package dev.skein.replication.shard.channel;
+
+import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.Position;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.RowWriter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Indexes restored messages under their own serials and times. Unlike a publish, one entry may add many runs to a
+ * channel. Serials without a message become runs without slices, inside a gap. Owned by the apply thread.
+ */
+public final class RestoredRuns {
+
+    private final PendingWrites writes;
+    private final Progress progress;
+    private final ChannelTable channels;
+    private final GapTable gaps;
+
+    private record Indexed(ChannelHead head, long firstSerial) {}
+
+    // Of the present entry.
+    private final List<Indexed> indexed = new ArrayList<>();
+    private long newestMillis;
+
+    public RestoredRuns(PendingWrites writes, Progress progress, ChannelTable channels) {
+        this.writes = writes;
+        this.progress = progress;
+        this.channels = channels;
+        this.gaps = new GapTable(writes, progress);
+    }
+
+    /** Adds a run above the channel's last serial. */
+    public void add(String channel, Run run) {
+        ChannelHead head = growing(channel);
+        skipTo(head, run.firstSerial() - 1, run.timeMillis());
+        index(head, run);
+    }
+
+    /**
+     * Extends a channel to a serial, unless it has reached it.
+     *
+     * @param trimmedMillis log time of the newest message that retention took; 0 when it took none
+     */
+    public void extend(String channel, long lastSerial, long trimmedMillis) {
+        if (lastSerial == 0 && !channels.head(channel).exists()) {
+            return;
+        }
+        ChannelHead head = growing(channel);
+        if (lastSerial > head.lastSerial) {
+            skipTo(
+                    head,
+                    lastSerial,
+                    head.isEmpty()
+                            ? 0
+                            : RunCursor.at(writes, head, head.lastSerial).timeMillis());
+        }
+        // An empty channel's idle time counts from this.
+        long trimmed = trimmedMillis == 0 && head.isEmpty() ? progress.logTime : trimmedMillis;
+        head.trimmedTime = Math.max(head.trimmedTime, Math.min(trimmed, progress.logTime));
+    }
+
+    /** Sets the ancestors of a channel that exists. */
+    public void descend(String channel, List<Position> epochs) {
+        Lineage.restore(writes, progress, growing(channel), epochs);
+    }
+
+    /** Writes the entry's row. It has the time of the newest run, so that retention by age takes none too early. */
+    public void endEntry() {
+        if (indexed.isEmpty()) {
+            return;
+        }
+        RowWriter row = EntryRuns.begin(newestMillis, indexed.size());
+        indexed.forEach(run -> EntryRuns.add(row, run.head(), run.firstSerial()));
+        writes.append(Keys.numbered(Keys.ENTRIES, progress.index), row.done());
+        indexed.clear();
+        newestMillis = 0;
+    }
+
+    private ChannelHead growing(String channel) {
+        ChannelHead head = channels.changing(channel);
+        Lineage.beforeGrowth(writes, progress, head);
+        return head;
+    }
+
+    private void skipTo(ChannelHead head, long last, long timeMillis) {
+        long first = head.lastSerial + 1;
+        if (first > last) {
+            return;
+        }
+        if (head.isEmpty()) {
+            head.startAfter(last);
+        }
+        while (head.lastSerial < last) {
+            int count = (int) Math.min(Integer.MAX_VALUE, last - head.lastSerial);
+            index(head, new Run(head.lastSerial + 1, progress.index, timeMillis, count, 0, List.of()));
+        }
+        gaps.add(head, first, last, GapCause.GAP_CAUSE_EXPIRED);
+    }
+
+    private void index(ChannelHead head, Run run) {
+        head.lastSerial = run.lastSerial();
+        head.bytes += run.bytes();
+        head.open.add(run);
+        channels.closeIfFull(head);
+        indexed.add(new Indexed(head, run.firstSerial()));
+        newestMillis = Math.max(newestMillis, run.timeMillis());
+        progress.digest.add(Arrays.hashCode(head.key()));
+        progress.digest.add(run.lastSerial());
+        progress.digest.add(run.timeMillis());
+    }
+}
