@@ -88,6 +88,11 @@ public interface SkeinClient extends AutoCloseable {
      */
     Admin adminAt(String endpoint);
 
+    /** Deleting and purging messages. */
+    default Deletions deletions() {
+        throw new UnsupportedOperationException("deletions");
+    }
+
     /** Waiting until deleted data has left the files of every node. */
     default Erasure erasure() {
         throw new UnsupportedOperationException("erasure");

@@ -130,7 +130,7 @@ public final class SkeinServer implements AutoCloseable {
             PeerChannels peers =
                     cleanup.add(new PeerChannels(peer -> context.peers().addressOf(peer.value()), context.channels()));
             audit = cleanup.add(new AuditLog(context, replication, peers));
-            messaging = cleanup.add(new RunningMessaging(context, replication, router, access.control()));
+            messaging = cleanup.add(new RunningMessaging(context, replication, router, access.control(), audit));
             facts.countSessionsWith(messaging.sessions()::count);
 
             draining = new Draining(

@@ -7,6 +7,7 @@ import dev.skein.client.ChannelPresence;
 import dev.skein.client.ClientStats;
 import dev.skein.client.ConnectionEvent;
 import dev.skein.client.ConnectionListener;
+import dev.skein.client.Deletions;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
@@ -39,6 +40,7 @@ import dev.skein.client.internal.core.SubscriptionState;
 import dev.skein.client.internal.core.Timers;
 import dev.skein.client.internal.grpc.AdminCalls;
 import dev.skein.client.internal.grpc.AdminRequests;
+import dev.skein.client.internal.grpc.DeletionRequests;
 import dev.skein.client.internal.grpc.ErasureRequests;
 import dev.skein.client.internal.grpc.PresenceLink;
 import dev.skein.client.internal.grpc.Requests;
@@ -354,6 +356,11 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     @Override
     public Erasure erasure() {
         return new ErasureRequests(adminCalls());
+    }
+
+    @Override
+    public Deletions deletions() {
+        return new DeletionRequests(adminCalls());
     }
 
     private AdminCalls adminCalls() {

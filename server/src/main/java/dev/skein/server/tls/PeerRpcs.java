@@ -71,6 +71,7 @@ final class PeerRpcs {
         put(all, NodeServiceGrpc.getChannelHeadMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getEmulateMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getChangePresenceMethod(), PeerRpc.ANONYMOUS);
+        put(all, NodeServiceGrpc.getRemoveMessagesMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getReadMembersMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getWatchMembersMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getSteerSessionsMethod(), PeerRpc.ANONYMOUS);

@@ -1,26 +1,28 @@
 package dev.skein.server.audit;
 
-import java.util.Collections;
-import dev.skein.proto.admin.v1.ReadAuditRequest;
-import java.nio.file.Files;
-import java.util.stream.IntStream;
-import dev.skein.proto.admin.v1.AuditEntry;
-import java.util.stream.LongStream;
-import java.util.Random;
-import dev.skein.proto.admin.v1.ReadAuditResponse;
-import java.nio.file.Path;
-import java.util.Arrays;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import dev.skein.proto.admin.v1.AuditRecord;
-import org.junit.jupiter.api.io.TempDir;
-import java.io.IOException;
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import dev.skein.core.TimeSource;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.AuditEntry;
+import dev.skein.proto.admin.v1.AuditRecord;
+import dev.skein.proto.admin.v1.ReadAuditRequest;
+import dev.skein.proto.admin.v1.ReadAuditResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class AuditStoreTest {
 
     private static final long ORIGIN = 7;
@@ -43,7 +45,8 @@ class AuditStoreTest {
         for (int i = 10; i < 40; i++) {
             entries.add(entry(i, "a" + i, i / 4, "done"));
         }
-        List<String> expected = IntStream.range(0, 30).mapToObj(i -> "a" + (39 - i) + " done").toList();
+        List<String> expected =
+                IntStream.range(0, 30).mapToObj(i -> "a" + (39 - i) + " done").toList();
         Collections.shuffle(entries, new Random(1));
         AuditStore store = open("a", 1);
         for (int i = 0; i < entries.size(); i += 3) {
@@ -56,7 +59,9 @@ class AuditStoreTest {
 
     @Test
     void aCorruptEntryAndATornTailAreSkippedAndFetchedAgain() throws IOException {
-        List<AuditEntry> entries = LongStream.rangeClosed(1, 5).mapToObj(i -> entry(i, "a" + i, i, "done")).toList();
+        List<AuditEntry> entries = LongStream.rangeClosed(1, 5)
+                .mapToObj(i -> entry(i, "a" + i, i, "done"))
+                .toList();
         AuditStore healthy = open("healthy", AuditStore.SEGMENT_BYTES);
         healthy.add(entries);
         open("damaged", AuditStore.SEGMENT_BYTES).add(entries);
@@ -76,7 +81,9 @@ class AuditStoreTest {
     void theLogIsBoundedAndDoesNotTakeDroppedEntriesBack() throws IOException {
         AuditStore small = open("small", 1);
         AuditStore large = open("large", AuditStore.SEGMENT_BYTES);
-        List<AuditEntry> entries = LongStream.rangeClosed(1, AuditStore.SEGMENTS_MAX + 6).mapToObj(i -> entry(i, "a" + i, i, "done")).toList();
+        List<AuditEntry> entries = LongStream.rangeClosed(1, AuditStore.SEGMENTS_MAX + 6)
+                .mapToObj(i -> entry(i, "a" + i, i, "done"))
+                .toList();
         large.add(entries);
         for (AuditEntry entry : entries) {
             small.add(List.of(entry, entry));
@@ -84,15 +91,21 @@ class AuditStoreTest {
 
         AuditStore reopened = open("small", 1);
         assertEquals(AuditStore.SEGMENTS_MAX, files("small").size());
-        assertEquals(6, reopened.read(new AuditSearch(ReadAuditRequest.getDefaultInstance())).getDroppedThroughMs());
+        assertEquals(
+                6,
+                reopened.read(new AuditSearch(ReadAuditRequest.getDefaultInstance()))
+                        .getDroppedThroughMs());
         assertEquals(List.of(), large.missingFrom(reopened.holdings()).getEntriesList());
     }
 
     @Test
     void aBadPageTokenIsRefused() {
-        ReadAuditRequest request = ReadAuditRequest.newBuilder().setPageToken("x").build();
+        ReadAuditRequest request =
+                ReadAuditRequest.newBuilder().setPageToken("x").build();
 
-        assertTrue(assertThrows(IllegalArgumentException.class, () -> new AuditSearch(request)).getMessage().startsWith("page_token: "));
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> new AuditSearch(request))
+                .getMessage()
+                .startsWith("page_token: "));
     }
 
     private AuditStore open(String name, int segmentBytes) throws IOException {
@@ -109,7 +122,10 @@ class AuditStoreTest {
         List<String> found = new ArrayList<>();
         String token = "";
         do {
-            ReadAuditResponse page = store.read(new AuditSearch(ReadAuditRequest.newBuilder().setLimit(limit).setPageToken(token).build()));
+            ReadAuditResponse page = store.read(new AuditSearch(ReadAuditRequest.newBuilder()
+                    .setLimit(limit)
+                    .setPageToken(token)
+                    .build()));
             page.getRecordsList().forEach(record -> found.add(record.getId() + " " + record.getResult()));
             token = page.getNextPageToken();
         } while (!token.isEmpty());
@@ -117,6 +133,10 @@ class AuditStoreTest {
     }
 
     private static AuditEntry entry(long sequence, String id, long timeMs, String result) {
-        return AuditEntry.newBuilder().setOrigin(ORIGIN).setSequence(sequence).setRecord(AuditRecord.newBuilder().setId(id).setTimeMs(timeMs).setResult(result)).build();
+        return AuditEntry.newBuilder()
+                .setOrigin(ORIGIN)
+                .setSequence(sequence)
+                .setRecord(AuditRecord.newBuilder().setId(id).setTimeMs(timeMs).setResult(result))
+                .build();
     }
 }

@@ -1,31 +1,33 @@
 package dev.skein.systemtests.access;
 
-import java.io.UncheckedIOException;
-import dev.skein.local.process.Ports;
-import java.io.StringWriter;
-import java.nio.file.Files;
-import java.util.Set;
-import java.util.stream.IntStream;
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.BeforeAll;
-import java.io.IOException;
-import org.junit.jupiter.api.AfterAll;
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.cli.SkeinCli;
-import dev.skein.server.embedded.EmbeddedCluster;
+import dev.skein.local.process.Ports;
 import dev.skein.server.config.SkeinConfig;
-import static dev.skein.systemtests.cluster.Eventually.eventually;
+import dev.skein.server.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Permissions, confirmation and the audit log, through the command line and three nodes that control access. */
 class AdminActionsIT {
 
@@ -42,7 +44,8 @@ class AdminActionsIT {
     static void start() throws IOException {
         Files.writeString(directory.resolve("root"), ROOT);
         List<Integer> ports = Ports.free(6);
-        cluster = EmbeddedCluster.start(NODES.stream().map(node -> config(node, ports)).toList());
+        cluster = EmbeddedCluster.start(
+                NODES.stream().map(node -> config(node, ports)).toList());
         NODES.forEach(node -> eventually(() -> skein(node, ROOT, 0, "audit")));
     }
 
@@ -60,7 +63,8 @@ class AdminActionsIT {
         skein("a", ROOT, 0, "publish doomed:room two");
 
         assertTrue(skein("a", admin, 1, "namespaces delete doomed --yes").contains("delete_namespace for "));
-        eventually(() -> assertTrue(skein("a", deleter, 0, "namespaces delete doomed --dry-run").contains("up to 2 messages in 1 channels")));
+        eventually(() -> assertTrue(skein("a", deleter, 0, "namespaces delete doomed --dry-run")
+                .contains("up to 2 messages in 1 channels")));
         skein("a", deleter, 0, "namespaces delete doomed --yes");
         assertTrue(skein("a", deleter, 1, "namespaces delete doomed --yes").contains("UNKNOWN_NAMESPACE"));
 
@@ -69,7 +73,9 @@ class AdminActionsIT {
         assertTrue(records.get(0).get("actor").asText().endsWith(id(deleter)), records::toString);
         assertEquals("127.0.0.1", records.get(0).get("address").asText());
         String actor = records.get(1).get("actor").asText();
-        assertEquals(List.of("namespace.delete DENIED", "namespace.create SUCCEEDED"), summaries(audit("c", "--actor " + actor)));
+        assertEquals(
+                List.of("namespace.delete DENIED", "namespace.create SUCCEEDED"),
+                summaries(audit("c", "--actor " + actor)));
     }
 
     @Test
@@ -83,7 +89,9 @@ class AdminActionsIT {
         String moderator = key(admin, "delete=default:room1*");
 
         List<JsonNode> records = audit("a", "--action key --limit 4");
-        assertEquals(List.of("key.create SUCCEEDED", "key.create FAILED", "key.create DENIED", "key.create DENIED"), summaries(records));
+        assertEquals(
+                List.of("key.create SUCCEEDED", "key.create FAILED", "key.create DENIED", "key.create DENIED"),
+                summaries(records));
         assertEquals(id(moderator), records.get(0).get("target").asText());
         assertFalse(records.toString().contains(moderator.substring(moderator.indexOf('.') + 1)));
     }
@@ -96,7 +104,9 @@ class AdminActionsIT {
 
         // A poll is recorded again only when its progress differs.
         List<JsonNode> records = audit("b", "--action node.drain");
-        assertEquals(Set.of("a"), records.stream().map(record -> record.get("node").asText()).collect(Collectors.toSet()));
+        assertEquals(
+                Set.of("a"),
+                records.stream().map(record -> record.get("node").asText()).collect(Collectors.toSet()));
         for (int i = 1; i < records.size(); i++) {
             assertNotEquals(records.get(i - 1).get("result"), records.get(i).get("result"));
         }
@@ -109,27 +119,37 @@ class AdminActionsIT {
             skein("a", ROOT, 0, "keys revoke-tokens --subject mallory");
             cluster.crash(List.of("a"));
             skein("b", ROOT, 1, "namespaces create Bad");
-            assertTrue(skein("b", ROOT, 0, "audit --target mallory").matches("(?s).*token.revoke.*records of a, c may be missing.*"));
+            assertTrue(skein("b", ROOT, 0, "audit --target mallory")
+                    .matches("(?s).*token.revoke.*records of a, c may be missing.*"));
             assertEquals(List.of("namespace.create FAILED"), summaries(audit("b", "--target Bad")));
 
             cluster.start(List.of("c"));
-            eventually(() -> assertEquals(List.of("token.revoke SUCCEEDED"), summaries(audit("c", "--target mallory"))));
+            eventually(
+                    () -> assertEquals(List.of("token.revoke SUCCEEDED"), summaries(audit("c", "--target mallory"))));
         } finally {
-            cluster.start(NODES.stream().filter(node -> !cluster.running().contains(node)).toList());
-            NODES.forEach(node -> eventually(() -> assertFalse(skein(node, ROOT, 0, "audit").contains("may be missing"))));
+            cluster.start(NODES.stream()
+                    .filter(node -> !cluster.running().contains(node))
+                    .toList());
+            NODES.forEach(node ->
+                    eventually(() -> assertFalse(skein(node, ROOT, 0, "audit").contains("may be missing"))));
         }
     }
 
     @Test
     void retentionByKeyIsSetInTheFileAndByCommand() {
         assertTrue(skein("a", ROOT, 0, "namespaces list").matches("(?s).*\ndefault [^\n]*latest per key.*"));
-        assertTrue(skein("a", ROOT, 0, "namespaces create state --latest-per-key --shards 1 --json").contains("\"retentionLatestPerKey\":true"));
-        assertTrue(skein("a", ROOT, 0, "namespaces alter state --latest-per-key=false --json").contains("\"retentionLatestPerKey\":false"));
+        assertTrue(skein("a", ROOT, 0, "namespaces create state --latest-per-key --shards 1 --json")
+                .contains("\"retentionLatestPerKey\":true"));
+        assertTrue(skein("a", ROOT, 0, "namespaces alter state --latest-per-key=false --json")
+                .contains("\"retentionLatestPerKey\":false"));
     }
 
     /** Creates a key at node a, which knows it when it responds. */
     private static String key(String creator, String allow) {
-        return parse(skein("a", creator, 0, "keys create --json --allow " + allow)).get(0).get("key").asText();
+        return parse(skein("a", creator, 0, "keys create --json --allow " + allow))
+                .get(0)
+                .get("key")
+                .asText();
     }
 
     private static String id(String key) {
@@ -141,13 +161,17 @@ class AdminActionsIT {
     }
 
     private static List<String> summaries(List<JsonNode> records) {
-        return records.stream().map(record -> record.get("action").asText() + " " + record.get("outcome").asText()).toList();
+        return records.stream()
+                .map(record -> record.get("action").asText() + " "
+                        + record.get("outcome").asText())
+                .toList();
     }
 
     private static List<JsonNode> parse(String printed) {
         List<JsonNode> values = new ArrayList<>();
         try {
-            for (String line : printed.lines().filter(each -> each.startsWith("{")).toList()) {
+            for (String line :
+                    printed.lines().filter(each -> each.startsWith("{")).toList()) {
                 values.add(JSON.readTree(line));
             }
         } catch (IOException malformed) {
@@ -159,22 +183,29 @@ class AdminActionsIT {
     /** Runs a command at one node. */
     private static String skein(String node, String key, int exitCode, String command) {
         StringWriter printed = new StringWriter();
-        String connection = " --endpoints " + cluster.server(node).clientAddress() + " --region " + node + " --api-key " + key;
-        int actual = SkeinCli.commandLine().setOut(new PrintWriter(printed)).setErr(new PrintWriter(printed)).execute((command + connection).split(" "));
+        String connection =
+                " --endpoints " + cluster.server(node).clientAddress() + " --region " + node + " --api-key " + key;
+        int actual = SkeinCli.commandLine()
+                .setOut(new PrintWriter(printed))
+                .setErr(new PrintWriter(printed))
+                .execute((command + connection).split(" "));
         assertEquals(exitCode, actual, printed::toString);
         return printed.toString();
     }
 
     private static SkeinConfig config(String node, List<Integer> ports) {
         List<String> founders = IntStream.range(0, NODES.size())
-                .mapToObj(i -> "{id: %1$s, region: %1$s, zone: a, peer: '127.0.0.1:%2$d', client: '127.0.0.1:%3$d'}".formatted(NODES.get(i), ports.get(2 * i), ports.get(2 * i + 1)))
+                .mapToObj(i -> "{id: %1$s, region: %1$s, zone: a, peer: '127.0.0.1:%2$d', client: '127.0.0.1:%3$d'}"
+                        .formatted(NODES.get(i), ports.get(2 * i), ports.get(2 * i + 1)))
                 .toList();
-        String text = """
+        String text =
+                """
                 cluster:
                   {name: test, timing: lan, regions: %s, nodes: %s,
                    namespaces: [{name: default, shards: 1, retention: {latestPerKey: true}}]}
                 node: {id: %s, transport: plaintext, logSegmentBytes: 4MiB, dataDirectory: '%s', access: {rootKey: '%s'}}
-                """;
-        return SkeinConfig.parse(String.format(text, NODES, founders, node, directory.resolve(node), directory.resolve("root")), "test.yaml");
+                """
+                        .formatted(NODES, founders, node, directory.resolve(node), directory.resolve("root"));
+        return SkeinConfig.parse(text, "test.yaml");
     }
 }
