@@ -284,6 +284,10 @@ public final class GroupIndex {
             segments.release(expected, positions.length(index));
             positions.put(index, position, frameBytes, positions.gapLength(index));
             segments.keep(position, frameBytes);
+        } else {
+            // The copy is dead from the start, and must be erased like the original.
+            segments.keep(position, frameBytes);
+            segments.release(position, frameBytes);
         }
     }
 

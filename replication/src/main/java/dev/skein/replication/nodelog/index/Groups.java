@@ -55,6 +55,12 @@ public final class Groups {
         return Optional.ofNullable(byNumber.get(number));
     }
 
+    /** Whether the frame at a position is the live record of this group and index. */
+    public boolean isAt(int group, long index, long position) {
+        return index > 0
+                && find(group).map(found -> found.position(index) == position).orElse(false);
+    }
+
     int size() {
         return byName.size();
     }

@@ -188,7 +188,7 @@ public final class Segments {
         int number = Positions.segment(position);
         Segment segment = byNumber.getOrDefault(number, changedSinceSave.get(number));
         if (segment != null) {
-            segment.release(frameBytes);
+            segment.release(Positions.offset(position), frameBytes);
         }
     }
 

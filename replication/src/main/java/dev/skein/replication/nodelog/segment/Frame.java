@@ -106,6 +106,21 @@ public record Frame(
         return true;
     }
 
+    /** Whether a buffer was read to its end and holds the frame that was written at this position. */
+    public static boolean fills(ByteBuffer read, StorageId storage, long position) {
+        return !read.hasRemaining() && plausible(read, 0, read.capacity()) && valid(read, 0, storage, position);
+    }
+
+    /** Whether the payload has only zeros, as that of an erased dead record. */
+    public boolean hasZeroPayload() {
+        for (int at = payload.position(); at < payload.limit(); at++) {
+            if (payload.get(at) != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Reads a valid frame; its payload is a view of the source. */
     public static Frame decode(ByteBuffer source, int start) {
         return new Frame(

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,8 @@ public final class Segment {
     private final DiskFault fault;
     private final AtomicLong live = new AtomicLong();
     private final AtomicLong dead = new AtomicLong();
+    private final UnerasedRecords unerased = new UnerasedRecords();
+    private final ReentrantLock overwriting = new ReentrantLock();
     private final Consumer<Segment> onOpen;
     private volatile @Nullable SegmentStub stub;
     private volatile @Nullable Usage saved;
@@ -75,9 +78,34 @@ public final class Segment {
         live.addAndGet(frameBytes);
     }
 
-    public void release(int frameBytes) {
+    public void release(long offset, int frameBytes) {
+        // Before the count: erasure takes the count first.
+        unerased.add(offset);
         live.addAndGet(-frameBytes);
         dead.addAndGet(frameBytes);
+    }
+
+    public UnerasedRecords unerased() {
+        return unerased;
+    }
+
+    /** Until {@link #endOverwrite}, a plain read may see a frame that is half old and half new. */
+    public void beginOverwrite() {
+        overwriting.lock();
+    }
+
+    public void endOverwrite() {
+        overwriting.unlock();
+    }
+
+    /** Like {@link #read}, but waits for frames that are being overwritten. */
+    public void readStable(ByteBuffer target, long offset) throws IOException {
+        overwriting.lock();
+        try {
+            read(target, offset);
+        } finally {
+            overwriting.unlock();
+        }
     }
 
     public Usage usage() {
@@ -114,6 +142,7 @@ public final class Segment {
         stub = present;
         bytes = SegmentStub.BYTES;
         dead.set(0);
+        unerased.take();
         reopen();
     }
 

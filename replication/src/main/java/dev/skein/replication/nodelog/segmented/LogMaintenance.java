@@ -83,6 +83,12 @@ final class LogMaintenance {
         }
     }
 
+    /** Writes retention down and deletes the segments without live records; copies nothing. */
+    synchronized void release() throws IOException {
+        groups.forEach(group -> group.writeRetention(thread::isShutdown));
+        reclaimer.removeDead();
+    }
+
     /** Ends the thread; a turn under way is finished first. */
     void stop() {
         thread.shutdown();

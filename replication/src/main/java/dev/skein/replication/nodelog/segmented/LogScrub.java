@@ -6,6 +6,7 @@ import dev.skein.replication.nodelog.ScrubResult;
 import dev.skein.replication.nodelog.StorageId;
 import dev.skein.replication.nodelog.index.LogIndex;
 import dev.skein.replication.nodelog.index.Segments;
+import dev.skein.replication.nodelog.patch.PatchJournal;
 import dev.skein.replication.nodelog.segment.DiskReader;
 import dev.skein.replication.nodelog.segment.Frame;
 import dev.skein.replication.nodelog.segment.Segment;
@@ -42,12 +43,14 @@ public final class LogScrub {
     private final Segments segments;
     private final LogIndex index;
     private final DurableFloor floor;
+    private final PatchJournal journal;
 
     /**
      * The scrub of one log.
      *
      */
-    LogScrub(StorageId storage, LogIndex index, DurableFloor floor) {
+    LogScrub(StorageId storage, LogIndex index, DurableFloor floor, PatchJournal journal) {
+        this.journal = journal;
         this.storage = storage;
         this.segments = index.segments;
         this.index = index;
@@ -137,6 +140,9 @@ public final class LogScrub {
 
     // Looked at again: somebody else may have mended it meanwhile.
     private synchronized ScrubResult mend(Segment segment, RecordCopies copies) throws IOException {
+        if (journal.hasFailed()) {
+            throw new IOException("an erasure was interrupted; a restart finishes it");
+        }
         List<Range> damage = find(segment, ignored -> {});
         if (damage.isEmpty()) {
             return ScrubResult.clean(segment.bytes());

@@ -109,6 +109,11 @@ final class Reclaimer {
         return DiskFault.below(directory).freeBytes(directory) > segment.liveBytes() + SPARE_BYTES;
     }
 
+    /** Deletes the segments without live records. */
+    void removeDead() throws IOException {
+        removeDead(new ReclaimPolicy(false, conditions.anyOrder().getAsBoolean()));
+    }
+
     private void removeDead(ReclaimPolicy policy) throws IOException {
         boolean oldest = true;
         for (Segment segment : segments.sealed()) {

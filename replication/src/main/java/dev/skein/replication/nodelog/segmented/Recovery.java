@@ -13,6 +13,7 @@ import dev.skein.replication.nodelog.index.IndexRebuild;
 import dev.skein.replication.nodelog.index.LogIndex;
 import dev.skein.replication.nodelog.index.Replay;
 import dev.skein.replication.nodelog.index.Segments;
+import dev.skein.replication.nodelog.patch.PatchJournal;
 import dev.skein.replication.nodelog.segment.Positions;
 import dev.skein.replication.nodelog.segment.Segment;
 import dev.skein.replication.nodelog.segment.SegmentScan;
@@ -189,6 +190,7 @@ final class Recovery {
             FileTree.delete(config.directory().resolve(IndexRebuild.DIRECTORY));
             Segments found = new Segments(config.directory());
             found.list();
+            new PatchJournal(found, storage, AppendFile::open).recover();
             DurableFloor floor = floor(storage, found);
             try {
                 if (DiskDefects.ACTIVE.isPresent()) {

@@ -56,7 +56,7 @@ final class SegmentCopier {
                 break;
             }
             long position = Positions.of(segment.number(), offset);
-            if (isAt(frame.get().group(), frame.get().index(), position)) {
+            if (groups.isAt(frame.get().group(), frame.get().index(), position)) {
                 pending.add(LiveRecord.copyOf(frame.get(), position));
                 copied += frame.get().paddedBytes();
             }
@@ -79,18 +79,11 @@ final class SegmentCopier {
         }
     }
 
-    private boolean isAt(int group, long index, long position) {
-        return index > 0
-                && groups.find(group)
-                        .map(found -> found.position(index) == position)
-                        .orElse(false);
-    }
-
     private void relocate(List<LiveRecord> records) {
         writer.write(false, tail -> {
             for (LiveRecord live : records) {
                 long index = live.record().index();
-                if (isAt(live.group(), index, live.position())) {
+                if (groups.isAt(live.group(), index, live.position())) {
                     GroupIndex group = groups.require(live.group());
                     long copy = tail.write(FrameType.RELOCATED, live.group(), live.record());
                     tail.afterFlush(() -> group.relocate(index, live.position(), copy, live.frameBytes()));

@@ -17,6 +17,7 @@ import dev.skein.replication.nodelog.index.Groups;
 import dev.skein.replication.nodelog.index.IndexRebuild;
 import dev.skein.replication.nodelog.index.LogIndex;
 import dev.skein.replication.nodelog.index.Segments;
+import dev.skein.replication.nodelog.patch.PatchJournal;
 import dev.skein.replication.nodelog.segment.Frame;
 import dev.skein.replication.nodelog.segment.FrameType;
 import dev.skein.replication.nodelog.segment.Positions;
@@ -56,6 +57,8 @@ public final class SegmentedNodeLog implements NodeLog {
     private final LogWriter writer;
     private final LogMaintenance maintenance;
     private final LogScrub scrub;
+    private final PatchJournal journal;
+    private final LogEraser eraser;
     private volatile IntConsumer onRot = number -> {};
     private final Map<String, SegmentedGroupLog> handles = new ConcurrentHashMap<>();
 
@@ -74,8 +77,13 @@ public final class SegmentedNodeLog implements NodeLog {
         this.reclaimer = new Reclaimer(storage, index, writer, tail, number -> onRot.accept(number));
         this.rebuild = new IndexRebuild(config, storage, index, number -> onRot.accept(number));
         this.maintenance = new LogMaintenance(config, writer, index, rebuild, reclaimer, handles.values());
-        this.scrub = new LogScrub(storage, index, floor);
+        this.journal = new PatchJournal(segments, storage, parts.opener());
+        this.scrub = new LogScrub(storage, index, floor, journal);
         scrub.sweep();
+        this.eraser = new LogEraser(
+                storage,
+                index,
+                new LogEraser.Parts(writer, tail, maintenance, scrub, journal, number -> onRot.accept(number)));
     }
 
     /** What the log gets from outside, apart from its configuration. */
@@ -204,6 +212,11 @@ public final class SegmentedNodeLog implements NodeLog {
         return scrub;
     }
 
+    /** Overwrites what must not stay on disk; good while the log is open. */
+    public LogEraser eraser() {
+        return eraser;
+    }
+
     @Override
     public Executor writer() {
         return writer;
@@ -250,26 +263,40 @@ public final class SegmentedNodeLog implements NodeLog {
             return Optional.empty();
         }
         ByteBuffer bytes = ByteBuffer.allocate(place.frameBytes());
+        boolean valid;
         try {
-            segment.read(bytes, Positions.offset(place.position()));
+            valid = readFrame(segment, bytes, place.position());
         } catch (ClosedChannelException | NoSuchFileException reclaimed) {
             return Optional.empty();
         } catch (IOException failure) {
             throw new UncheckedIOException(group.name() + ": cannot read index " + index, failure);
         }
-        // A stub may have replaced the segment since the place was looked up.
-        boolean freed = bytes.hasRemaining() && group.position(index) != place.position();
-        return freed ? Optional.empty() : Optional.of(checked(group, index, place, bytes));
-    }
-
-    private LogRecord checked(GroupIndex group, long index, GroupIndex.Place place, ByteBuffer bytes) {
-        boolean whole = !bytes.hasRemaining()
-                && Frame.plausible(bytes, 0, bytes.capacity())
-                && Frame.valid(bytes, 0, storage, place.position());
-        if (!whole) {
+        Frame frame = valid ? Frame.decode(bytes, 0) : null;
+        // Since the place was looked up, a stub may have replaced the segment, or the record may have died and been
+        // erased.
+        if ((frame == null || frame.hasZeroPayload()) && group.position(index) != place.position()) {
+            return Optional.empty();
+        }
+        if (frame == null) {
+            if (journal.hasFailed()) {
+                throw new NodeLogFailedException("node log: an erasure was interrupted; a restart finishes it");
+            }
             throw damaged(group, index, place.position(), "checksum differs");
         }
-        Frame frame = Frame.decode(bytes, 0);
+        return Optional.of(checked(group, index, place, frame));
+    }
+
+    /** Whether the frame is valid. One that is not is read again, because it may have been half overwritten. */
+    private boolean readFrame(Segment segment, ByteBuffer bytes, long position) throws IOException {
+        segment.read(bytes, Positions.offset(position));
+        if (Frame.fills(bytes, storage, position)) {
+            return true;
+        }
+        segment.readStable(bytes.clear(), Positions.offset(position));
+        return Frame.fills(bytes, storage, position);
+    }
+
+    private static LogRecord checked(GroupIndex group, long index, GroupIndex.Place place, Frame frame) {
         if (frame.group() != group.number() || frame.index() != index) {
             throw damaged(group, index, place.position(), "holds group " + frame.group() + " index " + frame.index());
         }
