@@ -8,6 +8,7 @@ import dev.skein.replication.group.MessageArchive;
 import dev.skein.replication.jraft.adapter.JRaftRuntime;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.IndexRange;
+import dev.skein.replication.nodelog.LogRecord;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.replication.nodelog.ReadRepair;
 import dev.skein.replication.shard.read.EntrySource;
@@ -16,6 +17,7 @@ import dev.skein.wire.ByteRange;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -34,6 +36,7 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
     private final ShardBackfill backfill;
 
     private volatile long jumpedTo;
+    private volatile boolean stopped;
     private volatile @Nullable LongFunction<Optional<ByteBuffer>> recent;
 
     /** An archive. */
@@ -47,6 +50,25 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
     /** Connects the source of entries that are applied but not on this node's disk yet. */
     public void attach(LongFunction<Optional<ByteBuffer>> recentEntries) {
         recent = recentEntries;
+    }
+
+    public GroupLog log() {
+        return log;
+    }
+
+    /** Replaces {@link GroupLog#backfill} as the way in which fetched entries are stored. */
+    public void storeFetchedWith(Consumer<List<LogRecord>> store) {
+        backfill.storeWith(store);
+    }
+
+    /** The index of the last snapshot that was loaded, or is being loaded. */
+    public long jumpedTo() {
+        return jumpedTo;
+    }
+
+    /** Whether the replica is closed or fenced. */
+    public boolean isStopped() {
+        return stopped;
     }
 
     @Override
@@ -128,6 +150,7 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
 
     @Override
     public void stopFetching() {
+        stopped = true;
         backfill.stop();
     }
 }

@@ -6,6 +6,7 @@ import dev.skein.replication.CatchUpReport;
 import dev.skein.replication.catchup.SliceQueue.Slice;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.IndexRange;
+import dev.skein.replication.nodelog.LogRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -40,6 +42,7 @@ public final class ShardBackfill {
     private final SourceOrder order;
 
     private volatile long oldest;
+    private volatile Consumer<List<LogRecord>> store;
     private volatile Predicate<IndexRange> needed = range -> true;
 
     // Guarded by this.
@@ -56,6 +59,7 @@ public final class ShardBackfill {
             Backfiller node, GroupLog log, Supplier<List<Candidate>> candidates, Executor threads, TimeSource time) {
         this.node = node;
         this.log = log;
+        this.store = log::backfill;
         this.candidates = candidates;
         this.threads = threads;
         this.time = time;
@@ -78,6 +82,10 @@ public final class ShardBackfill {
             pass = new SliceQueue(missingFrom(index), log::gapAt);
         }
         startTasks();
+    }
+
+    void storeWith(Consumer<List<LogRecord>> next) {
+        store = next;
     }
 
     /** Requests nothing more. */
@@ -170,7 +178,7 @@ public final class ShardBackfill {
             if (rest.isEmpty()) {
                 break;
             }
-            SliceSink sink = new SliceSink(log, rest.get(), needed);
+            SliceSink sink = new SliceSink(store, rest.get(), needed);
             Optional<SliceSink.End> end = request(source, rest.get(), sink);
             bytes += sink.bytes();
             responded |= end.isPresent();

@@ -3,7 +3,6 @@ package dev.skein.replication.catchup;
 import dev.skein.proto.replication.v1.FetchedEntry;
 import dev.skein.replication.disk.Crc32c;
 import dev.skein.replication.jraft.rpc.EntrySink;
-import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.nodelog.LogRecord;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -36,7 +36,7 @@ final class SliceSink implements EntrySink {
         TOO_LARGE
     }
 
-    private final GroupLog log;
+    private final Consumer<List<LogRecord>> store;
     private final IndexRange range;
     private final Predicate<IndexRange> needed;
     private final CompletableFuture<End> end = new CompletableFuture<>();
@@ -44,8 +44,8 @@ final class SliceSink implements EntrySink {
     private final AtomicLong entries = new AtomicLong();
     private volatile long lastIndex;
 
-    SliceSink(GroupLog log, IndexRange range, Predicate<IndexRange> needed) {
-        this.log = log;
+    SliceSink(Consumer<List<LogRecord>> store, IndexRange range, Predicate<IndexRange> needed) {
+        this.store = store;
         this.range = range;
         this.needed = needed;
         this.lastIndex = range.from() - 1;
@@ -69,7 +69,7 @@ final class SliceSink implements EntrySink {
         if (batch.isEmpty() || end.isDone()) {
             return;
         }
-        log.backfill(batch.stream()
+        store.accept(batch.stream()
                 .map(this::record)
                 .filter(record -> record.kind() != LogRecord.Kind.GAP
                         || !needed.test(new IndexRange(record.term(), record.index())))

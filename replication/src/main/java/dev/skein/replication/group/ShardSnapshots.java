@@ -3,7 +3,6 @@ package dev.skein.replication.group;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
-import dev.skein.proto.admin.v1.Retention;
 import dev.skein.replication.CatchUpRate;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.shard.ShardMachine;
@@ -156,9 +155,7 @@ final class ShardSnapshots {
 
     /** Whether the Raft log may hold entries of trimmed messages. */
     private boolean holdsTrimmed(ShardLog log) {
-        Retention retention = machine.policy().getRetention();
-        return retention.getMessagesPerChannel() != 0
-                || retention.getBytesPerChannel() != 0
+        return machine.thinsLog()
                 || machine.oldestRetainedIndex().orElse(0) > log.status().firstIndex();
     }
 

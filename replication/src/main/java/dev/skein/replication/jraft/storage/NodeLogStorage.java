@@ -12,11 +12,13 @@ import com.alipay.sofa.jraft.entity.codec.LogEntryDecoder;
 import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.LogRecord;
 import dev.skein.replication.nodelog.LogRecord.Kind;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.replication.nodelog.ReadRepair;
+import dev.skein.replication.shard.removal.Redactor;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -127,7 +129,7 @@ public final class NodeLogStorage implements LogStorage {
             return toEntry(new LogRecord(Kind.DATA, index, term, ByteBuffer.allocate(0)));
         }
         try {
-            return read(index).map(this::toEntry).orElse(null);
+            return read(index).filter(this::isReplicable).map(this::toEntry).orElse(null);
         } catch (NodeLogDamagedException damaged) {
             unreadable = true;
             onStorageFailure.accept(damaged);
@@ -141,6 +143,13 @@ public final class NodeLogStorage implements LogStorage {
             LOG.error("group {}: cannot read index {}", log.name(), index, failure);
             return null;
         }
+    }
+
+    /** An entry below the first index may have been redacted since JRaft compared the index. */
+    private boolean isReplicable(LogRecord record) {
+        return record.index() >= log.firstIndex()
+                || record.kind() != Kind.DATA
+                || !Redactor.isRedacted(UnsafeByteOperations.unsafeWrap(record.payload()));
     }
 
     private Optional<LogRecord> read(long index) {

@@ -19,12 +19,11 @@ import dev.skein.replication.nodelog.segment.UnerasedRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.PrimitiveIterator;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
-import java.util.stream.LongStream;
 
 /**
  * Erases bytes from the log by overwriting them in place, in sealed segments and in the active one. Frames keep their
@@ -85,8 +84,8 @@ public final class LogEraser {
      * @param indexes distinct, and below the group's Raft first index
      * @throws NodeLogDamagedException if a record is corrupt; its repair has been requested
      */
-    public void redact(String group, long[] indexes, Redaction redaction) throws IOException {
-        PrimitiveIterator.OfLong left = LongStream.of(indexes).iterator();
+    public void redact(String group, List<Long> indexes, Redaction redaction) throws IOException {
+        Iterator<Long> left = indexes.iterator();
         while (left.hasNext()) {
             synchronized (parts.maintenance()) {
                 // After a crash, a record must be found in the copy that is redacted now.
@@ -100,11 +99,10 @@ public final class LogEraser {
         }
     }
 
-    private List<Patch> redactSome(GroupIndex group, PrimitiveIterator.OfLong left, Redaction redaction)
-            throws IOException {
+    private List<Patch> redactSome(GroupIndex group, Iterator<Long> left, Redaction redaction) throws IOException {
         List<Patch> patches = new ArrayList<>();
         for (long bytes = 0; left.hasNext() && bytes < BATCH_BYTES && patches.size() < BATCH_PATCHES; ) {
-            long at = left.nextLong();
+            long at = left.next();
             Checks.check(at < group.first(), "index", at, "one that Raft has released");
             Optional<GroupIndex.Place> place = group.place(at);
             if (place.isPresent()) {
@@ -146,12 +144,13 @@ public final class LogEraser {
         return bytes.flip();
     }
 
-    /**
-     * Makes what the groups have released dead, and deletes the segments that this empties. Returns the numbers of the
-     * segments that need {@link #eraseDead}.
-     */
-    public List<Integer> segmentsToErase() throws IOException {
+    /** Makes what the groups have released dead now, and deletes the segments that this empties. */
+    public void release() throws IOException {
         parts.maintenance().release();
+    }
+
+    /** The numbers of the segments that need {@link #eraseDead}. */
+    public List<Integer> segmentsToErase() {
         return index.segments.all().stream()
                 .filter(segment -> !segment.unerased().isEmpty())
                 .map(Segment::number)
@@ -245,7 +244,8 @@ public final class LogEraser {
                 List<Patch> patches = source.patches();
                 if (!patches.isEmpty()) {
                     parts.journal().overwrite(patches);
-                    bytesErased.addAndGet(patches.stream().mapToLong(Patch::length).sum());
+                    bytesErased.addAndGet(
+                            patches.stream().mapToLong(Patch::length).sum());
                 }
             }
         } catch (IOException failed) {

@@ -34,8 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LogEraserTest {
 
-    private static final LogEraser.Redaction SECRETS = (index, payload) ->
-            ByteString.copyFromUtf8(payload.toStringUtf8().replace(secret(index), "\0".repeat(secret(index).length())));
+    private static final LogEraser.Redaction SECRETS =
+            (index, payload) -> ByteString.copyFromUtf8(payload.toStringUtf8()
+                    .replace(secret(index), "\0".repeat(secret(index).length())));
 
     @TempDir
     Path root;
@@ -66,12 +67,14 @@ class LogEraserTest {
     /** A group with records from 1 on, all released by Raft. */
     private static GroupLog released(SegmentedNodeLog log, long last) {
         GroupLog group = log.group("g");
-        group.append(LongStream.rangeClosed(1, last).mapToObj(index -> record(index)).toList());
+        group.append(
+                LongStream.rangeClosed(1, last).mapToObj(index -> record(index)).toList());
         group.truncatePrefix(last + 1);
         return group;
     }
 
     private static void eraseDead(SegmentedNodeLog log) throws IOException {
+        log.eraser().release();
         for (int segment : log.eraser().segmentsToErase()) {
             log.eraser().eraseDead(segment);
         }
@@ -86,7 +89,7 @@ class LogEraserTest {
     void redactsRecordsInSealedAndActiveSegments() throws IOException {
         try (SegmentedNodeLog log = directory.open()) {
             released(log, 40);
-            log.eraser().redact("g", new long[] {2, 40}, SECRETS);
+            log.eraser().redact("g", List.of(2L, 40L), SECRETS);
             assertEquals(List.of(), filesWith(2));
             assertEquals(List.of(), filesWith(40));
             assertEquals(1, filesWith(3).size());
@@ -94,7 +97,9 @@ class LogEraserTest {
         }
         try (SegmentedNodeLog log = directory.open()) {
             for (long index = 1; index <= 41; index++) {
-                assertEquals(index == 2 || index == 40 ? redacted(index) : text(index), Records.text(log.group("g").read(index)));
+                assertEquals(
+                        index == 2 || index == 40 ? redacted(index) : text(index),
+                        Records.text(log.group("g").read(index)));
             }
         }
     }
@@ -103,7 +108,7 @@ class LogEraserTest {
     void refusesRecordsThatRaftMayStillReplicate() {
         try (SegmentedNodeLog log = directory.open()) {
             released(log, 3).append(List.of(record(4)));
-            assertThrows(IllegalArgumentException.class, () -> log.eraser().redact("g", new long[] {4}, SECRETS));
+            assertThrows(IllegalArgumentException.class, () -> log.eraser().redact("g", List.of(4L), SECRETS));
         }
     }
 
@@ -115,7 +120,7 @@ class LogEraserTest {
             GroupLog group = released(log, 10);
             group.append(Records.sized(11, 76, 1, 1 << 20));
             disk.bytes.set(0);
-            log.eraser().redact("g", new long[] {5}, SECRETS);
+            log.eraser().redact("g", List.of(5L), SECRETS);
             eraseDead(log);
             assertTrue(disk.bytes.get() < 100, disk.bytes + " bytes written");
             assertEquals(List.of(), filesWith(5));
@@ -154,11 +159,12 @@ class LogEraserTest {
             GroupLog group = released(log, 1);
             group.append(Records.sized(2, 14, 1, 1 << 20));
             group.truncatePrefix(15);
+            log.reclaim();
             group.letGo(List.of(new IndexRange(2, 7)));
             // One turn copies only a part of the segment, which therefore stays.
             log.reclaim();
             assertEquals(2, filesWith(1).size());
-            log.eraser().redact("g", new long[] {1}, SECRETS);
+            log.eraser().redact("g", List.of(1L), SECRETS);
             eraseDead(log);
             assertEquals(List.of(), filesWith(1));
             assertEquals(redacted(1), Records.text(group.read(1)));
@@ -171,7 +177,7 @@ class LogEraserTest {
         try (SegmentedNodeLog log = directory.open()) {
             GroupLog group = released(log, 40);
             group.retainFrom(3);
-            log.eraser().segmentsToErase();
+            log.eraser().release();
             group.append(Records.sized(41, 60, 1, 500));
         }
         try (SegmentedNodeLog log = directory.open()) {
@@ -201,9 +207,9 @@ class LogEraserTest {
         };
         try (SegmentedNodeLog log = directory.open(LogDirectory.STORAGE, disk, failure -> {})) {
             released(log, 20).retainFrom(2);
-            log.eraser().segmentsToErase();
+            log.eraser().release();
             erasing.set(true);
-            log.eraser().redact("g", new long[] {3, 20}, SECRETS);
+            log.eraser().redact("g", List.of(3L, 20L), SECRETS);
             eraseDead(log);
             erasing.set(false);
         }
@@ -211,7 +217,8 @@ class LogEraserTest {
         for (LogDirectory crashed : crashes) {
             try (SegmentedNodeLog log = crashed.open()) {
                 for (long index = 2; index <= 20; index++) {
-                    assertTrue(List.of(text(index), redacted(index)).contains(Records.text(log.group("g").read(index))));
+                    assertTrue(List.of(text(index), redacted(index))
+                            .contains(Records.text(log.group("g").read(index))));
                 }
                 assertFalse(Files.exists(crashed.path.resolve(PatchJournal.NAME)));
                 eraseDead(log);
@@ -234,11 +241,11 @@ class LogEraserTest {
         try (SegmentedNodeLog log = directory.open(LogDirectory.STORAGE, disk, failure -> {})) {
             GroupLog group = released(log, 20);
             failing.add(PatchJournal.NAME);
-            assertThrows(IOException.class, () -> log.eraser().redact("g", new long[] {3}, SECRETS));
+            assertThrows(IOException.class, () -> log.eraser().redact("g", List.of(3L), SECRETS));
             assertEquals(text(3), Records.text(group.read(3)));
 
             failing.set(0, "01.log");
-            assertThrows(NodeLogFailedException.class, () -> log.eraser().redact("g", new long[] {3}, SECRETS));
+            assertThrows(NodeLogFailedException.class, () -> log.eraser().redact("g", List.of(3L), SECRETS));
             assertThrows(NodeLogFailedException.class, () -> group.read(3));
         }
         try (SegmentedNodeLog log = directory.open()) {
@@ -260,7 +267,7 @@ class LogEraserTest {
                     task -> new Thread(task).start());
             try {
                 for (; erasing.get() <= 30; erasing.incrementAndGet()) {
-                    log.eraser().redact("g", new long[] {erasing.get()}, SECRETS);
+                    log.eraser().redact("g", List.of((long) erasing.get()), SECRETS);
                 }
             } finally {
                 erasing.set(31);
@@ -282,7 +289,9 @@ class LogEraserTest {
 
             assertThrows(NodeLogDamagedException.class, () -> eraseDead(log));
             assertEquals(List.of(1), corrupt);
-            assertEquals(Optional.empty(), log.scrub().scrub(1, RecordCopies.none(), read -> {}).waiting());
+            assertEquals(
+                    Optional.empty(),
+                    log.scrub().scrub(1, RecordCopies.none(), read -> {}).waiting());
             eraseDead(log);
             assertEquals(List.of(), filesWith(1));
             assertEquals(List.of(), filesWith(2));
@@ -290,7 +299,7 @@ class LogEraserTest {
     }
 
     /** Real files whose writes are counted, and made in two halves. */
-    private static class CountingDisk implements AppendFile.Opener {
+    static class CountingDisk implements AppendFile.Opener {
         final AtomicInteger bytes = new AtomicInteger();
 
         void halfWritten(Path file) throws IOException {}
