@@ -51,6 +51,7 @@ class RaftLinksIT {
         try (LinkedNodes nodes = LinkedNodes.three().connected().group("g", QUIET, 600)) {
             LinkedNodes.Member leader = nodes.member(0);
             nodes.elect(leader, "g");
+            assertEquals(leader, nodes.leader("g"));
             List<String> sent =
                     IntStream.range(0, 10_000).mapToObj(i -> "entry " + i).toList();
             for (int i = 0; i < sent.size(); i++) {
