@@ -1,0 +1,124 @@
+package dev.skein.client.internal.backup;
+
+import dev.skein.client.internal.grpc.AdminCalls;
+import dev.skein.proto.backup.v1.BackupGrpc;
+import dev.skein.proto.backup.v1.BeginBackupRequest;
+import dev.skein.proto.backup.v1.BeginBackupResponse;
+import dev.skein.proto.backup.v1.BeginRestoreRequest;
+import dev.skein.proto.backup.v1.BeginRestoreResponse;
+import dev.skein.proto.backup.v1.ExportKeysRequest;
+import dev.skein.proto.backup.v1.ExportKeysResponse;
+import dev.skein.proto.backup.v1.ExportRequest;
+import dev.skein.proto.backup.v1.FinishRestoreRequest;
+import dev.skein.proto.backup.v1.FinishRestoreResponse;
+import dev.skein.proto.backup.v1.ImportKeysRequest;
+import dev.skein.proto.backup.v1.ImportKeysResponse;
+import dev.skein.proto.backup.v1.ImportRequest;
+import dev.skein.proto.backup.v1.ImportResponse;
+import dev.skein.proto.backup.v1.Keys;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/** The calls of the Backup service. All of them may be repeated. Thread-safe. */
+final class BackupCalls {
+
+    /** A transfer outlasts several timeouts, so that an election or a busy shard does not end hours of work. */
+    private static final int TIMEOUTS_OF_A_TRANSFER = 6;
+
+    private final AdminCalls calls;
+    private final AdminCalls transfers;
+
+    BackupCalls(AdminCalls calls) {
+        this.calls = calls;
+        Duration patience = calls.timeout().multipliedBy(TIMEOUTS_OF_A_TRANSFER);
+        this.transfers = new AdminCalls(calls.requests(), calls.callbacks(), patience, calls.endpoint());
+    }
+
+    /** Waits for an answer. An interrupt cancels the request. */
+    static <T> T await(Future<T> answer) {
+        try {
+            return answer.get();
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw failed.getCause() instanceof RuntimeException cause ? cause : new CompletionException(failed);
+        } catch (InterruptedException interrupted) {
+            answer.cancel(true);
+            throw cancelled();
+        }
+    }
+
+    /** What to throw after an {@link InterruptedException}. */
+    static CancellationException cancelled() {
+        Thread.currentThread().interrupt();
+        return new CancellationException("the operation was cancelled");
+    }
+
+    BeginBackupResponse beginBackup(List<String> namespaces) {
+        var request =
+                BeginBackupRequest.newBuilder().addAllNamespaces(namespaces).build();
+        return await(send(calls, (stub, answer) -> stub.beginBackup(request, answer)));
+    }
+
+    /** Returns once a replica has sent the first chunk. */
+    ExportStream export(ExportRequest request) {
+        ExportStream stream = new ExportStream(transfers.timeout());
+        CompletableFuture<Boolean> opened = transfers.send(
+                true, (channel, millis, answer) -> BackupGrpc.newStub(channel).export(request, stream.attempt(answer)));
+        try {
+            stream.awaitOpen(opened);
+            return stream;
+        } catch (RuntimeException failed) {
+            opened.cancel(true);
+            stream.close();
+            throw failed;
+        }
+    }
+
+    Keys exportKeys() {
+        var request = ExportKeysRequest.getDefaultInstance();
+        return await(this.<ExportKeysResponse>send(calls, (stub, answer) -> stub.exportKeys(request, answer)))
+                .getKeys();
+    }
+
+    BeginRestoreResponse beginRestore(BeginRestoreRequest request) {
+        return await(send(calls, (stub, answer) -> stub.beginRestore(request, answer)));
+    }
+
+    CompletableFuture<ImportResponse> importBatch(ImportRequest request) {
+        return send(transfers, (stub, answer) -> stub.import_(request, answer));
+    }
+
+    void finishRestore(String namespace, String restoreId) {
+        var request = FinishRestoreRequest.newBuilder()
+                .setNamespace(namespace)
+                .setRestoreId(restoreId)
+                .build();
+        await(this.<FinishRestoreResponse>send(transfers, (stub, answer) -> stub.finishRestore(request, answer)));
+    }
+
+    int importKeys(Keys keys) {
+        var request = ImportKeysRequest.newBuilder().setKeys(keys).build();
+        return await(this.<ImportKeysResponse>send(transfers, (stub, answer) -> stub.importKeys(request, answer)))
+                .getKeysAdded();
+    }
+
+    /** An attempt gets the whole timeout: a large request on a slow link would never fit the usual few seconds. */
+    private <T> CompletableFuture<T> send(
+            AdminCalls through, BiConsumer<BackupGrpc.BackupStub, StreamObserver<T>> call) {
+        long timeoutMillis = calls.timeout().toMillis();
+        return through.send(
+                true,
+                (channel, millis, answer) -> call.accept(
+                        BackupGrpc.newStub(channel).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS), answer));
+    }
+}

@@ -1,0 +1,171 @@
+package dev.skein.client.internal.backup;
+
+import dev.skein.client.Reason;
+import dev.skein.client.RetryAdvice;
+import dev.skein.client.SkeinException;
+import dev.skein.client.backup.BackupOptions;
+import dev.skein.client.backup.BackupReport;
+import dev.skein.client.internal.backup.format.BackupDirectory;
+import dev.skein.client.internal.backup.format.IncrementWriter;
+import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.backup.v1.BeginBackupResponse;
+import dev.skein.proto.backup.v1.ExportRequest;
+import dev.skein.proto.backup.v1.Keys;
+import dev.skein.proto.backup.v1.Manifest;
+import dev.skein.proto.backup.v1.NamespaceRecord;
+import dev.skein.proto.backup.v1.ShardRecord;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** Creates one increment: copies a few shards at a time, then commits. */
+final class BackupRun {
+
+    private static final int SHARDS_AT_ONCE = 4;
+
+    /** A restore holds one chunk of every shard of a namespace, so more shards get smaller chunks. */
+    private static final int CHUNKS_BYTES = 4 << 20;
+
+    private static final int CHUNK_BYTES_MIN = 16 << 10;
+
+    private final BackupCalls calls;
+    private final Path directory;
+    private final BackupOptions options;
+    private final TransferMeter meter;
+
+    BackupRun(BackupCalls calls, Path directory, BackupOptions options) {
+        this.calls = calls;
+        this.directory = directory;
+        this.options = options;
+        this.meter = new TransferMeter(options.bytesPerSecond(), options.progress());
+    }
+
+    BackupReport run() {
+        BeginBackupResponse cluster = calls.beginBackup(options.namespaces());
+        List<Namespace> namespaces = select(cluster.getNamespacesList());
+        Optional<Keys> keys = options.keys() ? Optional.of(calls.exportKeys()) : Optional.empty();
+        try (IncrementWriter increment = IncrementWriter.open(directory, cluster.getClusterId())) {
+            Iterator<ShardRecord> copied = runAll(copies(increment, namespaces)).iterator();
+            List<NamespaceRecord> records = new ArrayList<>();
+            for (Namespace namespace : namespaces) {
+                var record = NamespaceRecord.newBuilder()
+                        .setSpec(namespace.getSpec())
+                        .setEpoch(namespace.getEpoch());
+                while (record.getShardsCount() < namespace.getSpec().getShards()) {
+                    record.addShards(copied.next());
+                }
+                records.add(record.build());
+            }
+            Manifest.Builder manifest = Manifest.newBuilder().setTimeMs(cluster.getTimeMs());
+            cluster.getNamespacesList().forEach(each -> manifest.putExisting(name(each), each.getEpoch()));
+            return increment.commit(manifest, records, keys).report();
+        }
+    }
+
+    private List<Namespace> select(List<Namespace> all) {
+        List<String> wanted = options.namespaces();
+        for (String name : wanted) {
+            if (all.stream().noneMatch(each -> name(each).equals(name))) {
+                String text = Checks.text("namespace", name, "an existing namespace");
+                throw new SkeinException(Reason.UNKNOWN_NAMESPACE, text, RetryAdvice.NEVER, Map.of());
+            }
+        }
+        return all.stream()
+                .filter(each -> wanted.isEmpty() || wanted.contains(name(each)))
+                .toList();
+    }
+
+    private List<ShardCopy> copies(IncrementWriter increment, List<Namespace> namespaces) {
+        Map<String, List<ShardFile>> latest = latestFiles(increment.earlier());
+        double share = 1.0
+                / namespaces.stream()
+                        .mapToInt(each -> each.getSpec().getShards())
+                        .sum();
+        List<ShardCopy> copies = new ArrayList<>();
+        for (Namespace namespace : namespaces) {
+            int shards = namespace.getSpec().getShards();
+            List<ShardFile> earlier = latest.getOrDefault(name(namespace), List.of());
+            for (int shard = 0; shard < shards; shard++) {
+                ExportRequest request = ExportRequest.newBuilder()
+                        .setNamespace(name(namespace))
+                        .setNamespaceEpoch(namespace.getEpoch())
+                        .setShard(shard)
+                        .setChunkBytes(Math.max(CHUNK_BYTES_MIN, CHUNKS_BYTES / shards))
+                        .setAllowStale(options.allowStale())
+                        .build();
+                Optional<ShardFile> previous = Optional.ofNullable(earlier.size() == shards ? earlier.get(shard) : null)
+                        .filter(file -> file.record().getHeader().getNamespaceEpoch() == namespace.getEpoch());
+                Path file = increment.shardFile(name(namespace), shard);
+                copies.add(new ShardCopy(request, previous, file, share));
+            }
+        }
+        return copies;
+    }
+
+    /** Also refuses to add to a backup that has lost a file. Only verification finds corrupt ones. */
+    private static Map<String, List<ShardFile>> latestFiles(BackupDirectory backup) {
+        Map<String, List<ShardFile>> latest = new HashMap<>();
+        backup.forEachIncrement(increment -> {
+            for (NamespaceRecord namespace : increment.namespaces()) {
+                List<ShardFile> files = increment.files(namespace);
+                files.forEach(ShardFile::checkSize);
+                latest.putIfAbsent(namespace.getSpec().getName(), files);
+            }
+        });
+        return latest;
+    }
+
+    /** The first failure stops all copies. None is still writing when this returns. */
+    private List<ShardRecord> runAll(List<ShardCopy> copies) {
+        ExecutorService threads = Executors.newFixedThreadPool(SHARDS_AT_ONCE, task -> {
+            Thread thread = new Thread(task, "skein-backup-shard");
+            thread.setDaemon(true);
+            return thread;
+        });
+        try {
+            var finished = new ExecutorCompletionService<ShardRecord>(threads);
+            List<Future<ShardRecord>> results = copies.stream()
+                    .map(copy -> finished.submit(() -> copy.run(calls, meter)))
+                    .toList();
+            for (int i = 0; i < results.size(); i++) {
+                BackupCalls.await(finished.take());
+            }
+            return results.stream().map(BackupCalls::await).toList();
+        } catch (InterruptedException interrupted) {
+            throw BackupCalls.cancelled();
+        } finally {
+            threads.shutdownNow();
+            awaitEnd(threads);
+        }
+    }
+
+    /** Waits even on an interrupted thread, because the directory's lock is released next. */
+    private static void awaitEnd(ExecutorService threads) {
+        boolean interrupted = false;
+        while (!threads.isTerminated()) {
+            try {
+                threads.awaitTermination(1, TimeUnit.MINUTES);
+            } catch (InterruptedException again) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static String name(Namespace namespace) {
+        return namespace.getSpec().getName();
+    }
+}

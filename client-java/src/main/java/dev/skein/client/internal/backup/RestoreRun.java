@@ -1,0 +1,188 @@
+package dev.skein.client.internal.backup;
+
+import dev.skein.client.Reason;
+import dev.skein.client.RetryAdvice;
+import dev.skein.client.SkeinException;
+import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.backup.RestoreReport;
+import dev.skein.client.internal.backup.format.BackupDirectory;
+import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.SurvivalGoal;
+import dev.skein.proto.backup.v1.BeginRestoreRequest;
+import dev.skein.proto.backup.v1.BeginRestoreResponse;
+import dev.skein.proto.backup.v1.Catalog;
+import dev.skein.proto.backup.v1.Keys;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * One restore. The names and all checksums are checked before the cluster is changed, and all namespaces are filled
+ * before the first becomes visible.
+ */
+final class RestoreRun {
+
+    /** Each key takes a round of the control group. */
+    private static final int KEYS_PER_CALL = 16;
+
+    private final BackupCalls calls;
+    private final Path directory;
+    private final RestoreOptions options;
+    private final TransferMeter meter;
+    private final List<String> notes = new ArrayList<>();
+
+    RestoreRun(BackupCalls calls, Path directory, RestoreOptions options) {
+        this.calls = calls;
+        this.directory = directory;
+        this.options = options;
+        this.meter = new TransferMeter(options.bytesPerSecond(), options.progress());
+    }
+
+    RestoreReport run() {
+        BackupDirectory backup = BackupDirectory.open(directory);
+        List<RestorePlan> plans = RestorePlan.of(backup, options);
+        Checks.check(
+                options.newName().isEmpty() || plans.size() == 1,
+                "namespaces",
+                plans.stream().map(RestorePlan::name).toList(),
+                "exactly one, to restore under a new name");
+        Keys keys = options.keys() ? keys(backup) : Keys.getDefaultInstance();
+        List<BeginRestoreRequest> requests =
+                plans.stream().map(plan -> request(backup, plan)).toList();
+        checkNames(requests);
+        plans.stream().flatMap(RestorePlan::files).forEach(ShardFile::checkBlocks);
+
+        int keysAdded = importKeys(keys);
+        long fileBytes = plans.stream()
+                .flatMap(RestorePlan::files)
+                .mapToLong(file -> file.record().getBeforeChannels().getBytes())
+                .sum();
+        List<RestoreReport.Namespace> restored = new ArrayList<>();
+        for (int i = 0; i < plans.size(); i++) {
+            restored.add(fill(plans.get(i), requests.get(i), fileBytes));
+        }
+        requests.forEach(request -> calls.finishRestore(request.getSpec().getName(), request.getRestoreId()));
+        meter.add(1, 0, 0);
+        return new RestoreReport(restored, keysAdded, notes);
+    }
+
+    /** Those of an earlier increment may have been revoked since. */
+    private static Keys keys(BackupDirectory backup) {
+        String text = "the last increment of " + backup.root() + " was created without API keys";
+        return backup.lastIncrement()
+                .readKeys()
+                .orElseThrow(() -> new SkeinException(Reason.NOT_FOUND, text, RetryAdvice.NEVER, Map.of()));
+    }
+
+    private BeginRestoreRequest request(BackupDirectory backup, RestorePlan plan) {
+        NamespaceSpec.Builder spec = plan.spec().toBuilder();
+        options.newName().ifPresent(spec::setName);
+        options.homeRegion().ifPresent(spec::setHomeRegion);
+        if (options.shards() != 0) {
+            spec.setShards(options.shards());
+        }
+        SurvivalGoal goal =
+                switch (options.survivalGoal()) {
+                    case ZONE -> SurvivalGoal.SURVIVAL_GOAL_ZONE;
+                    case REGION -> SurvivalGoal.SURVIVAL_GOAL_REGION;
+                    default -> SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED;
+                };
+        if (goal != SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED && goal != spec.getSurvivalGoal()) {
+            spec.setSurvivalGoal(goal).clearVoters();
+        }
+        return BeginRestoreRequest.newBuilder()
+                .setSpec(spec)
+                .setRestoreId(restoreId(backup.catalog(), plan, spec.getShards()))
+                .setAdaptHomeRegion(options.homeRegion().isEmpty())
+                .setAdaptSurvivalGoal(goal == SurvivalGoal.SURVIVAL_GOAL_UNSPECIFIED)
+                .build();
+    }
+
+    /** Covers all that decides which records are sent. A release that numbers them differently must change the 1. */
+    private String restoreId(Catalog catalog, RestorePlan plan, int shards) {
+        List<Object> inputs = List.of(
+                1,
+                catalog.getBackupId(),
+                catalog.getIncrements(),
+                catalog.getManifest().getChecksum(),
+                plan.name(),
+                RestorePlan.untilMillis(options),
+                options.undoRemovals(),
+                shards);
+        return UUID.nameUUIDFromBytes(inputs.toString().getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+
+    /** An interrupted restore may have finished some namespaces. If it has finished all, there is nothing to resume. */
+    private void checkNames(List<BeginRestoreRequest> requests) {
+        List<String> finished = new ArrayList<>();
+        for (BeginRestoreRequest request : requests) {
+            BeginRestoreResponse found =
+                    calls.beginRestore(request.toBuilder().setValidateOnly(true).build());
+            if (found.getResumed() && !found.getNamespace().getRestoring()) {
+                finished.add(request.getSpec().getName());
+            }
+        }
+        if (!finished.isEmpty() && finished.size() == requests.size()) {
+            String text = "this backup has already been restored as " + String.join(", ", finished);
+            throw new SkeinException(Reason.ALREADY_EXISTS, text, RetryAdvice.NEVER, Map.of());
+        }
+    }
+
+    private RestoreReport.Namespace fill(RestorePlan plan, BeginRestoreRequest request, long fileBytes) {
+        BeginRestoreResponse begun = calls.beginRestore(request);
+        Namespace namespace = begun.getNamespace();
+        long messages = namespace.getRestoring()
+                ? new NamespaceImport(plan, new TargetShards(calls, namespace), meter, fileBytes)
+                        .run(RestorePlan.untilMillis(options))
+                : 0;
+        NamespaceSpec spec = namespace.getSpec();
+        if (plan.deleted()) {
+            notes.add(plan.name() + " was deleted after its last increment");
+        }
+        noteChanges(request.getSpec(), spec);
+        return new RestoreReport.Namespace(
+                spec.getName(), plan.name(), namespace.getEpoch(), spec.getShards(), messages, begun.getResumed());
+    }
+
+    private void noteChanges(NamespaceSpec wanted, NamespaceSpec actual) {
+        if (!wanted.getHomeRegion().equals(actual.getHomeRegion())) {
+            notes.add(actual.getName() + " has the home region " + actual.getHomeRegion()
+                    + ", because the cluster has no region " + wanted.getHomeRegion());
+        }
+        if (wanted.getSurvivalGoal() != actual.getSurvivalGoal() || wanted.getVoters() > actual.getVoters()) {
+            notes.add(actual.getName() + " has the survival goal " + goal(actual)
+                    + ", because the cluster's nodes cannot meet " + goal(wanted));
+        }
+    }
+
+    private static String goal(NamespaceSpec spec) {
+        String goal = spec.getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_REGION ? "REGION" : "ZONE";
+        return spec.getVoters() == 0 ? goal : goal + " with " + spec.getVoters() + " voters";
+    }
+
+    private int importKeys(Keys keys) {
+        int added = 0;
+        for (var some : portions(keys.getRevocationsList())) {
+            added += calls.importKeys(Keys.newBuilder().addAllRevocations(some).build());
+        }
+        for (var some : portions(keys.getKeysList())) {
+            added += calls.importKeys(Keys.newBuilder().addAllKeys(some).build());
+        }
+        return added;
+    }
+
+    private static <T> List<List<T>> portions(List<T> all) {
+        List<List<T>> portions = new ArrayList<>();
+        for (int from = 0; from < all.size(); from += KEYS_PER_CALL) {
+            portions.add(all.subList(from, Math.min(all.size(), from + KEYS_PER_CALL)));
+        }
+        return portions;
+    }
+}

@@ -1,0 +1,55 @@
+package dev.skein.client.internal.backup;
+
+import dev.skein.client.backup.BackupOptions;
+import dev.skein.client.backup.BackupReport;
+import dev.skein.client.backup.Backups;
+import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.backup.RestoreReport;
+import dev.skein.client.internal.grpc.AdminCalls;
+import dev.skein.core.Checks;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Runs each backup and each restore on a thread of its own. */
+public final class RunningBackups implements Backups {
+
+    private final BackupCalls calls;
+
+    public RunningBackups(AdminCalls calls) {
+        this.calls = new BackupCalls(calls);
+    }
+
+    @Override
+    public CompletableFuture<BackupReport> create(Path directory, BackupOptions options) {
+        return start("skein-backup", new BackupRun(calls, directory, options)::run);
+    }
+
+    @Override
+    public CompletableFuture<RestoreReport> restore(Path directory, RestoreOptions options) {
+        Checks.check(
+                !options.undoRemovals() || options.until().isPresent(), "until", "none", "a time, to undo removals");
+        return start("skein-restore", new RestoreRun(calls, directory, options)::run);
+    }
+
+    private static <T> CompletableFuture<T> start(String name, Supplier<T> operation) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        result.complete(operation.get());
+                    } catch (RuntimeException | Error failure) {
+                        result.completeExceptionally(failure);
+                    }
+                },
+                name);
+        thread.setDaemon(true);
+        thread.start();
+        result.whenComplete((report, failure) -> {
+            if (result.isCancelled()) {
+                thread.interrupt();
+            }
+        });
+        return result;
+    }
+}

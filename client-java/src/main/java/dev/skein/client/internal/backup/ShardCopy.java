@@ -1,0 +1,127 @@
+package dev.skein.client.internal.backup;
+
+import dev.skein.client.RetryAdvice;
+import dev.skein.client.SkeinException;
+import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.client.internal.backup.format.ShardFileWriter;
+import dev.skein.proto.backup.v1.ExportRequest;
+import dev.skein.proto.backup.v1.ShardHeader;
+import dev.skein.proto.backup.v1.ShardRecord;
+import dev.skein.proto.replication.v1.ExportChunk;
+import dev.skein.proto.replication.v1.MessageRun;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Copies what is new in one shard into its file. A broken export continues at any replica. Used once. */
+final class ShardCopy {
+
+    /** Exports that may break in a row without adding a message. */
+    private static final int BREAKS_MAX = 5;
+
+    private final ExportRequest shard;
+    private final Optional<ShardFile> previous;
+    private final Path file;
+    private final double share;
+    private @Nullable ShardFileWriter writer;
+    private double reported;
+    private int breaks;
+
+    /**
+     * @param shard the request, without a position
+     * @param previous the shard's latest complete file
+     * @param share this shard's fraction of the backup
+     */
+    ShardCopy(ExportRequest shard, Optional<ShardFile> previous, Path file, double share) {
+        this.shard = shard;
+        this.previous = previous;
+        this.file = file;
+        this.share = share;
+    }
+
+    ShardRecord run(BackupCalls calls, TransferMeter meter) {
+        writer = ShardFileWriter.resume(file, this::isUsable).orElse(null);
+        try {
+            while (true) {
+                ExportRequest request = nextRequest();
+                ExportStream stream = calls.export(request);
+                try (stream) {
+                    return copy(request, stream, meter);
+                } catch (SkeinException broken) {
+                    if (broken.advice() == RetryAdvice.NEVER || ++breaks > BREAKS_MAX) {
+                        throw broken;
+                    }
+                }
+            }
+        } finally {
+            if (writer != null) {
+                writer.close();
+            }
+        }
+    }
+
+    private boolean isUsable(ShardHeader header) {
+        return header.getNamespaceEpoch() == shard.getNamespaceEpoch()
+                && header.getShard() == shard.getShard()
+                && (header.getAfterIndex() == 0
+                        || previous.filter(last -> last.isContinuedBy(header)).isPresent());
+    }
+
+    private ExportRequest nextRequest() {
+        ExportRequest.Builder request = shard.toBuilder();
+        if (writer != null) {
+            request.setAfterEpoch(writer.header().getEpoch()).setAfterIndex(writer.throughIndex());
+        } else {
+            previous.map(ShardFile::record)
+                    .ifPresent(last ->
+                            request.setAfterEpoch(last.getHeader().getEpoch()).setAfterIndex(last.getThroughIndex()));
+        }
+        return request.build();
+    }
+
+    private ShardRecord copy(ExportRequest request, ExportStream stream, TransferMeter meter) {
+        ExportChunk chunk = stream.next();
+        ShardFileWriter target = writerFor(request, chunk.getEpoch());
+        while (true) {
+            Optional<ShardRecord> complete = target.write(chunk);
+            if (chunk.getRunsCount() > 0) {
+                breaks = 0;
+            }
+            report(chunk, target.header().getAfterIndex(), meter);
+            if (complete.isPresent()) {
+                return complete.get();
+            }
+            chunk = stream.next();
+        }
+    }
+
+    /** In another epoch, serials and Raft indexes may have been assigned again, so the server sends everything. */
+    private ShardFileWriter writerFor(ExportRequest request, long epoch) {
+        boolean continues = epoch == request.getAfterEpoch();
+        if (writer != null) {
+            if (continues) {
+                writer.discardChannels();
+                return writer;
+            }
+            writer.close();
+        }
+        ShardHeader header = ShardHeader.newBuilder()
+                .setNamespaceEpoch(shard.getNamespaceEpoch())
+                .setShard(shard.getShard())
+                .setEpoch(epoch)
+                .setAfterIndex(continues ? request.getAfterIndex() : 0)
+                .build();
+        writer = ShardFileWriter.create(file, header);
+        return writer;
+    }
+
+    private void report(ExportChunk chunk, long afterIndex, TransferMeter meter) {
+        double entries = Math.max(1, chunk.getLastIndex() - afterIndex);
+        double done = chunk.hasEnd() ? 1 : Math.max(reported, (chunk.getThroughIndex() - afterIndex) / entries);
+        long messages = chunk.getRunsList().stream()
+                .mapToLong(MessageRun::getBodiesCount)
+                .sum();
+        meter.add((done - reported) * share, messages, chunk.getSerializedSize());
+        reported = done;
+    }
+}

@@ -1,0 +1,180 @@
+package dev.skein.client.internal.backup;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.client.internal.backup.format.ShardFileReader;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.replication.v1.ChannelState;
+import dev.skein.proto.replication.v1.ExportChunk;
+import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.proto.replication.v1.ShardSummary;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads what is to be restored of one source shard: its runs in log order, then its channels. Messages that are gone
+ * are left out here, so their bytes never reach the cluster. The output depends on the plan only.
+ */
+final class SourceShard implements AutoCloseable {
+
+    private final RestorePlan.Shard plan;
+    private final long untilMillis;
+    private final long expiredMillis;
+    private final LongConsumer listener;
+    private final Iterator<ShardFile> files;
+    private final Deque<MessageRun> runs = new ArrayDeque<>();
+
+    /** Null if no removals apply to the file that is being read. */
+    private @Nullable RemovalTable removals;
+
+    private @Nullable ShardFile file;
+    private @Nullable ShardFileReader reader;
+
+    /** @param listener gets the size in the file of each chunk of runs that was read */
+    SourceShard(RestorePlan.Shard plan, long untilMillis, long expiredMillis, LongConsumer listener) {
+        this.plan = plan;
+        this.untilMillis = untilMillis;
+        this.expiredMillis = expiredMillis;
+        this.listener = listener;
+        this.files = plan.files().iterator();
+        this.removals = plan.removals().map(RemovalTable::of).orElse(null);
+    }
+
+    /** Reads on until there is a run; false at the end. */
+    boolean hasRun() {
+        while (runs.isEmpty()) {
+            if (reader != null && reader.hasNext()) {
+                readChunk(reader);
+            } else if (!openNextFile()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    long nextTimeMillis() {
+        return runs.element().getTimeMs();
+    }
+
+    MessageRun takeRun() {
+        return runs.remove();
+    }
+
+    /**
+     * Passes on the channels, and returns the shard's summary.
+     *
+     * <p>The last file may know serials from after the restored time. Then the settled file gives each channel the
+     * serials that are known to lie before that time, and the last file adds only epochs and removals.
+     */
+    ShardSummary readChannels(Consumer<ChannelState> target) {
+        ShardFile last = plan.last();
+        if (plan.settled().isPresent()) {
+            ShardSummary summary = readChannels(plan.settled().get(), target);
+            if (plan.settled().get().equals(last)) {
+                return summary;
+            }
+        }
+        boolean withRemovals = plan.removals().equals(Optional.of(last));
+        return readChannels(last, channel -> {
+            ChannelState.Builder cut = channel.toBuilder().clearLastSerial();
+            target.accept(
+                    (withRemovals ? cut : cut.clearGaps().clearFirstSerial().clearTrimmedTimeMs()).build());
+        });
+    }
+
+    @Override
+    public void close() {
+        if (reader != null) {
+            reader.close();
+            reader = null;
+        }
+    }
+
+    private boolean openNextFile() {
+        close();
+        if (file != null && plan.removals().equals(Optional.of(file))) {
+            removals = null;
+        }
+        if (!files.hasNext()) {
+            return false;
+        }
+        file = files.next();
+        reader = file.runs();
+        return true;
+    }
+
+    private void readChunk(ShardFileReader from) {
+        long before = from.position();
+        ExportChunk chunk = from.next();
+        for (MessageRun run : chunk.getRunsList()) {
+            if (run.getTimeMs() <= untilMillis) {
+                addWhatRemains(run);
+            }
+        }
+        listener.accept(from.position() - before);
+    }
+
+    private void addWhatRemains(MessageRun run) {
+        byte[] channel = run.getChannel().getBytes(StandardCharsets.UTF_8);
+        int start = 0;
+        for (int i = 0; i < run.getBodiesCount(); i++) {
+            boolean gone = removals != null && removals.isGone(channel, run.getFirstSerial() + i);
+            if (gone || isExpired(run, i)) {
+                addSlice(run, start, i);
+                start = i + 1;
+            }
+        }
+        addSlice(run, start, run.getBodiesCount());
+    }
+
+    private boolean isExpired(MessageRun run, int ordinal) {
+        long ttlMillis = 0;
+        try {
+            CodedInputStream body = run.getBodies(ordinal).newCodedInput();
+            for (int tag = body.readTag(); tag != 0; tag = body.readTag()) {
+                if (tag == (MessageBody.TTL_MS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT)) {
+                    ttlMillis = body.readUInt64();
+                } else {
+                    body.skipField(tag);
+                }
+            }
+        } catch (IOException undecodable) {
+            throw Objects.requireNonNull(file).damaged("a message of " + run.getChannel() + " cannot be decoded");
+        }
+        return ttlMillis > 0 && ttlMillis <= expiredMillis - run.getTimeMs();
+    }
+
+    private void addSlice(MessageRun run, int from, int to) {
+        if (to - from == run.getBodiesCount()) {
+            runs.add(run);
+        } else if (from < to) {
+            runs.add(run.toBuilder()
+                    .setFirstSerial(run.getFirstSerial() + from)
+                    .setFirstSequence(run.getProducer().isEmpty() ? 0 : run.getFirstSequence() + from)
+                    .clearBodies()
+                    .addAllBodies(run.getBodiesList().subList(from, to))
+                    .build());
+        }
+    }
+
+    private static ShardSummary readChannels(ShardFile from, Consumer<ChannelState> target) {
+        ShardSummary summary = ShardSummary.getDefaultInstance();
+        try (ShardFileReader channels = from.channels()) {
+            while (channels.hasNext()) {
+                ExportChunk chunk = channels.next();
+                chunk.getChannelsList().forEach(target);
+                summary = chunk.getEnd();
+            }
+        }
+        return summary;
+    }
+}

@@ -1,0 +1,48 @@
+package dev.skein.client.internal.backup;
+
+import dev.skein.client.backup.BackupProgress;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Counts what an operation transfers, reports progress, and enforces the rate limit. Thread-safe. */
+final class TransferMeter {
+
+    /** The token bucket holds this much of the rate, so a pause is not made up for by a burst. */
+    private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final long bytesPerSecond;
+    private final Consumer<BackupProgress> listener;
+    private long paidUntilNanos = System.nanoTime();
+    private double fraction;
+    private long messages;
+    private long bytes;
+
+    /** @param bytesPerSecond 0: no limit */
+    TransferMeter(long bytesPerSecond, Consumer<BackupProgress> listener) {
+        this.bytesPerSecond = bytesPerSecond;
+        this.listener = listener;
+    }
+
+    /** Adds to the totals, and waits as long as the rate limit requires. */
+    void add(double moreFraction, long moreMessages, long moreBytes) {
+        try {
+            TimeUnit.NANOSECONDS.sleep(count(moreFraction, moreMessages, moreBytes));
+        } catch (InterruptedException interrupted) {
+            throw BackupCalls.cancelled();
+        }
+    }
+
+    private synchronized long count(double moreFraction, long moreMessages, long moreBytes) {
+        fraction += moreFraction;
+        messages += moreMessages;
+        bytes += moreBytes;
+        listener.accept(new BackupProgress(Math.min(1, fraction), messages, bytes));
+        if (bytesPerSecond == 0) {
+            return 0;
+        }
+        long now = System.nanoTime();
+        long aheadNanos = Math.max(paidUntilNanos - now, -BURST_NANOS) + (long) (moreBytes * 1e9 / bytesPerSecond);
+        paidUntilNanos = now + aheadNanos;
+        return aheadNanos;
+    }
+}

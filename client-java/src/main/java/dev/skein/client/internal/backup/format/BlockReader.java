@@ -1,0 +1,174 @@
+package dev.skein.client.internal.backup.format;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import dev.skein.client.backup.BackupException;
+import dev.skein.client.backup.BackupException.Problem;
+import dev.skein.core.Checks;
+import dev.skein.proto.backup.v1.FileDigest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.zip.DataFormatException;
+import java.util.zip.Inflater;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the records of a file, and checks each block before it is decoded. See {@link Framing}. */
+final class BlockReader implements AutoCloseable {
+
+    private final Path file;
+    private final FileChannel channel;
+    private final @Nullable FileDigest expected;
+    private long size;
+    private FileDigest digest = Framing.start();
+
+    private BlockReader(Path file, FileChannel channel, @Nullable FileDigest expected) {
+        this.file = file;
+        this.channel = channel;
+        this.expected = expected;
+    }
+
+    /** @param expected what the whole file must match; null if nothing refers to the file */
+    static BlockReader open(Path file, @Nullable FileDigest expected) {
+        BlockReader reader;
+        try {
+            reader = new BlockReader(file, FileChannel.open(file, StandardOpenOption.READ), expected);
+        } catch (IOException failed) {
+            throw FileErrors.unreadable(file, failed);
+        }
+        try {
+            reader.checkHeader();
+            return reader;
+        } catch (RuntimeException failed) {
+            reader.close();
+            throw failed;
+        }
+    }
+
+    /** Returns the size of a file, which must be the expected one. */
+    static long checkSize(Path file, @Nullable FileDigest expected) {
+        long size;
+        try {
+            size = Files.size(file);
+        } catch (IOException failed) {
+            throw FileErrors.unreadable(file, failed);
+        }
+        if (expected != null && size != expected.getBytes()) {
+            String what = size < expected.getBytes() ? "truncated to " : "extended to ";
+            throw FileErrors.damaged(file, what + size + " bytes (expected: " + expected.getBytes() + ")");
+        }
+        return size;
+    }
+
+    /** Of the blocks read so far. */
+    FileDigest digest() {
+        return digest;
+    }
+
+    boolean hasNext() {
+        return digest.getBytes() < size;
+    }
+
+    /** Continues after a prefix without reading it. */
+    void skipTo(FileDigest prefix) {
+        digest = prefix;
+    }
+
+    <T> T read(Parser<T> parser) {
+        long offset = digest.getBytes();
+        Block block = readBlock();
+        try {
+            return parser.parseFrom(block.stored.length == block.recordLength ? block.stored : inflate(block));
+        } catch (InvalidProtocolBufferException | DataFormatException undecodable) {
+            throw damaged("the block at byte " + offset + " cannot be decoded");
+        }
+    }
+
+    /** Checks the remaining blocks without decoding them. */
+    void checkRest() {
+        while (hasNext()) {
+            readBlock();
+        }
+    }
+
+    BackupException damaged(String what) {
+        return FileErrors.damaged(file, what);
+    }
+
+    @Override
+    public void close() {
+        try {
+            channel.close();
+        } catch (IOException failed) {
+            throw FileErrors.unreadable(file, failed);
+        }
+    }
+
+    private void checkHeader() {
+        ByteBuffer header = readAt(0, Framing.HEADER_BYTES);
+        int version = header.getInt(Long.BYTES);
+        if (version == 0 || !header.equals(Framing.header(version))) {
+            throw damaged("the file header is corrupt");
+        }
+        if (version != Framing.VERSION) {
+            String text = Checks.text("format version", Integer.toUnsignedString(version), "" + Framing.VERSION);
+            throw new BackupException(Problem.NEWER_FORMAT, file + ": " + text + "; use a later release of Skein");
+        }
+        size = checkSize(file, expected);
+    }
+
+    private Block readBlock() {
+        long offset = digest.getBytes();
+        ByteBuffer header = readAt(offset, Framing.BLOCK_HEADER_BYTES);
+        int storedLength = header.getInt();
+        int recordLength = header.getInt();
+        if (storedLength < 0 || storedLength > recordLength || recordLength > Framing.RECORD_BYTES_MAX) {
+            throw damaged("the block at byte " + offset + " has a corrupt length");
+        }
+        byte[] stored =
+                readAt(offset + Framing.BLOCK_HEADER_BYTES, storedLength).array();
+        FileDigest next = Framing.extend(digest, stored, storedLength, recordLength);
+        if (next.getChecksum() != header.getInt()) {
+            throw damaged("checksum mismatch in the block at byte " + offset);
+        }
+        digest = next;
+        if (!hasNext() && expected != null && digest.getChecksum() != expected.getChecksum()) {
+            throw damaged("the file belongs to another backup or increment");
+        }
+        return new Block(stored, recordLength);
+    }
+
+    private ByteBuffer readAt(long position, int length) {
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        try {
+            while (bytes.hasRemaining()) {
+                if (channel.read(bytes, position + bytes.position()) < 0) {
+                    throw damaged("truncated at byte " + (position + bytes.position()));
+                }
+            }
+        } catch (IOException failed) {
+            throw FileErrors.unreadable(file, failed);
+        }
+        return bytes.flip();
+    }
+
+    private static byte[] inflate(Block block) throws DataFormatException {
+        Inflater inflater = new Inflater(true);
+        try {
+            inflater.setInput(block.stored);
+            byte[] plain = new byte[block.recordLength];
+            if (inflater.inflate(plain) != plain.length) {
+                throw new DataFormatException("the record is shorter than its length says");
+            }
+            return plain;
+        } finally {
+            inflater.end();
+        }
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared, and never leaves this class
+    private record Block(byte[] stored, int recordLength) {}
+}

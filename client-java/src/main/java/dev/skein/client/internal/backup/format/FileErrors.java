@@ -1,0 +1,47 @@
+package dev.skein.client.internal.backup.format;
+
+import dev.skein.client.backup.BackupException;
+import dev.skein.client.backup.BackupException.Problem;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** The messages for files that cannot be used. */
+public final class FileErrors {
+
+    private FileErrors() {}
+
+    static BackupException damaged(Path file, String what) {
+        return new BackupException(Problem.DAMAGED, "the backup is damaged: " + file + ": " + what);
+    }
+
+    static BackupException unreadable(Path file, IOException cause) {
+        return cause instanceof NoSuchFileException
+                ? damaged(file, "the file is missing")
+                : storage("cannot read " + file + ": " + reason(cause), cause);
+    }
+
+    public static BackupException unwritable(Path file, IOException cause) {
+        return storage("cannot write " + file + ": " + reason(cause), cause);
+    }
+
+    private static BackupException storage(String message, IOException cause) {
+        BackupException failure = new BackupException(Problem.STORAGE, message);
+        failure.initCause(cause);
+        return failure;
+    }
+
+    private static String reason(IOException cause) {
+        if (cause instanceof AccessDeniedException) {
+            return "Permission denied";
+        }
+        if (cause instanceof FileAlreadyExistsException exists) {
+            return exists.getFile() + " is not a directory";
+        }
+        String reason = cause instanceof FileSystemException known ? known.getReason() : cause.getMessage();
+        return reason == null ? cause.getClass().getSimpleName() : reason;
+    }
+}

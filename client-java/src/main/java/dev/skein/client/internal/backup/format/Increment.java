@@ -1,0 +1,99 @@
+package dev.skein.client.internal.backup.format;
+
+import dev.skein.client.backup.BackupReport;
+import dev.skein.core.ChannelName;
+import dev.skein.core.Checks;
+import dev.skein.proto.backup.v1.FileDigest;
+import dev.skein.proto.backup.v1.Keys;
+import dev.skein.proto.backup.v1.Manifest;
+import dev.skein.proto.backup.v1.NamespaceRecord;
+import dev.skein.proto.backup.v1.ShardRecord;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** A complete increment: its directory and the records of its manifest. */
+public record Increment(Path directory, Manifest manifest, List<NamespaceRecord> namespaces) {
+
+    static final String MANIFEST = "manifest";
+    static final String KEYS = "keys";
+
+    public Increment {
+        namespaces = List.copyOf(namespaces);
+    }
+
+    static Increment read(Path directory, FileDigest expected) {
+        try (BlockReader blocks = BlockReader.open(directory.resolve(MANIFEST), expected)) {
+            Manifest manifest = blocks.read(Manifest.parser());
+            List<NamespaceRecord> namespaces = new ArrayList<>();
+            while (blocks.hasNext()) {
+                NamespaceRecord namespace = blocks.read(NamespaceRecord.parser());
+                try {
+                    check(namespace);
+                } catch (IllegalArgumentException invalid) {
+                    throw blocks.damaged(String.valueOf(invalid.getMessage()));
+                }
+                namespaces.add(namespace);
+            }
+            return new Increment(directory, manifest, namespaces);
+        }
+    }
+
+    /** The name of a shard's file. A namespace's name has no dot, so it collides with no other file. */
+    static String fileName(String namespace, int shard) {
+        ChannelName.checkNamespace(namespace);
+        return namespace + "." + shard;
+    }
+
+    public Optional<NamespaceRecord> namespace(String name) {
+        return namespaces.stream()
+                .filter(namespace -> namespace.getSpec().getName().equals(name))
+                .findFirst();
+    }
+
+    /** The files of a namespace, by shard. */
+    public List<ShardFile> files(NamespaceRecord namespace) {
+        String name = namespace.getSpec().getName();
+        return IntStream.range(0, namespace.getShardsCount())
+                .mapToObj(shard -> new ShardFile(directory.resolve(fileName(name, shard)), namespace.getShards(shard)))
+                .toList();
+    }
+
+    public Optional<Keys> readKeys() {
+        if (!manifest.hasKeys()) {
+            return Optional.empty();
+        }
+        try (BlockReader blocks = BlockReader.open(directory.resolve(KEYS), manifest.getKeys())) {
+            return Optional.of(blocks.read(Keys.parser()));
+        }
+    }
+
+    public BackupReport report() {
+        return new BackupReport(
+                manifest.getIncrement(),
+                Instant.ofEpochMilli(manifest.getTimeMs()),
+                namespaces.stream().map(this::report).toList(),
+                manifest.hasKeys());
+    }
+
+    private BackupReport.Namespace report(NamespaceRecord namespace) {
+        List<ShardRecord> shards = namespace.getShardsList();
+        return new BackupReport.Namespace(
+                namespace.getSpec().getName(),
+                namespace.getEpoch(),
+                shards.size(),
+                (int) files(namespace).stream().filter(ShardFile::isFull).count(),
+                shards.stream().mapToLong(ShardRecord::getMessages).sum(),
+                shards.stream().mapToLong(ShardRecord::getMessageBytes).sum(),
+                shards.stream().mapToLong(shard -> shard.getFile().getBytes()).sum());
+    }
+
+    private static void check(NamespaceRecord namespace) {
+        ChannelName.checkNamespace(namespace.getSpec().getName());
+        int shards = namespace.getSpec().getShards();
+        Checks.check(namespace.getShardsCount() == shards, "shard files", namespace.getShardsCount(), "" + shards);
+    }
+}

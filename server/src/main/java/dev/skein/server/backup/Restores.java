@@ -1,0 +1,101 @@
+package dev.skein.server.backup;
+
+import dev.skein.core.ChannelName;
+import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.SurvivalGoal;
+import dev.skein.proto.backup.v1.BeginRestoreRequest;
+import dev.skein.proto.backup.v1.BeginRestoreResponse;
+import dev.skein.proto.backup.v1.FinishRestoreRequest;
+import dev.skein.proto.backup.v1.FinishRestoreResponse;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.FinishRestore;
+import dev.skein.replication.Replication;
+import dev.skein.replication.ReplicationException;
+import dev.skein.server.admin.ControlPlane;
+import dev.skein.server.admin.NamespaceChecks;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Creates the namespace of a restore, and makes it visible. Thread-safe. */
+final class Restores {
+
+    private static final int ID_LENGTH_MAX = 64;
+
+    private final List<String> regions;
+    private final Replication replication;
+    private final ControlPlane control;
+
+    Restores(List<String> regions, Replication replication, ControlPlane control) {
+        this.regions = List.copyOf(regions);
+        this.replication = replication;
+        this.control = control;
+    }
+
+    CompletableFuture<BeginRestoreResponse> begin(BeginRestoreRequest request) {
+        checkId(request.getRestoreId());
+        NamespaceSpec wanted = request.getSpec();
+        boolean foreignHome = request.getAdaptHomeRegion() && !regions.contains(wanted.getHomeRegion());
+        NamespaceSpec spec = foreignHome ? wanted.toBuilder().clearHomeRegion().build() : wanted;
+        NamespaceChecks.check(spec, regions);
+        if (Replicas.find(replication.control(), spec.getName()).isPresent()) {
+            return CompletableFuture.completedFuture(begun(request, true));
+        }
+        if (request.getValidateOnly()) {
+            return CompletableFuture.completedFuture(BeginRestoreResponse.getDefaultInstance());
+        }
+        return create(spec, request).thenApply(done -> begun(request, false));
+    }
+
+    CompletableFuture<FinishRestoreResponse> finish(FinishRestoreRequest request) {
+        ChannelName.checkNamespace(request.getNamespace());
+        checkId(request.getRestoreId());
+        var finish = FinishRestore.newBuilder().setName(request.getNamespace()).setRestoreId(request.getRestoreId());
+        return control.propose(ControlCommand.newBuilder().setFinishRestore(finish))
+                .thenApply(done -> FinishRestoreResponse.getDefaultInstance());
+    }
+
+    /** If the nodes cannot meet the settings, tries the default number of voters, and then the goal ZONE. */
+    private CompletableFuture<Void> create(NamespaceSpec spec, BeginRestoreRequest request) {
+        var command = ControlCommand.newBuilder().setCreateNamespace(spec).setRestoreId(request.getRestoreId());
+        return control.propose(command).exceptionallyCompose(failure -> {
+            NamespaceSpec modest = spec.getVoters() != 0
+                    ? spec.toBuilder().clearVoters().build()
+                    : spec.toBuilder()
+                            .setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_ZONE)
+                            .build();
+            boolean unmet = ControlPlane.errorOf(failure).getReason() == Reason.REASON_SURVIVAL_GOAL_UNMET;
+            return unmet && request.getAdaptSurvivalGoal() && !modest.equals(spec)
+                    ? create(modest, request)
+                    : CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    private BeginRestoreResponse begun(BeginRestoreRequest request, boolean resumed) {
+        String name = request.getSpec().getName();
+        Namespace namespace = Replicas.find(replication.control(), name)
+                .orElseThrow(() ->
+                        new ReplicationException(Reason.REASON_UNKNOWN_NAMESPACE, name + " has just been deleted"));
+        if (!namespace.getRestoreId().equals(request.getRestoreId())) {
+            String advice = namespace.getRestoring()
+                    ? "; another restore has begun it: resume that one, or delete the namespace"
+                    : "; a restore never overwrites a namespace: delete it, or restore under another name";
+            throw new ReplicationException(
+                    Reason.REASON_ALREADY_EXISTS, Checks.text("namespace", name, "an unused name") + advice);
+        }
+        return BeginRestoreResponse.newBuilder()
+                .setNamespace(namespace.toBuilder().clearPlacements())
+                .setResumed(resumed)
+                .build();
+    }
+
+    private static void checkId(String id) {
+        Checks.check(
+                !id.isEmpty() && id.length() <= ID_LENGTH_MAX,
+                "restore_id length",
+                id.length(),
+                "1 to " + ID_LENGTH_MAX);
+    }
+}
