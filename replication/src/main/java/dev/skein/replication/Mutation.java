@@ -53,7 +53,15 @@ public enum Mutation {
     /** A node takes any directory, whosever it is. */
     OWNER_UNCHECKED,
     /** After a restart, the time of the last replayed entry is taken for the present. */
-    REPLAY_AS_PRESENT;
+    REPLAY_AS_PRESENT,
+    /** Snapshots leave out which messages were deleted. */
+    SNAPSHOT_WITHOUT_DELETIONS,
+    /** An erasure is reported as done although no file was rewritten. */
+    ERASURE_SKIPPED,
+    /** A forced recovery keeps the shard's epoch, so that lost serials are given out again unnoticed. */
+    RECOVERY_KEEPS_EPOCH,
+    /** A node that was declared lost takes part again when it returns. */
+    OLD_VOTERS_UNFENCED;
 
     private static final Logger LOG = LoggerFactory.getLogger(Mutation.class);
     private static final @Nullable Mutation ON = switchedOn();
