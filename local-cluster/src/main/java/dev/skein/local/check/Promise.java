@@ -28,7 +28,13 @@ public enum Promise {
     QUIET_IN_THE_END("G8", "C16", "every shard has a leader, no replica is behind or fenced, nothing has leaked"),
     DAMAGE_REFUSED("G9", "T", "a node with corrupt storage repairs it or refuses it with a reason"),
     MESSAGE_TIMES("G10", "C17", "a message's time lies between its send and its acknowledgement"),
-    EXPIRES_ON_TIME("G10", "C18", "a message is reported as expired only after its time to live has passed");
+    EXPIRES_ON_TIME("G10", "C18", "a message is reported as expired only after its time to live has passed"),
+    DELETED_IS_GONE("G11", "C19", "no read that begins after a deletion returns the message"),
+    ONLY_DELETED_IS_GONE("G11", "C20", "every other message is read, and a deletion has exactly one notice"),
+    ERASED("G11", "C21", "once erasure is reported, no file of any node holds the payload"),
+    RECOVERY_KEEPS_HISTORY("G12", "C22", "a recovery keeps what a survivor had, and all that is acknowledged later"),
+    POSITIONS_HOLD("G12", "C23", "a position resumes exactly, or is reported as lost only if it is"),
+    OLD_VOTERS_FENCED("G12", "C24", "a lost node that returns stops, and acknowledges nothing");
 
     private final String guarantee;
     private final String rule;

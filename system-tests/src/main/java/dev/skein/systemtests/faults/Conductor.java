@@ -5,10 +5,12 @@ import dev.skein.local.check.MembersKnown;
 import dev.skein.local.check.Quiet;
 import dev.skein.local.check.Quiet.NodeInTheEnd;
 import dev.skein.local.check.Trouble;
+import dev.skein.local.check.Verdict;
 import dev.skein.local.history.History;
 import dev.skein.local.history.Outcome;
 import dev.skein.local.launch.ClusterPlan;
 import dev.skein.local.launch.LocalCluster;
+import dev.skein.local.launch.NamespacePlan;
 import dev.skein.local.launch.NodeLaunch;
 import dev.skein.local.launch.NodeRecord;
 import dev.skein.local.process.Progress;
@@ -29,6 +31,7 @@ import dev.skein.local.traffic.Settling;
 import dev.skein.local.traffic.Tally;
 import dev.skein.proto.admin.v1.NodeStatus;
 import dev.skein.proto.admin.v1.StatusResponse;
+import dev.skein.systemtests.faults.deletion.Deleting;
 import dev.skein.systemtests.faults.environment.Ground;
 import dev.skein.systemtests.faults.environment.IsolationRecord;
 import dev.skein.systemtests.faults.environment.MachineGround;
@@ -134,9 +137,13 @@ final class Conductor {
     }
 
     private ClusterPlan wanted() {
+        List<NamespacePlan> namespaces = new ArrayList<>(homes.namespaces());
+        if (plan.hasDeletions()) {
+            namespaces.add(Deleting.namespace(plan.regions().get(0)));
+        }
         return ClusterPlan.of(plan.regions(), plan.zones(), plan.wan(), plan.shards())
                 .withName("faults")
-                .withNamespaces(homes.namespaces());
+                .withNamespaces(namespaces);
     }
 
     private LocalCluster startCluster(Rig rig) throws ClusterStartException {
@@ -191,6 +198,8 @@ final class Conductor {
                 ExpiringMessages expiring =
                         new ExpiringMessages(fleet, plan.regions(), homes, history, tally, plan.seed());
                 UpgradeClients released = new UpgradeClients(plan, cluster, history, tally, progress);
+                Deleting deleting = new Deleting(
+                        cluster, fleet, operator, plan.hasDeletions() ? plan.regions() : List.of(), plan.seed());
                 Members members = new Members(fleet, plan.regions(), plan.seed());
                 NodeQuestions questions = new NodeQuestions(cluster, history, askedAbout(), new Random(plan.seed()));
                 NodeWatch watch = new NodeWatch(cluster, history);
@@ -216,14 +225,17 @@ final class Conductor {
             workload.start();
             expiring.start();
             released.start(channels);
+            deleting.start();
             members.start();
             questions.start();
             watch.start();
             Thread.sleep(CALM_MILLIS);
             Quiet.Bounds left = left(cluster, fleet);
-            rounds(ground, start + plan.duration().toNanos());
+            rounds(ground, deleting, start + plan.duration().toNanos());
             // Probes go on for a while, so that the last round's recovery can be seen.
             Thread.sleep(Math.min(plan.bounds().recovery(), CALM_MILLIS * 2));
+            List<Verdict> deletions = deleting.finish(plan.patience(), progress);
+            problems.addAll(deleting.problems());
             workload.close();
             expiring.close();
             released.stopPublishing();
@@ -263,6 +275,7 @@ final class Conductor {
                     homes.shards(),
                     disquiet,
                     roll,
+                    deletions,
                     nodes,
                     left,
                     problems,
@@ -272,7 +285,7 @@ final class Conductor {
         }
     }
 
-    private void rounds(Ground ground, long deadline) throws InterruptedException {
+    private void rounds(Ground ground, Deleting deleting, long deadline) throws InterruptedException {
         if (plan.released().isPresent()) {
             upgrade(ground);
             return;
@@ -282,6 +295,7 @@ final class Conductor {
             PlannedRound planned = schedule.round(number);
             if (number == 1 || System.nanoTime() + planned.endMillis() * 1_000_000L <= deadline) {
                 round(ground, planned);
+                deleting.eraseAndSearch(progress);
             } else if (!planned.isLong() || plan.scenarios().stream().allMatch(Scenario::isLong)) {
                 break;
             }

@@ -94,6 +94,10 @@ public record FaultPlan(
         return scenarios.stream().anyMatch(scenario -> scenario.kinds().contains(FaultKind.BLACKOUT));
     }
 
+    public boolean hasDeletions() {
+        return scenarios.contains(Scenario.DELETION);
+    }
+
     /** The defect, unless everything is as it should be. */
     public Optional<Mutant> mutant() {
         return mutation.isEmpty() ? Optional.empty() : Optional.of(Mutant.named(mutation));

@@ -81,6 +81,19 @@ public record Scenario(
     static final List<FaultKind> LIGHT = List.of(
             TRANSFER_STORM, RECONNECT_STORM, ACK_LOSS, ZOMBIE_PRODUCERS, SNAPSHOTS, PARTIAL_CUT, SLOW_LINK, LOSSY_LINK);
 
+    /** Adds deletions to the whole run, also to the rounds of other scenarios. */
+    static final Scenario DELETION = scenario(
+            "deletion",
+            "messages are deleted and erased under kills, cuts, corruption and lost disks",
+            KILL_LEADER,
+            CUT_REGION,
+            WIPED,
+            KILL_ALL,
+            BIT_ROT,
+            KILL_REGION,
+            ACK_LOSS,
+            SNAPSHOTS);
+
     private static final List<Scenario> ALL = List.of(
             scenario("kill-node", "kill -9 of one node, a leader or any", KILL_LEADER, KILL_NODE),
             scenario("kill-region", "kill -9 of a region", KILL_REGION),
@@ -188,6 +201,7 @@ public record Scenario(
                     "a region is down or cut off for two to three minutes",
                     FaultKind.LONG_KILL,
                     FaultKind.LONG_CUT),
+            DELETION,
             random());
 
     /** Runs alone, in the order of {@link UpgradeSchedule}. */

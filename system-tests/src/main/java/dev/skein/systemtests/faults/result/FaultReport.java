@@ -59,6 +59,7 @@ public final class FaultReport {
         if (!slow.isEmpty()) {
             verdicts.add(Isolated.check(run.history(), run.slowReasons(), slow, ISOLATION_FLOOR_MILLIS));
         }
+        verdicts.addAll(run.deletions());
         verdicts.add(MembersKnown.check(run.members()));
         verdicts.add(Quiet.check(run.groups(), run.disquiet(), run.nodes(), run.left()));
         if (!run.damages().isEmpty()) {

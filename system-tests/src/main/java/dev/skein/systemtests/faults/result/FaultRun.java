@@ -5,6 +5,7 @@ import dev.skein.local.check.MembersKnown;
 import dev.skein.local.check.Quiet;
 import dev.skein.local.check.Quiet.NodeInTheEnd;
 import dev.skein.local.check.Trouble;
+import dev.skein.local.check.Verdict;
 import dev.skein.local.history.History;
 import dev.skein.systemtests.faults.environment.PowerBack;
 import dev.skein.systemtests.faults.plan.FaultPlan;
@@ -26,6 +27,7 @@ import java.util.Map;
  * @param groups shards that should be quiet in the end
  * @param disquiet why they are not
  * @param members who was in a channel in the end
+ * @param deletions the verdicts on deletions; empty if the run had none
  * @param nodes in the end
  * @param left what may be left of them
  * @param problems what could not be done or read; a run with one has not been proved
@@ -45,6 +47,7 @@ public record FaultRun(
         int groups,
         List<String> disquiet,
         MembersKnown.Roll members,
+        List<Verdict> deletions,
         List<NodeInTheEnd> nodes,
         Quiet.Bounds left,
         List<String> problems,
