@@ -1,6 +1,7 @@
 package dev.skein.client;
 
 import dev.skein.client.admin.Admin;
+import dev.skein.client.backup.Backups;
 import dev.skein.client.erasure.Erasure;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +92,11 @@ public interface SkeinClient extends AutoCloseable {
     /** Deleting and purging messages. */
     default Deletions deletions() {
         throw new UnsupportedOperationException("deletions");
+    }
+
+    /** Creating and restoring backups. */
+    default Backups backups() {
+        throw new UnsupportedOperationException("backups");
     }
 
     /** Waiting until deleted data has left the files of every node. */

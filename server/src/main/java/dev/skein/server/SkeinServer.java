@@ -18,6 +18,7 @@ import dev.skein.server.admin.RemoteDrain;
 import dev.skein.server.admin.ReplicaGrowth;
 import dev.skein.server.audit.AuditInterceptor;
 import dev.skein.server.audit.AuditLog;
+import dev.skein.server.backup.BackupServices;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
@@ -32,6 +33,7 @@ import dev.skein.server.health.NodeFacts;
 import dev.skein.server.health.Readiness;
 import dev.skein.server.health.Shedder;
 import dev.skein.server.locate.PeerChannels;
+import dev.skein.server.locate.RouterNeighbours;
 import dev.skein.server.metrics.BucketedRegistry;
 import dev.skein.server.runtime.ChannelFactory;
 import dev.skein.server.runtime.Cleanup;
@@ -88,6 +90,7 @@ public final class SkeinServer implements AutoCloseable {
     private final Replication replication;
     private final RouterNode router;
     private final AuditLog audit;
+    private final BackupServices backup;
     private final RunningMessaging messaging;
     private final Draining draining;
     private final Shedder shedder;
@@ -146,6 +149,8 @@ public final class SkeinServer implements AutoCloseable {
                     new ControlPlane(id(), replication, peers, router::leaderOf, house.timed(), time, context.random());
             ClusterView view = new ClusterView(id(), config.cluster(), context.clusterId(), replication, router, facts);
             ServerServiceDefinition admin = adminService(context, control, view, peers);
+            backup = cleanup.add(new BackupServices(
+                    context, replication, control, peers, new RouterNeighbours(router, self.region(), time)));
 
             house.every(SAMPLE_MILLIS, load::sample);
             house.every(Shedder.TURN_MILLIS, shedder);
@@ -289,6 +294,7 @@ public final class SkeinServer implements AutoCloseable {
         services.add(router.gossipService().bindService());
         services.add(messaging.nodeService().bindService());
         services.add(audit.peerService().bindService());
+        services.add(backup.forPeers().bindService());
         services.add(ServerInterceptors.intercept(admin, new AuditInterceptor(audit, time, true)));
         return services;
     }
@@ -301,6 +307,7 @@ public final class SkeinServer implements AutoCloseable {
         services.add(admin);
         services.add(new ErasureService(replication, peers).bindService());
         services.add(audit.clientService().bindService());
+        services.add(backup.forClients().bindService());
         services.add(readiness.grpcService().bindService());
         services.add(ProtoReflectionServiceV1.newInstance().bindService());
         services.add(

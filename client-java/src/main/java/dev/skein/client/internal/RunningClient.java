@@ -23,7 +23,9 @@ import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
 import dev.skein.client.SubscriptionListener;
 import dev.skein.client.admin.Admin;
+import dev.skein.client.backup.Backups;
 import dev.skein.client.erasure.Erasure;
+import dev.skein.client.internal.backup.RunningBackups;
 import dev.skein.client.internal.core.AttachMachine;
 import dev.skein.client.internal.core.Attendance;
 import dev.skein.client.internal.core.Channel;
@@ -361,6 +363,11 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     @Override
     public Deletions deletions() {
         return new DeletionRequests(adminCalls());
+    }
+
+    @Override
+    public Backups backups() {
+        return new RunningBackups(adminCalls());
     }
 
     private AdminCalls adminCalls() {
