@@ -45,15 +45,6 @@ final class RunningMessaging implements AutoCloseable {
     private final Optional<EdgeSessions> gateway;
     private final Cleanup cleanup = new Cleanup();
 
-    RunningMessaging(NodeContext context, Replication replication, RouterNode router, Optional<AccessControl> access) {
-        this(context, replication, router, access, new Audit() {
-            @Override
-            public <T> CompletableFuture<T> record(Action action, Supplier<CompletableFuture<T>> work) {
-                return work.get();
-            }
-        });
-    }
-
     /** @param access who may come in; empty: everybody */
     RunningMessaging(
             NodeContext context,
