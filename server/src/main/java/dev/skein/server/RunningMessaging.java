@@ -33,8 +33,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** The messaging core with its two front ends. */
 final class RunningMessaging implements AutoCloseable {

@@ -119,6 +119,48 @@ class EdgeApiIT {
     }
 
     @Test
+    void historyRemoveNeedsThePermissionDeleteAndTheOffsetContinues() {
+        String channel = "{\"channel\":\"removed\"}";
+        result(0, "publish", "{\"channel\":\"removed\",\"data\":1}");
+        assertEquals(
+                103, code(call(1, "history_remove", channel, "X-API-Key", create("*", Permission.PERMISSION_ADMIN))));
+
+        assertEquals(
+                "{\"result\":{}}",
+                call(1, "history_remove", channel, "X-API-Key", create("default:removed", Permission.PERMISSION_DELETE))
+                        .body());
+
+        result(2, "publish", "{\"channel\":\"removed\",\"data\":2}");
+        JsonNode history = result(0, "history", "{\"channel\":\"removed\",\"limit\":10}");
+        assertEquals(List.of("2"), history.path("publications").findValuesAsText("offset"));
+    }
+
+    @Test
+    void aClientRecoversAcrossDeletedMessages() {
+        String message = "{\"channel\":\"moderated\",\"data\":1}";
+        String epoch = result(0, "publish", message).path("epoch").asText();
+        result(0, "publish", message);
+        result(0, "history_remove", "{\"channel\":\"moderated\"}");
+        result(0, "publish", message);
+
+        try (EdgeClient client = client(2, "ann")) {
+            eventually(
+                    "the node has the last message",
+                    () -> client.ask("history", "{\"channel\":\"default:moderated\"}")
+                                    .at("/history/offset")
+                                    .asInt()
+                            == 3);
+            JsonNode answer = client.ask(
+                    "subscribe",
+                    "{\"channel\":\"default:moderated\",\"recoverable\":true,\"recover\":true,\"offset\":1,\"epoch\":\""
+                            + epoch + "\"}");
+
+            assertTrue(answer.at("/subscribe/recovered").asBoolean(), answer::toString);
+            assertEquals(3, client.publication().path("offset").asInt());
+        }
+    }
+
+    @Test
     void broadcastsWithAnAnswerForEachChannel() {
         JsonNode result = result(1, "broadcast", "{\"channels\":[\"b1\",\"nowhere:b\",\"b2\"],\"data\":7}");
         assertEquals(1, result.at("/responses/0/result/offset").asInt(), result::toString);
@@ -348,7 +390,7 @@ class EdgeApiIT {
                 "subscribe|{\"user\":\"a\",\"channel\":\"\"}|107|channel: 0 bytes",
                 "subscribe|{\"user\":\"a\",\"channel\":\"x\",\"expire_at\":-1}|107|expire_at: -1",
                 "disconnect|{\"user\":\"a\",\"disconnect\":{\"code\":1000}}|107|disconnect.code: 1000",
-                "history_remove|{\"channel\":\"x\"}|108|",
+                "history_remove|{\"channel\":\"nowhere:x\"}|102|nowhere",
                 "rpc|{}|104|",
             })
     void whatCanNotBeDoneIsRefusedWithTheFieldAndTheValue(String method, String body, int code, String text) {

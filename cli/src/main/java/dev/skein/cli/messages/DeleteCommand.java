@@ -1,17 +1,16 @@
 package dev.skein.cli.messages;
 
+import dev.skein.cli.options.ClusterOptions;
+import dev.skein.client.Deletion;
+import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
+import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import dev.skein.cli.options.ClusterOptions;
-import org.jspecify.annotations.Nullable;
-import dev.skein.core.Checks;
-import dev.skein.client.Deletion;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Deletes one message or a range of messages. */
 @Command(name = "delete", description = "Deletes messages from a channel. Readers get a gap; serials never change.")
@@ -22,10 +21,17 @@ public final class DeleteCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(index = "0", paramLabel = "CHANNEL", description = "namespace:name, or a name in the namespace default.")
+    @Parameters(
+            index = "0",
+            paramLabel = "CHANNEL",
+            description = "namespace:name, or a name in the namespace default.")
     private String channel = "";
 
-    @Option(names = "--serial", required = true, paramLabel = "N[-M]", description = "The message's serial, or a range such as 10-20, which includes both ends.")
+    @Option(
+            names = "--serial",
+            required = true,
+            paramLabel = "N[-M]",
+            description = "The message's serial, or a range such as 10-20, which includes both ends.")
     private String serials = "";
 
     @Mixin

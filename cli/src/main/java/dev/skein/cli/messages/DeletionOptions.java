@@ -1,41 +1,44 @@
 package dev.skein.cli.messages;
 
-import dev.skein.client.SkeinException;
-import dev.skein.client.Message;
-import dev.skein.client.HistoryQuery;
-import dev.skein.client.OutgoingMessage;
-import dev.skein.client.BlockingClient;
-import dev.skein.client.DeletionResult;
-import dev.skein.client.SkeinClient;
 import dev.skein.cli.erasure.ErasureWait;
+import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.options.Confirmation;
-import dev.skein.cli.output.StandardOutput;
-import dev.skein.cli.output.Output;
 import dev.skein.cli.output.Json;
+import dev.skein.cli.output.Output;
+import dev.skein.cli.output.StandardOutput;
+import dev.skein.client.BlockingClient;
+import dev.skein.client.Deletion;
+import dev.skein.client.DeletionResult;
+import dev.skein.client.HistoryQuery;
+import dev.skein.client.Message;
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
+import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import picocli.CommandLine.ExitCode;
-import dev.skein.cli.options.ClusterOptions;
 import org.jspecify.annotations.Nullable;
-import dev.skein.core.Checks;
-import dev.skein.client.Deletion;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** What {@code delete} and {@code purge} share: their options, and the steps from the preview to the erasure. */
 final class DeletionOptions {
 
     private static final int MESSAGES_SHOWN = 5;
 
-    @Option(names = "--notice", paramLabel = "TEXT", description = "Publish this message atomically with the deletion, so that attached clients can react.")
+    @Option(
+            names = "--notice",
+            paramLabel = "TEXT",
+            description = "Publish this message atomically with the deletion, so that attached clients can react.")
     private @Nullable String notice;
 
-    @Option(names = "--notice-header", paramLabel = "KEY=VALUE", description = "A header of the notice; may be repeated.")
+    @Option(
+            names = "--notice-header",
+            paramLabel = "KEY=VALUE",
+            description = "A header of the notice; may be repeated.")
     private Map<String, String> noticeHeaders = Map.of();
 
     @Option(names = "--dry-run", description = "Only show what would be deleted.")
@@ -62,7 +65,9 @@ final class DeletionOptions {
             }
             confirmation.require(lines, "Delete " + count(preview) + "?");
             DeletionResult result = BlockingClient.await(client.deletions().delete(deletion.limitedTo(preview)));
-            String published = result.noticeSerial().isPresent() ? "; the notice has serial " + result.noticeSerial().getAsLong() : "";
+            String published = result.noticeSerial().isPresent()
+                    ? "; the notice has serial " + result.noticeSerial().getAsLong()
+                    : "";
             output.print(json(result), "deleted " + summary(result) + published);
             return erasure.forChannel(client.erasure(), result.channel(), output);
         }
@@ -85,13 +90,17 @@ final class DeletionOptions {
         if (preview.messages() == 0) {
             return List.of();
         }
-        HistoryQuery query = HistoryQuery.oldestFirst(preview.channel()).withFrom(preview.firstSerial()).withLimit(MESSAGES_SHOWN);
+        HistoryQuery query = HistoryQuery.oldestFirst(preview.channel())
+                .withFrom(preview.firstSerial())
+                .withLimit(MESSAGES_SHOWN);
         try {
             List<String> lines = new ArrayList<>();
             for (Message message : client.blocking().history(query).messages()) {
                 if (message.serial() <= preview.lastSerial()) {
                     lines.add("  " + message.serial() + "  " + message.time() + "  "
-                            + (withPayloads ? Printable.excerpt(message.text()) : message.payload().size() + " bytes"));
+                            + (withPayloads
+                                    ? Printable.excerpt(message.text())
+                                    : message.payload().size() + " bytes"));
                 }
             }
             if (preview.messages() > MESSAGES_SHOWN) {
@@ -122,7 +131,10 @@ final class DeletionOptions {
                 "firstSerial", result.firstSerial(),
                 "lastSerial", result.lastSerial(),
                 "messages", result.messages(),
-                "noticeSerial", result.noticeSerial().isPresent() ? result.noticeSerial().getAsLong() : null,
+                "noticeSerial",
+                        result.noticeSerial().isPresent()
+                                ? result.noticeSerial().getAsLong()
+                                : null,
                 "dryRun", dryRun);
     }
 }

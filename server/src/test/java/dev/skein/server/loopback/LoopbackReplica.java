@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.replication.ChannelExtent;
@@ -15,6 +16,8 @@ import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicaRole;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
+import dev.skein.replication.TailBatch;
+import dev.skein.replication.TailMessage;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.PresenceOutcome;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -40,6 +44,7 @@ public final class LoopbackReplica implements ShardReplica {
     private final ShardMachine machine;
     private final AtomicInteger reads = new AtomicInteger();
     private final CompletableFuture<Void> followed = new CompletableFuture<>();
+    private final List<TailListener> listeners = new CopyOnWriteArrayList<>();
     private volatile boolean lagging;
     private volatile boolean behind;
     private volatile boolean unconfirmed;
@@ -78,6 +83,17 @@ public final class LoopbackReplica implements ShardReplica {
     /** Followers hear that they lost the tail. */
     public void loseFollowers() {
         group.onApply(machine::loseFollowers);
+    }
+
+    /** Delivers a message that the log does not have, as a quorum did before it was lost. */
+    public void deliverLost(String channel, long serial) {
+        TailMessage message = new TailMessage(
+                serial,
+                0,
+                false,
+                StoredMessage.newBuilder().setSerial(serial).build().toByteString());
+        group.onApply(() -> listeners.forEach(
+                each -> each.appended(new TailBatch(channel, LoopbackShard.EPOCH, List.of(message)))));
     }
 
     /** Completes when a channel is followed here. */
@@ -192,6 +208,7 @@ public final class LoopbackReplica implements ShardReplica {
     @Override
     public Following follow(String channel, TailListener listener) {
         Following following = machine.follow(channel, listener);
+        listeners.add(listener);
         followed.complete(null);
         return following;
     }

@@ -2,6 +2,7 @@ package dev.skein.server.loopback;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Presence;
@@ -123,6 +124,21 @@ public final class LoopbackShard implements AutoCloseable {
                         .setRetention(retention)
                         .setPresence(Presence.newBuilder().setEnabled(true))
                         .setDedupWindowMs(600_000))));
+    }
+
+    /** Commits an entry that no publish makes. */
+    public void commit(ShardEntry.Builder entry) {
+        onApply(() -> append(entry));
+        settle();
+    }
+
+    /** Turns on deletion. */
+    public void enableDeletion() {
+        onApply(() -> append(ShardEntry.newBuilder()
+                .setPolicy(ShardPolicy.newBuilder()
+                        .setVersion(++policyVersion)
+                        .setEpoch(EPOCH)
+                        .setFeatureLevel(FeatureLevel.DELETION))));
     }
 
     /** A client of a node that isn't there comes into a channel. */

@@ -67,17 +67,19 @@ public final class ChannelDeleter {
                 .thenCompose(channel -> reads.head(
                                 channel.shard(), channel.name().full(), true)
                         .thenCompose(extent -> removals.remove(channel.shard(), toLeader(request, channel, extent)))
-                        .thenCompose(result -> awaitNearest(request, channel).thenApply(seen -> response(channel, result))))
+                        .thenCompose(
+                                result -> awaitNearest(request, channel).thenApply(seen -> response(channel, result))))
                 .whenComplete((response, failure) -> inFlight.release());
     }
 
     /** Lets this node's nearest replica catch up, so that the caller's next subscription here sees the deletion. */
-private CompletableFuture<Boolean> awaitNearest(DeleteMessagesRequest request, Located channel) {
-return request.getDryRun() ? CompletableFuture.completedFuture(true)
-  : reads.head(channel.shard(), channel.name().full(), true).handle((extent, failure) -> failure == null);
-}
+    private CompletableFuture<Boolean> awaitNearest(DeleteMessagesRequest request, Located channel) {
+        return request.getDryRun()
+                ? CompletableFuture.completedFuture(true)
+                : reads.head(channel.shard(), channel.name().full(), true).handle((extent, failure) -> failure == null);
+    }
 
-/** The notice as a publish of its own, for the checks that a publish has to pass. */
+    /** The notice as a publish of its own, for the checks that a publish has to pass. */
     public static SectionView notice(DeleteMessagesRequest request) {
         Section section = Section.newBuilder()
                 .addChannels(ChannelMessages.newBuilder()

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.TailBatch;
@@ -122,7 +124,7 @@ class TailRingTest {
         append(1, 1, 2, 3);
         started(1, 1);
         append(1, 2, 3, 4);
-        assertEquals(List.of(1L, 2L, 3L, 4L), from(ring.join(1, 0)));
+        assertEquals(List.of(2L, 3L, 4L), from(ring.join(2, 0)));
     }
 
     @Test
@@ -160,13 +162,29 @@ class TailRingTest {
     }
 
     @Test
-    void aLaggingSourceKeepsWhatIsThere() {
+    void aLaggingSourceKeepsOnlyWhatItWillReportDeletionsOf() {
         started(1, 0);
         append(1, 1, 2, 3);
         long end = ring.endSlot();
         started(1, 2);
         assertFalse(ring.take(end, 10, 1_000).lost());
-        assertEquals(List.of(1L, 2L, 3L), from(ring.join(1, 0)));
+        assertEquals(TailRing.NOT_COVERED, ring.join(2, 0));
+        assertEquals(List.of(3L), from(ring.join(3, 0)));
+    }
+
+    @Test
+    void aDeletionSendsReadersThatAreBehindItToTheStore() {
+        started(1, 0);
+        append(1, 1, 2, 3);
+        long behind = ring.join(2, 0);
+        long past = ring.join(3, 0);
+        ring.removed(HistoryGap.newBuilder()
+                .setFirstSerial(2)
+                .setLastSerial(2)
+                .setCause(GapCause.GAP_CAUSE_DELETED)
+                .build());
+        assertTrue(ring.take(behind, 10, 1_000).lost());
+        assertEquals(List.of(3L), from(past));
     }
 
     @Test
