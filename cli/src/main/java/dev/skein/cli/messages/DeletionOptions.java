@@ -125,16 +125,14 @@ final class DeletionOptions {
     }
 
     private Map<String, Object> json(DeletionResult result) {
-        return Json.of(
+        Map<String, Object> json = Json.of(
                 "channel", result.channel(),
                 "epoch", result.epoch(),
                 "firstSerial", result.firstSerial(),
                 "lastSerial", result.lastSerial(),
                 "messages", result.messages(),
-                "noticeSerial",
-                        result.noticeSerial().isPresent()
-                                ? result.noticeSerial().getAsLong()
-                                : null,
                 "dryRun", dryRun);
+        result.noticeSerial().ifPresent(serial -> json.put("noticeSerial", serial));
+        return json;
     }
 }

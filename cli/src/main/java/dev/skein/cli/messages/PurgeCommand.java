@@ -5,6 +5,7 @@ import dev.skein.client.Deletion;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
 import java.time.Clock;
+import java.time.ZoneId;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,7 +49,7 @@ public final class PurgeCommand implements Callable<Integer> {
         }
         String text = before.strip();
         if (!text.matches("-?\\d+")) {
-            return Deletion.purgeBefore(channel, Times.parse("--before", text, Clock.systemDefaultZone()));
+            return Deletion.purgeBefore(channel, Times.parse("--before", text, Clock.system(ZoneId.systemDefault())));
         }
         Checks.check(
                 text.matches("0*[1-9]\\d{0,17}"), "--before", Printable.excerpt(text), "a serial from 1, or a time");
