@@ -2,6 +2,7 @@ package dev.skein.replication.shard.removal;
 
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.shard.row.AppliedPoint;
+import dev.skein.replication.shard.row.ErasureTask;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.LoadGuard;
 import dev.skein.replication.shard.row.Progress;
@@ -70,7 +71,13 @@ public final class Erasure {
         Start from = start;
         try (StoreView view = guard.view(store);
                 Cursor tasks = tasks(view, from.task())) {
-            return tasks.next() ? Keys.number(tasks.key()) - 1 : Progress.of(view).index;
+            if (!tasks.next()) {
+                return Progress.of(view).index;
+            }
+            // A scan stands for all the entries that this replica skipped.
+            return ErasureTask.read(tasks.value()) instanceof ErasureTask.Scan scan
+                    ? scan.known()
+                    : Keys.number(tasks.key()) - 1;
         }
     }
 
