@@ -2,6 +2,9 @@ package dev.skein.replication;
 
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.RecoverRequest;
+import dev.skein.proto.admin.v1.RecoverResponse;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import io.grpc.BindableService;
@@ -34,6 +37,16 @@ public interface Replication extends AutoCloseable {
      * @return the state's version after the change; fails with {@link ReplicationException}
      */
     CompletableFuture<Long> proposeControl(ControlCommand command);
+
+    /**
+     * Runs a forced recovery, or its dry run, with this node as the coordinator. Needs no quorum.
+     *
+     * @return fails with {@link ReplicationException}
+     */
+    default CompletableFuture<RecoverResponse> recover(RecoverRequest request) {
+        return CompletableFuture.failedFuture(
+                new ReplicationException(Reason.REASON_RECOVERY_REFUSED, "this node has no storage"));
+    }
 
     /** The replica of a shard on this node. */
     Optional<ShardReplica> replica(ShardId shard);

@@ -11,6 +11,7 @@ import dev.skein.proto.replication.v1.MembershipGrpc;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.ProposeRequest;
 import dev.skein.proto.replication.v1.RegisterNode;
+import dev.skein.replication.Mutation;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.ReplicationException;
 import dev.skein.wire.Errors;
@@ -21,6 +22,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -37,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * <p>A founding member that runs vouches for others as long as it has promised nothing: the first to decide can't be elected alone, and the
  * others need its word to follow.
  *
+ * <p>The founding learners are asked too, because they may be all that a forced recovery has left. After a recovery
+ * nobody is a new founder, so one response with a state is enough to register.
+ *
  * <p>Blocks its caller, the starting thread, with a deadline on each call; repeats until it knows.
  */
 public final class ClusterJoin {
@@ -51,7 +57,7 @@ public final class ClusterJoin {
     private static final long LINK_OF_DEAD_MILLIS_MAX = 3_000;
 
     private final JoinRequest request;
-    private final Map<String, String> founders;
+    private final ControlBirth birth;
     private final ReplicationConfig config;
     private final Map<String, ManagedChannel> open = new LinkedHashMap<>();
     private int clusterLevel = FeatureLevel.INITIAL;
@@ -60,12 +66,12 @@ public final class ClusterJoin {
      * A join.
      *
      * @param request what this node says of itself
-     * @param founders founding voters of the control group, id to address, this node included if it is one
+     * @param birth the founding nodes
      * @param config channels, which are closed when the join is done, clocks, and this node as it registers itself
      */
-    public ClusterJoin(JoinRequest request, Map<String, String> founders, ReplicationConfig config) {
+    public ClusterJoin(JoinRequest request, ControlBirth birth, ReplicationConfig config) {
         this.request = request;
-        this.founders = new LinkedHashMap<>(founders);
+        this.birth = birth;
         this.config = config;
     }
 
@@ -79,7 +85,8 @@ public final class ClusterJoin {
     public long incarnation(BooleanSupplier stillWanted) {
         try {
             for (int round = 0; stillWanted.getAsBoolean(); round++) {
-                List<JoinResponse> answers = ask(round);
+                List<JoinResponse> answers = withoutFenced(ask(round));
+                checkNoDuplicate(answers);
                 Optional<Long> decided = decide(answers);
                 if (decided.isPresent()) {
                     return decided.get();
@@ -89,7 +96,7 @@ public final class ClusterJoin {
                             "joining {}: {} of {} other founding voters responded, {} needed; check that they run",
                             request.getClusterId(),
                             proofs(answers),
-                            others().size(),
+                            others(birth.voters()).size(),
                             proofsNeeded());
                 }
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
@@ -106,18 +113,18 @@ public final class ClusterJoin {
      * Fails if somebody says that this node doesn't belong; unreachable nodes are passed over. A duplicate is believed only when it stays:
      * this node may have been restarted elsewhere, and its old process's links may not be down yet.
      *
-     * @param incarnation of this node's storage
+     * @param fence this storage's; it learns what the others have fenced
      * @param stillWanted asked between rounds; false ends the check
      * @return what those said that could be asked
      * @throws ReplicationException CLUSTER_MISMATCH, DUPLICATE_NODE or NOT_FOUND, or when no longer wanted
      */
-    public List<JoinResponse> check(long incarnation, BooleanSupplier stillWanted) {
+    public List<JoinResponse> check(Fence fence, BooleanSupplier stillWanted) {
         long giveUpAt = config.time().nanoTime() + TimeUnit.MILLISECONDS.toNanos(LINK_OF_DEAD_MILLIS_MAX);
         try {
             for (int round = 0; ; round++) {
-                Optional<List<JoinResponse>> answers = accepted(round, giveUpAt);
+                Optional<List<JoinResponse>> answers = accepted(round, giveUpAt, fence);
                 if (answers.isPresent()) {
-                    checkNotRemoved(answers.get(), incarnation);
+                    checkNotRemoved(answers.get(), fence.incarnation());
                     return answers.get();
                 }
                 if (!stillWanted.getAsBoolean()) {
@@ -142,6 +149,7 @@ public final class ClusterJoin {
     private void checkNotRemoved(List<JoinResponse> answers, long incarnation) {
         Optional<ControlState> newest = newestState(answers);
         if (newest.isPresent()
+                && !Mutation.OLD_VOTERS_UNFENCED.isOn()
                 && newest.get().getVersion() >= incarnation
                 && recordOfSelf(newest.get()).isEmpty()) {
             throw new ReplicationException(
@@ -152,15 +160,42 @@ public final class ClusterJoin {
         }
     }
 
-    private Optional<List<JoinResponse>> accepted(int round, long giveUpAt) {
+    private Optional<List<JoinResponse>> accepted(int round, long giveUpAt, Fence fence) throws InterruptedException {
         try {
-            return Optional.of(ask(round));
+            checkNotFenced(fence);
+            List<JoinResponse> answers = ask(round);
+            answers.forEach(fence::learn);
+            checkNotFenced(fence);
+            answers.removeIf(fence::isFromFenced);
+            checkNoDuplicate(answers);
+            return Optional.of(answers);
         } catch (ReplicationException refused) {
             boolean duplicate = refused.error().getReason() == Reason.REASON_DUPLICATE_NODE;
             if (!duplicate || config.time().nanoTime() - giveUpAt >= 0) {
                 throw refused;
             }
             return Optional.empty();
+        }
+    }
+
+    private static void checkNotFenced(Fence fence) {
+        fence.ownExclusion().ifPresent(why -> {
+            throw new ReplicationException(Reason.REASON_NOT_FOUND, why);
+        });
+    }
+
+    private static List<JoinResponse> withoutFenced(List<JoinResponse> answers) {
+        return answers.stream()
+                .filter(answer ->
+                        answers.stream().noneMatch(other -> Fence.isFromFenced(other.getFencedList(), answer)))
+                .toList();
+    }
+
+    private void checkNoDuplicate(List<JoinResponse> answers) {
+        for (JoinResponse answer : answers) {
+            if (!answer.getLiveStorageId().isEmpty()) {
+                throw duplicate(answer.getNode());
+            }
         }
     }
 
@@ -173,25 +208,30 @@ public final class ClusterJoin {
         if (known.isPresent() && !known.get().getStorageId().isEmpty()) {
             return known.get().getStorageId().equals(request.getStorageId())
                     ? Optional.of(known.get().getStorageIncarnation())
-                    : register();
+                    : register(answers);
+        }
+        if (answers.stream().anyMatch(answer -> answer.getFencedCount() > 0)) {
+            return register(answers);
         }
         if (proofs(answers) < proofsNeeded()) {
             return Optional.empty();
         }
-        return known.isPresent() || newestState(answers).isEmpty() ? Optional.of(1L) : register();
+        return known.isPresent() || newestState(answers).isEmpty() ? Optional.of(1L) : register(answers);
     }
 
     // An answer proves something if its sender knows the state, or has promised nothing to anybody; one that voted, or
     // that restarts with a log, may know nothing yet of what was decided with its help.
-    private static long proofs(List<JoinResponse> answers) {
+    private long proofs(List<JoinResponse> answers) {
         return answers.stream()
+                .filter(answer -> birth.voters().stream()
+                        .anyMatch(voter -> voter.getNode().equals(answer.getNode())))
                 .filter(answer -> answer.hasState() || answer.getFresh())
                 .count();
     }
 
     // This node doesn't count: it may be the very one that voted before.
     private int proofsNeeded() {
-        return Math.min(others().size(), founders.size() / 2 + 1);
+        return Math.min(others(birth.voters()).size(), birth.voters().size() / 2 + 1);
     }
 
     private static Optional<ControlState> newestState(List<JoinResponse> answers) {
@@ -208,16 +248,20 @@ public final class ClusterJoin {
     }
 
     // The control group's leader takes the registration; the next round reads the incarnation it gave.
-    private Optional<Long> register() throws InterruptedException {
+    private Optional<Long> register(List<JoinResponse> answers) throws InterruptedException {
         ControlCommand command = config.command()
                 .setRegisterNode(RegisterNode.newBuilder()
                         .setNode(config.self().toBuilder()
                                 .setStorageIncarnation(0)
                                 .setStorageId(request.getStorageId())))
                 .build();
-        for (String address : others()) {
+        List<NodeRecord> voters = newestState(answers)
+                .map(state -> ControlVoters.records(state, birth))
+                .orElse(List.of());
+        for (String address : others(voters)) {
             try {
-                stub(address)
+                MembershipGrpc.newBlockingStub(channel(address))
+                        .withDeadlineAfter(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                         .propose(ProposeRequest.newBuilder().setCommand(command).build());
                 return Optional.empty();
             } catch (StatusRuntimeException notThere) {
@@ -227,22 +271,28 @@ public final class ClusterJoin {
         return Optional.empty();
     }
 
-    private List<JoinResponse> ask(int round) {
+    /** Asks all other founders at the same time. */
+    private List<JoinResponse> ask(int round) throws InterruptedException {
+        Map<String, Future<JoinResponse>> calls = new LinkedHashMap<>();
+        for (String address : others(birth.state().getNodesList())) {
+            calls.put(
+                    address,
+                    MembershipGrpc.newFutureStub(channel(address))
+                            .withDeadlineAfter(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                            .join(request));
+        }
         List<JoinResponse> answers = new ArrayList<>();
-        for (String address : others()) {
+        for (Map.Entry<String, Future<JoinResponse>> call : calls.entrySet()) {
             try {
-                JoinResponse answer = stub(address).join(request);
-                if (!answer.getLiveStorageId().isEmpty()) {
-                    throw duplicate(answer.getNode());
-                }
+                JoinResponse answer = call.getValue().get();
                 answers.add(answer);
                 clusterLevel = Math.max(clusterLevel, answer.getState().getFeatureLevel());
-            } catch (StatusRuntimeException failed) {
+            } catch (ExecutionException failed) {
                 Error refusal = Errors.fromThrowable(failed);
                 if (refusal != null && refusal.getReason() == Reason.REASON_CLUSTER_MISMATCH) {
                     throw new ReplicationException(refusal);
                 }
-                LOG.debug("joining, round {}: {}: {}", round, address, failed.getMessage());
+                LOG.debug("joining, round {}: {}: {}", round, call.getKey(), failed.getMessage());
             }
         }
         return answers;
@@ -255,15 +305,14 @@ public final class ClusterJoin {
                         + " is linked to another node of that id)");
     }
 
-    private List<String> others() {
-        return founders.entrySet().stream()
-                .filter(founder -> !founder.getKey().equals(request.getNode()))
-                .map(Map.Entry::getValue)
+    private List<String> others(List<NodeRecord> nodes) {
+        return nodes.stream()
+                .filter(node -> !node.getNode().equals(request.getNode()))
+                .map(NodeRecord::getPeerAddress)
                 .toList();
     }
 
-    private MembershipGrpc.MembershipBlockingStub stub(String address) {
-        return MembershipGrpc.newBlockingStub(open.computeIfAbsent(address, config.channels()))
-                .withDeadlineAfter(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    private ManagedChannel channel(String address) {
+        return open.computeIfAbsent(address, config.channels());
     }
 }

@@ -69,6 +69,9 @@ final class CommandPlanner {
 
     /** A command that the trial run refuses goes into the log as it is: only a committed refusal is authoritative. */
     private ControlCommand plan(ControlCommand command) {
+        if (command.hasRemoveLostNodes()) {
+            return SurvivorPlacement.attach(command, machine.state(), machine.regionOrder());
+        }
         if (!isBudgeted(command) || NamespaceLifecycle.isRepeatedRestore(machine.state(), command)) {
             return command;
         }

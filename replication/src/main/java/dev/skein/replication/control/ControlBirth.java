@@ -39,7 +39,7 @@ public record ControlBirth(ControlState state, List<NodeRecord> voters, List<Nod
     }
 
     // As wide as the nodes allow: over regions, else over zones, else any odd number of nodes.
-    private static List<NodeRecord> voters(List<NodeRecord> nodes, List<String> regionOrder) {
+    static List<NodeRecord> voters(List<NodeRecord> nodes, List<String> regionOrder) {
         Placement placement = new Placement(nodes, regionOrder);
         String home = placement.regions().get(0);
         for (SurvivalGoal goal : List.of(SurvivalGoal.SURVIVAL_GOAL_REGION, SurvivalGoal.SURVIVAL_GOAL_ZONE)) {

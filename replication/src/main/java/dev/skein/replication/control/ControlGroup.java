@@ -90,6 +90,13 @@ public final class ControlGroup implements GroupMachine {
         log = started;
     }
 
+    /** Stops the replica and keeps its state. Another log may be attached afterwards. */
+    public void stop() {
+        log().ifPresent(ShardLog::close);
+        leaderStopped();
+        leader = Optional.empty();
+    }
+
     /** The log, once attached. */
     public Optional<ShardLog> log() {
         return Optional.ofNullable(log);
@@ -163,7 +170,10 @@ public final class ControlGroup implements GroupMachine {
         while (entries.next()) {
             index = entries.index();
             term = entries.term();
-            applyOne(index, entries.data(), entries.proposal());
+            // A replica that a recovery has restarted keeps its state, and is given applied entries again.
+            if (index > machine.state().getVersion()) {
+                applyOne(index, entries.data(), entries.proposal());
+            }
         }
         stateChanged();
         applied.accept(index, term);
@@ -178,12 +188,25 @@ public final class ControlGroup implements GroupMachine {
         commandsSinceSnapshot++;
         ControlCommand command = ControlMachine.decode(data)
                 .orElseThrow(() -> new IllegalStateException("control entry " + index + " is no command"));
+        if (isNeededAtStart(command)) {
+            commandsSinceSnapshot = SNAPSHOT_COMMANDS;
+        }
         change(() -> {
             Error refusal = machine.apply(index, command);
             if (proposal instanceof PendingCommand pending) {
                 pending.applied(index, refusal);
             }
         });
+    }
+
+    /**
+     * Whether a command must be in the snapshot, which is all that a starting node knows until a leader is elected: the
+     * voters that a recovery chose, and where they listen, are not in the configuration file.
+     */
+    private boolean isNeededAtStart(ControlCommand command) {
+        return command.hasRemoveLostNodes()
+                || command.hasDeleteNamespace()
+                || (command.hasRegisterNode() && machine.state().getControlVotersCount() > 0);
     }
 
     private void change(Runnable change) {
@@ -249,7 +272,9 @@ public final class ControlGroup implements GroupMachine {
     @Override
     public void loadSnapshot(Path directory, long index, long term) throws IOException {
         ControlState snapshot = ControlState.parseFrom(CheckedFile.read(directory.resolve(SNAPSHOT_FILE)));
-        change(() -> machine.load(snapshot));
+        if (snapshot.getVersion() >= machine.state().getVersion()) {
+            change(() -> machine.load(snapshot));
+        }
         stateChanged();
     }
 

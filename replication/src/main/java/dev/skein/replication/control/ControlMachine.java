@@ -48,7 +48,7 @@ public final class ControlMachine {
     }
 
     /** An independent machine in the same state, for trial runs. */
-    ControlMachine copy() {
+    public ControlMachine copy() {
         return new ControlMachine(state, regionOrder);
     }
 
@@ -107,6 +107,7 @@ public final class ControlMachine {
             case DELETE_NAMESPACE -> NamespaceLifecycle.delete(next, command.getDeleteNamespace());
             case FINISH_RESTORE -> NamespaceLifecycle.finishRestore(next, command.getFinishRestore());
             case REMOVE_LOST_NODES -> LostNodes.remove(next, command);
+            case CONTROL_RECOVERED -> LostNodes.controlRecovered(next);
             case COMMAND_NOT_SET -> throw refuse(Reason.REASON_INVALID_ARGUMENT, "command: not set (expected: one)");
         }
     }
@@ -224,7 +225,7 @@ public final class ControlMachine {
         return -1;
     }
 
-    static int requireNode(ControlState.Builder state, String node) throws Refusal {
+    private static int requireNode(ControlState.Builder state, String node) throws Refusal {
         int at = indexOfNode(state, node);
         if (at < 0) {
             throw refuse(Reason.REASON_NOT_FOUND, "node: " + node + " (expected: a registered node)");

@@ -68,7 +68,7 @@ public final class FeatureGate {
             require(state, FeatureLevel.DELETION, "deleting a namespace");
         } else if (command.hasFinishRestore() || !command.getRestoreId().isEmpty()) {
             require(state, FeatureLevel.DELETION, "restoring a namespace");
-        } else if (command.hasRemoveLostNodes()) {
+        } else if (command.hasRemoveLostNodes() || command.hasControlRecovered()) {
             require(state, FeatureLevel.DELETION, "forced recovery");
         }
     }

@@ -1,9 +1,6 @@
 package dev.skein.replication.control;
 
-import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.Namespace;
-import dev.skein.proto.admin.v1.NamespaceSpec;
-import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.FencedNode;
@@ -32,11 +29,16 @@ public final class LostNodes {
                 .anyMatch(each -> each.getNode().equals(node) && incarnation <= each.getStorageIncarnation());
     }
 
-    /** The fence for a node's present storage. */
-    public static FencedNode fenceOf(NodeRecord node) {
+    /** Whether the storage that a node is registered with is among the fenced ones. */
+    public static boolean isFenced(List<FencedNode> fenced, NodeRecord node) {
+        return isFenced(fenced, node.getNode(), node.getStorageIncarnation());
+    }
+
+    /** The fence for a storage and all earlier ones of its node. */
+    public static FencedNode fence(String node, long incarnation) {
         return FencedNode.newBuilder()
-                .setNode(node.getNode())
-                .setStorageIncarnation(node.getStorageIncarnation())
+                .setNode(node)
+                .setStorageIncarnation(incarnation)
                 .build();
     }
 
@@ -51,25 +53,28 @@ public final class LostNodes {
 
     static void remove(ControlState.Builder next, ControlCommand command) throws ControlMachine.Refusal {
         RemoveLostNodes removal = command.getRemoveLostNodes();
-        for (AlterNamespaceRequest change : removal.getChangesList()) {
-            Namespace.Builder namespace = next.getNamespacesBuilder(NamespaceLifecycle.indexOf(next, change.getName()));
-            NamespaceSpec.Builder spec =
-                    NamespaceRules.alter(namespace.getSpec(), change, FeatureGate.level(next)).toBuilder();
-            if (spec.getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_ZONE) {
-                spec.clearVoters();
-            }
-            namespace.setSpec(spec).setVersion(namespace.getVersion() + 1);
-        }
         for (Namespace.Builder namespace : next.getNamespacesBuilderList()) {
             CarriedPlacements.apply(command.getPlacements(), namespace, next.getNodesList());
-            namespace.setVersion(namespace.getVersion() + (removal.getCommandsLost() ? VERSION_JUMP : 0));
+            String home = removal.getHomesMap().get(namespace.getSpec().getName());
+            if (home != null) {
+                namespace
+                        .setVersion(namespace.getVersion() + 1)
+                        .getSpecBuilder()
+                        .setHomeRegion(home);
+            }
         }
-        for (String node : removal.getNodesList()) {
-            FencedNode fence = fenceOf(next.getNodes(ControlMachine.requireNode(next, node)));
-            List<FencedNode> fenced = merge(next.getFencedList(), List.of(fence));
-            next.clearFenced().addAllFenced(fenced);
-            ControlMachine.removeNode(next, node);
+        for (NodeRecord node : List.copyOf(next.getNodesList())) {
+            if (isFenced(removal.getNodesList(), node)) {
+                ControlMachine.removeNode(next, node.getNode());
+            }
         }
+        List<FencedNode> fenced = merge(next.getFencedList(), removal.getNodesList());
+        next.clearFenced().addAllFenced(fenced);
         next.clearControlVoters().addAllControlVoters(removal.getControlVotersList());
+    }
+
+    static void controlRecovered(ControlState.Builder next) {
+        next.getNamespacesBuilderList()
+                .forEach(namespace -> namespace.setVersion(namespace.getVersion() + VERSION_JUMP));
     }
 }

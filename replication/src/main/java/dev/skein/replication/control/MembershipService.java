@@ -80,6 +80,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
             return;
         }
         JoinResponse.Builder answer = JoinResponse.newBuilder().setNode(self.node());
+        self.fence().get().ifPresent(fence -> answer.addAllFenced(fence.nodes())
+                .setStorageIncarnation(fence.incarnation()));
         knownState()
                 .map(MembershipService::membership)
                 .ifPresentOrElse(answer::setState, () -> answer.setFresh(vouches.getAsBoolean()));
@@ -143,8 +145,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                 response);
     }
 
-    private static <T, R> void respond(
-            CompletableFuture<T> result, Function<T, R> message, StreamObserver<R> response) {
+    /** Ends a unary call with a result, or with the status of its failure. */
+    public static <T, R> void respond(CompletableFuture<T> result, Function<T, R> message, StreamObserver<R> response) {
         result.whenComplete((value, failure) -> {
             if (failure == null) {
                 response.onNext(message.apply(value));
@@ -168,6 +170,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
      * @param node its id
      * @param clusterId its cluster
      * @param configHash hash of its configuration's cluster part
+     * @param fence whom it has fenced, once its storage is open
      */
-    public record Self(String node, String clusterId, String configHash) {}
+    public record Self(String node, String clusterId, String configHash, Supplier<Optional<Fence>> fence) {}
 }

@@ -35,9 +35,16 @@ public final class SmallCluster {
                 && atHome >= Math.max(1, spec.getVoters());
     }
 
-    /** Whether a namespace was placed by this class, and the nodes can now meet its goal. */
+    /** Whether a namespace was placed by this class or by a recovery, and the nodes can now meet its goal. */
     public static boolean isOutgrown(Namespace namespace, List<NodeRecord> nodes) {
-        return isBelowGoal(namespace, nodes) && zones(in(namespace.getSpec().getHomeRegion(), nodes)) >= VOTERS;
+        return (isBelowGoal(namespace, nodes) && zones(in(namespace.getSpec().getHomeRegion(), nodes)) >= VOTERS)
+                || (lacksRegions(namespace, nodes) && regions(nodes) >= VOTERS);
+    }
+
+    /** Whether a shard of a namespace with the goal REGION has voters in fewer than three regions. */
+    static boolean lacksRegions(Namespace namespace, List<NodeRecord> nodes) {
+        return namespace.getSpec().getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_REGION
+                && namespace.getPlacementsList().stream().anyMatch(shard -> regions(voters(shard, nodes)) < VOTERS);
     }
 
     /** Whether a shard of a namespace with the goal ZONE is placed in fewer than three zones. */
@@ -96,5 +103,9 @@ public final class SmallCluster {
 
     private static long zones(List<NodeRecord> nodes) {
         return nodes.stream().map(NodeRecord::getZone).distinct().count();
+    }
+
+    private static long regions(List<NodeRecord> nodes) {
+        return nodes.stream().map(NodeRecord::getRegion).distinct().count();
     }
 }

@@ -1,12 +1,13 @@
 package dev.skein.replication.host;
 
 import dev.skein.core.NodeId;
-import dev.skein.core.TimeSource;
-import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.proto.replication.v1.RemoveLostNodes;
+import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.ControlGroup;
+import dev.skein.replication.control.ControlVoters;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.group.ShardLog;
 import dev.skein.replication.jraft.rpc.RaftLinks;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the control group while this node leads it: its members follow the registered nodes (founding voters keep voting,
+ * Looks after the control group while this node leads it: its members follow the registered nodes (its voters keep voting,
  * under their newest identity; everyone else learns), and leadership goes to the voter that should have it. On the host thread.
  */
 final class ControlTicker {
@@ -28,19 +29,19 @@ final class ControlTicker {
     private static final long TICK_MILLIS = 1_000;
 
     private final ControlGroup control;
-    private final List<String> voters;
+    private final ControlBirth birth;
+    private final ReplicationConfig config;
     private final NodeId self;
-    private final TimeSource time;
     private final LeaderChoice choice;
     private final RaftLinks links;
     private final DiskFitness disk;
 
-    ControlTicker(ControlGroup control, ControlBirth birth, NodeId self, RaftLinks links, TimeSource time) {
+    ControlTicker(ControlGroup control, ControlBirth birth, RaftLinks links, ReplicationConfig config) {
         this.control = control;
-        this.voters = birth.voters().stream().map(NodeRecord::getNode).toList();
-        this.self = self;
-        this.time = time;
-        this.choice = new LeaderChoice(self, new PeerFitness(self, links, time));
+        this.birth = birth;
+        this.config = config;
+        this.self = new NodeId(config.self().getNode());
+        this.choice = new LeaderChoice(self, new PeerFitness(self, links, config.time()));
         this.links = links;
         this.disk = links.disk();
     }
@@ -57,6 +58,13 @@ final class ControlTicker {
     }
 
     private void lead(ShardLog log, ControlState state) {
+        List<String> voters = ControlVoters.of(state, birth);
+        if (ControlVoters.canGrow(state, config.regionOrder())) {
+            // A removal of nobody only chooses the voters again.
+            control.propose(config.command()
+                    .setRemoveLostNodes(RemoveLostNodes.newBuilder().addAllControlVoters(voters))
+                    .build());
+        }
         List<NodeRecord> wantedVoters = new ArrayList<>();
         List<NodeRecord> wantedLearners = new ArrayList<>();
         for (NodeRecord node : state.getNodesList()) {
@@ -64,10 +72,7 @@ final class ControlTicker {
         }
         if (log.stepTowards(ControlBirth.members(wantedVoters), ControlBirth.members(wantedLearners))) {
             // Refused, since it says nothing, but an entry.
-            control.propose(ControlCommand.newBuilder()
-                    .setCommandId(time.nanoTime())
-                    .setTimeMs(time.wallMillis())
-                    .build());
+            control.propose(config.command().build());
         }
         choice.wanted(voters, Set.copyOf(state.getDrainingList()), disk.wantsLeadership())
                 .ifPresent(node -> log.transferLeadership(node).exceptionally(refused -> {
@@ -82,7 +87,7 @@ final class ControlTicker {
         if (log.isEmpty() || !control.leads()) {
             return;
         }
-        for (String voter : voters) {
+        for (String voter : ControlVoters.of(control.state(), birth)) {
             NodeId heir = new NodeId(voter);
             boolean able = !heir.equals(self) && links.mayLead(heir);
             if (able && !log.get().transferLeadership(heir).isCompletedExceptionally()) {

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code scrub} (1): reads everything again, slowly; blocks for the disk and to rest
  *   <li>{@code mend} (1): mends what readers found damaged; blocks for the network
  *   <li>{@code join} (1): joining and registering; blocks for the network, idle afterwards
+ *   <li>{@code recovery} (up to 1): coordinates a forced recovery; blocks for the network
  * </ul>
  */
 final class NodeThreads implements AutoCloseable {
@@ -42,6 +43,7 @@ final class NodeThreads implements AutoCloseable {
     final ExecutorService fetcher;
     final ExecutorService backfill;
     final ExecutorService joiner;
+    final ExecutorService recovery;
     private final List<ExecutorService> all = new ArrayList<>();
     private volatile boolean closing;
 
@@ -55,6 +57,7 @@ final class NodeThreads implements AutoCloseable {
         fetcher = single(node, "fetch");
         backfill = pool(node, "backfill", Backfiller.THREADS);
         joiner = single(node, "join");
+        recovery = pool(node, "recovery", 1);
     }
 
     private ScheduledExecutorService scheduled(String node, String name) {

@@ -10,6 +10,7 @@ import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.control.ClusterJoin;
 import dev.skein.replication.control.ControlBirth;
+import dev.skein.replication.control.Fence;
 import dev.skein.replication.jraft.storage.SavedTerm;
 import dev.skein.replication.nodelog.NodeLogConfig;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
@@ -21,9 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -35,12 +34,14 @@ import org.slf4j.LoggerFactory;
  * A node's storage, opened and compared with what others remember of it.
  *
  * @param storage whose directory it is
+ * @param fence the storages that were declared lost
  * @param nodeLog the log; null when it is quarantined
  * @param store the shards' states; null when it is quarantined
  * @param quarantined why it takes no part
  */
 record OpenStorage(
         NodeStorage storage,
+        Fence fence,
         @Nullable SegmentedNodeLog nodeLog,
         @Nullable NodeStore store,
         Optional<String> quarantined) {
@@ -62,10 +63,11 @@ record OpenStorage(
         try {
             ClusterJoin join =
                     fresh ? firstJoin : join(config, birth, storage.id(), false, reportedLevel(config, storage));
-            List<JoinResponse> said = fresh ? List.of() : join.check(storage.incarnation(), stillWanted);
+            Fence fence = new Fence(storage.directory(), config.self().getNode(), storage.incarnation());
+            List<JoinResponse> said = fresh ? List.of() : join.check(fence, stillWanted);
             Optional<String> marked = storage.quarantined();
             if (marked.isPresent()) {
-                return new OpenStorage(storage, null, null, marked);
+                return new OpenStorage(storage, fence, null, null, marked);
             }
             // Before any entry or snapshot of that level can arrive.
             storage.raiseFeatureLevel(join.clusterLevel());
@@ -75,24 +77,25 @@ record OpenStorage(
                         config.self().getFeatureLevel(),
                         storage.featureLevel());
             }
-            return opened(config, storage, said);
+            return opened(config, storage, fence, said);
         } catch (RuntimeException failed) {
             storage.close();
             throw failed;
         }
     }
 
-    private static OpenStorage opened(ReplicationConfig config, NodeStorage storage, List<JoinResponse> said) {
+    private static OpenStorage opened(
+            ReplicationConfig config, NodeStorage storage, Fence fence, List<JoinResponse> said) {
         new Ballast(config.dataDirectory()).releaseIfShort();
         try {
             NodeStore store = NodeStore.open(storage.directory("store"));
             SegmentedNodeLog nodeLog = openLog(config, storage, store);
             checkPromises(storage, nodeLog, store, said);
-            return new OpenStorage(storage, nodeLog, store, Optional.empty());
+            return new OpenStorage(storage, fence, nodeLog, store, Optional.empty());
         } catch (NodeLogDamagedException damaged) {
             String reason = String.valueOf(damaged.getMessage());
             storage.quarantine(reason);
-            return new OpenStorage(storage, null, null, Optional.of(reason));
+            return new OpenStorage(storage, fence, null, null, Optional.of(reason));
         }
     }
 
@@ -162,18 +165,21 @@ record OpenStorage(
 
     private static ClusterJoin join(
             ReplicationConfig config, ControlBirth birth, StorageId id, boolean fresh, int level) {
-        Map<String, String> founders = new LinkedHashMap<>();
-        birth.voters().forEach(voter -> founders.put(voter.getNode(), voter.getPeerAddress()));
-        JoinRequest request = JoinRequest.newBuilder()
+        JoinRequest request = joinRequest(config, level)
+                .setStorageId(ByteString.copyFrom(id.bytes()))
+                .setFresh(fresh)
+                .build();
+        return new ClusterJoin(request, birth, config);
+    }
+
+    /** What this node says of itself, without its storage. */
+    static JoinRequest.Builder joinRequest(ReplicationConfig config, int level) {
+        return JoinRequest.newBuilder()
                 .setClusterId(config.clusterId())
                 .setConfigHash(config.configHash())
                 .setNode(config.self().getNode())
-                .setStorageId(ByteString.copyFrom(id.bytes()))
-                .setFresh(fresh)
                 .setFeatureLevel(level)
-                .setPeerAddress(config.self().getPeerAddress())
-                .build();
-        return new ClusterJoin(request, founders, config);
+                .setPeerAddress(config.self().getPeerAddress());
     }
 
     static void closeAll(@Nullable AutoCloseable... parts) {

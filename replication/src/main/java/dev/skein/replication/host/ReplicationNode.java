@@ -5,6 +5,8 @@ import static dev.skein.replication.group.ShardLog.Status.nodes;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.RecoverRequest;
+import dev.skein.proto.admin.v1.RecoverResponse;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.ControlCommand;
@@ -13,6 +15,7 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.PrepareFeatureLevelRequest;
 import dev.skein.proto.replication.v1.RegisterNode;
 import dev.skein.proto.replication.v1.SetDraining;
+import dev.skein.proto.replication.v1.SurvivorReport;
 import dev.skein.replication.DiskReport;
 import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicaRole;
@@ -27,8 +30,12 @@ import dev.skein.replication.control.ControlMachine;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.MembershipService;
 import dev.skein.replication.control.ReplicaBudget;
+import dev.skein.replication.erasure.NodeEraser;
+import dev.skein.replication.erasure.NodeErasureService;
 import dev.skein.replication.group.HostedShard;
 import dev.skein.replication.group.ShardLog;
+import dev.skein.replication.recovery.Coordinator;
+import dev.skein.replication.recovery.SurvivorService;
 import io.grpc.BindableService;
 import java.nio.file.Files;
 import java.util.Collection;
@@ -60,6 +67,8 @@ public final class ReplicationNode implements Replication {
     private final ControlBirth birth;
     private final ControlGroup control;
     private final LateLinkService linkService = new LateLinkService();
+    private final SurvivorService survivorService;
+    private final AtomicBoolean recovering = new AtomicBoolean();
     private final boolean fresh;
 
     private volatile @Nullable RunningNode running;
@@ -80,6 +89,8 @@ public final class ReplicationNode implements Replication {
         this.threads = new NodeThreads(config.self().getNode());
         this.birth = ControlBirth.of(config.clusterId(), config.founders(), config.regionOrder());
         this.control = new ControlGroup(new ControlMachine(birth.state(), config.regionOrder()), threads.host);
+        this.survivorService =
+                new SurvivorService(() -> Optional.ofNullable(running).flatMap(RunningNode::survivor), threads.host);
         this.fresh = !Files.exists(config.dataDirectory().resolve("identity"));
     }
 
@@ -138,7 +149,7 @@ public final class ReplicationNode implements Replication {
     // The control state must know this node's storage and addresses; whoever leads the control group takes the command.
     private void registerIfNeeded() {
         RunningNode node = running;
-        if (closed || node == null) {
+        if (closed || node == null || node.fence().ownExclusion().isPresent()) {
             return;
         }
         NodeRecord wanted = node.record();
@@ -240,6 +251,27 @@ public final class ReplicationNode implements Replication {
     }
 
     @Override
+    public CompletableFuture<RecoverResponse> recover(RecoverRequest request) {
+        if (!recovering.compareAndSet(false, true)) {
+            return CompletableFuture.failedFuture(
+                    new ReplicationException(Reason.REASON_RECOVERY_REFUSED, "another recovery is running"));
+        }
+        return survivorService
+                .describe()
+                .thenApplyAsync(own -> coordinate(own, request), threads.recovery)
+                .whenComplete((response, failure) -> recovering.set(false));
+    }
+
+    private RecoverResponse coordinate(SurvivorReport own, RecoverRequest request) {
+        try {
+            return Coordinator.run(config, birth, own, request);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new ReplicationException(Reason.REASON_RECOVERY_REFUSED, "the node stops; run the recovery again");
+        }
+    }
+
+    @Override
     public Optional<ShardReplica> replica(ShardId shard) {
         return host().map(host -> host.replica(shard, control.state()));
     }
@@ -253,13 +285,19 @@ public final class ReplicationNode implements Replication {
     public List<BindableService> services() {
         return List.of(
                 new MembershipService(
-                        new MembershipService.Self(config.self().getNode(), config.clusterId(), config.configHash()),
+                        new MembershipService.Self(
+                                config.self().getNode(),
+                                config.clusterId(),
+                                config.configHash(),
+                                () -> Optional.ofNullable(running).map(RunningNode::fence)),
                         () -> controlRuns ? Optional.of(control) : Optional.empty(),
                         this::vouches,
                         this::linked,
                         this::acknowledged,
                         this::prepare),
                 linkService,
+                survivorService,
+                new NodeErasureService(this::eraser, this::quarantined),
                 new StateCheckService(() -> host().map(ShardHost::groups).orElse(Map.of())));
     }
 
@@ -269,6 +307,10 @@ public final class ReplicationNode implements Replication {
 
     private Collection<HostedShard> hosted() {
         return host().map(host -> host.shards().values()).orElse(List.of());
+    }
+
+    Optional<NodeEraser> eraser() {
+        return Optional.ofNullable(running).flatMap(RunningNode::eraser);
     }
 
     private Optional<ShardHost> host() {

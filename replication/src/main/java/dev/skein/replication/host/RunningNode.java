@@ -14,29 +14,29 @@ import dev.skein.proto.replication.v1.PrepareFeatureLevelRequest;
 import dev.skein.proto.replication.v1.ProposeRequest;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.replication.DiskReport;
-import dev.skein.replication.RaftTiming;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ScrubReport;
 import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.ControlGroup;
+import dev.skein.replication.control.ControlVoters;
+import dev.skein.replication.control.Fence;
 import dev.skein.replication.disk.DiskWatch;
+import dev.skein.replication.erasure.NodeEraser;
 import dev.skein.replication.group.ShardLog;
 import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.Members;
-import dev.skein.replication.jraft.adapter.GroupSetup;
 import dev.skein.replication.jraft.adapter.JRaftRuntime;
-import dev.skein.replication.jraft.adapter.JRaftShardLog;
 import dev.skein.replication.jraft.rpc.RaftLinks;
 import dev.skein.replication.jraft.storage.NodeLogEntries;
 import dev.skein.replication.jraft.storage.PeerRecords;
 import dev.skein.replication.jraft.stream.LinkConfig;
 import dev.skein.replication.jraft.stream.LinkEnvironment;
-import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.ReclaimConditions;
 import dev.skein.replication.nodelog.datadir.DiskProbe;
 import dev.skein.replication.nodelog.datadir.NodeStorage;
 import dev.skein.replication.nodelog.segmented.SegmentedNodeLog;
+import dev.skein.replication.recovery.Survivor;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -62,6 +62,7 @@ final class RunningNode {
     private final NodeThreads threads;
     private final ControlBirth birth;
     private final NodeStorage storage;
+    private final Fence fence;
     private final Optional<String> quarantined;
     private final @Nullable SegmentedNodeLog nodeLog;
     private final @Nullable NodeStore store;
@@ -71,14 +72,17 @@ final class RunningNode {
     private @Nullable RaftLinks links;
     private volatile @Nullable Scrubber scrubber;
     private @Nullable JRaftRuntime runtime;
+    private volatile @Nullable NodeEraser eraser;
     private volatile @Nullable ShardHost shards;
     private volatile @Nullable ControlGroup control;
+    private volatile @Nullable Survivor survivor;
 
     private RunningNode(ReplicationConfig config, NodeThreads threads, ControlBirth birth, OpenStorage opened) {
         this.config = config;
         this.threads = threads;
         this.birth = birth;
         this.storage = opened.storage();
+        this.fence = opened.fence();
         this.nodeLog = opened.nodeLog();
         this.store = opened.store();
         this.quarantined = opened.quarantined();
@@ -96,6 +100,16 @@ final class RunningNode {
 
     Optional<String> quarantined() {
         return quarantined;
+    }
+
+    Fence fence() {
+        return fence;
+    }
+
+    /** This node's part in forced recoveries, once its replicas run and unless it is fenced. */
+    Optional<Survivor> survivor() {
+        return Optional.ofNullable(survivor)
+                .filter(local -> fence.ownExclusion().isEmpty());
     }
 
     /** This node as the control group should record it. */
@@ -138,7 +152,7 @@ final class RunningNode {
     }
 
     private Path controlDirectory() {
-        return config.dataDirectory().resolve("groups").resolve(GroupNames.CONTROL);
+        return ControlReplica.directory(config);
     }
 
     void startLinks(LateLinkService service) {
@@ -157,10 +171,10 @@ final class RunningNode {
                         config.time(),
                         config.random(),
                         watch));
+        started.refuse(fence::excludes);
         started.start();
         service.open((RaftLinkGrpc.RaftLinkImplBase) started.services().get(0));
         links = started;
-        scrub.ask(new PeerRecords(started, this::sources));
         scrubber = scrub;
         runtime = new JRaftRuntime(
                 started.self(), log, started, threads.snapshots, fatal::failed, scrub, ConcurrentHashMap.newKeySet());
@@ -191,31 +205,19 @@ final class RunningNode {
 
     void startControl(ControlGroup group) {
         control = group;
-        List<String> voters = ControlBirth.members(birth.voters());
-        List<String> learners = ControlBirth.members(birth.learners());
-        boolean born = voters.contains(member()) || learners.contains(member());
-        GroupSetup setup = new GroupSetup(
-                GroupNames.CONTROL,
-                controlDirectory(),
-                born ? voters : List.of(),
-                born ? learners : List.of(),
-                controlTiming(),
-                true,
-                Optional.empty());
         JRaftRuntime present = requireNonNull(runtime, "links");
-        GroupLog entries = present.nodeLog().group(GroupNames.CONTROL);
-        group.whenApplied(entries::committed);
+        NodeEraser erasure = startEraser(group, present);
         group.useStorage(storage::raiseFeatureLevel, present.onStorageFailure());
-        ShardLog log = JRaftShardLog.start(present, setup, group);
-        group.attach(log);
-        // Nobody reads old control entries back.
-        entries.retainFrom(Long.MAX_VALUE);
+        ControlReplica replica = new ControlReplica(config, birth, present, group, member());
+        replica.start();
         DiskWatch watch = requireNonNull(disk, "disk watch");
-        ShardHost host = new ShardHost(config, present, requireNonNull(store, "store"), threads, storage, watch);
+        ShardHost host =
+                new ShardHost(config, present, requireNonNull(store, "store"), threads, storage, watch, erasure);
         shards = host;
-        ControlTicker ticker = new ControlTicker(group, birth, self(), present.links(), config.time());
+        ControlTicker ticker = new ControlTicker(group, birth, present.links(), config);
         ticker.start(threads);
         host.compareStates();
+        startRecovery(replica, host, present);
         StoreUpkeep upkeep = new StoreUpkeep(
                 requireNonNull(store, "store"),
                 requireNonNull(nodeLog, "node log"),
@@ -230,7 +232,10 @@ final class RunningNode {
                         "store",
                         requireNonNull(store, "store"),
                         "control snapshot",
-                        new SnapshotScrub(GroupNames.CONTROL, controlDirectory(), group::verifySnapshot, log::snapshot),
+                        new SnapshotScrub(
+                                GroupNames.CONTROL, controlDirectory(), group::verifySnapshot, () -> group.log()
+                                        .orElseThrow()
+                                        .snapshot()),
                         "snapshots",
                         host::scrubSnapshots));
         FatalStorage fatal = new FatalStorage(storage, config);
@@ -242,11 +247,42 @@ final class RunningNode {
                 reason -> fatal.failed(new IOException(reason)));
     }
 
+    private NodeEraser startEraser(ControlGroup group, JRaftRuntime present) {
+        NodeEraser started = new NodeEraser(
+                config, storage, requireNonNull(nodeLog, "node log"), requireNonNull(disk, "disk watch"), group);
+        requireNonNull(scrubber, "scrubber").ask(started.redacting(new PeerRecords(present.links(), this::sources)));
+        started.start();
+        eraser = started;
+        return started;
+    }
+
+    Optional<NodeEraser> eraser() {
+        return Optional.ofNullable(eraser);
+    }
+
+    private void startRecovery(ControlReplica replica, ShardHost host, JRaftRuntime present) {
+        HostedGroups groups = new HostedGroups(replica, host, requireNonNull(store, "store"), fence);
+        Survivor local = new Survivor(config, present.nodeLog(), fence, groups);
+        threads.repeat(1_000, 1_000, "replicas that a recovery had stopped did not start", local::expire);
+        survivor = local;
+        new FenceWatch(config, replica.group(), present.links(), fence, reason -> {
+                    config.onFatal().accept(reason);
+                    host.retire();
+                    replica.stop();
+                })
+                .start(threads);
+    }
+
+    private List<String> controlVoters() {
+        ControlGroup group = control;
+        return ControlVoters.of(group == null ? birth.state() : group.state(), birth);
+    }
+
     private List<NodeId> sources(String group) {
         ShardHost host = shards;
         if (group.equals(GroupNames.CONTROL)) {
-            return birth.voters().stream()
-                    .map(voter -> new NodeId(voter.getNode()))
+            return controlVoters().stream()
+                    .map(NodeId::new)
                     .filter(voter -> !voter.equals(self()))
                     .toList();
         }
@@ -261,10 +297,6 @@ final class RunningNode {
     DiskReport diskReport() {
         DiskWatch watch = disk;
         return watch == null ? DiskReport.WELL : watch.report();
-    }
-
-    private RaftTiming controlTiming() {
-        return ElectionOrder.timing(config.regionTiming(), config.self().getNode(), birth.voters());
     }
 
     Optional<ShardHost> shards() {
@@ -292,10 +324,9 @@ final class RunningNode {
                 .findFirst();
     }
 
-    /** Where the other founding voters of the control group are. */
+    /** Where the other voters of the control group are. */
     List<String> otherVoterAddresses() {
-        return birth.voters().stream()
-                .map(NodeRecord::getNode)
+        return controlVoters().stream()
                 .filter(voter -> !voter.equals(config.self().getNode()))
                 .flatMap(voter -> addressOf(new NodeId(voter)).stream())
                 .toList();
@@ -331,6 +362,6 @@ final class RunningNode {
             host.close();
         }
         group.log().ifPresent(ShardLog::close);
-        OpenStorage.closeAll(disk, probe, links, nodeLog, store, storage);
+        OpenStorage.closeAll(eraser, disk, probe, links, nodeLog, store, storage);
     }
 }

@@ -16,6 +16,7 @@ import dev.skein.replication.catchup.Backfiller;
 import dev.skein.replication.catchup.NodeLogArchive;
 import dev.skein.replication.control.NamespaceLifecycle;
 import dev.skein.replication.disk.DiskWatch;
+import dev.skein.replication.erasure.NodeEraser;
 import dev.skein.replication.group.ClusterClock;
 import dev.skein.replication.group.HostedShard;
 import dev.skein.replication.group.ShardDirective;
@@ -26,6 +27,7 @@ import dev.skein.replication.jraft.Members;
 import dev.skein.replication.jraft.adapter.GroupSetup;
 import dev.skein.replication.jraft.adapter.JRaftRuntime;
 import dev.skein.replication.jraft.adapter.JRaftShardLog;
+import dev.skein.replication.jraft.offline.ForcedLog;
 import dev.skein.replication.jraft.storage.Tombstone;
 import dev.skein.replication.nodelog.FsyncMode;
 import dev.skein.replication.nodelog.GroupLog;
@@ -82,6 +84,7 @@ final class ShardHost {
     private final NodeStore store;
     private final NodeThreads threads;
     private final DiskWatch disk;
+    private final NodeEraser eraser;
     private final ShardEnvironment environment;
     private final PeerFitness fitness;
     private final LeaderChoice choice;
@@ -102,6 +105,9 @@ final class ShardHost {
 
     private ControlState followed = ControlState.getDefaultInstance();
 
+    /** Groups that a forced recovery has stopped. */
+    private final Set<String> held = new HashSet<>();
+
     /** Replicas that did not start, until they are tried again. */
     private final Set<ShardId> notStarted = new HashSet<>();
 
@@ -116,7 +122,9 @@ final class ShardHost {
             NodeStore store,
             NodeThreads threads,
             NodeStorage storage,
-            DiskWatch disk) {
+            DiskWatch disk,
+            NodeEraser eraser) {
+        this.eraser = eraser;
         this.config = config;
         this.self = new NodeId(config.self().getNode());
         this.member = Members.text(self, storage.incarnation());
@@ -198,6 +206,30 @@ final class ShardHost {
         }
     }
 
+    /** Stops a group's replica, and starts none until {@link #release}. */
+    void hold(String group) {
+        held.add(group);
+        stop(group);
+    }
+
+    void release() {
+        held.clear();
+        notStarted.clear();
+        startMissing();
+    }
+
+    /** Stops every replica, and starts none again. */
+    void retire() {
+        followed = ControlState.newBuilder().setVersion(Long.MAX_VALUE).build();
+        plan = ShardPlan.EMPTY;
+        close();
+    }
+
+    /** Whether the node has a replica of the group on disk. */
+    boolean isStored(String group) {
+        return deletion.isHere(group);
+    }
+
     private void stop(String group) {
         HostedShard hosted = groups.remove(group);
         if (hosted != null) {
@@ -211,7 +243,7 @@ final class ShardHost {
             return;
         }
         plan.shards().forEach((shard, placed) -> {
-            if (!shards.containsKey(shard) && !notStarted.contains(shard)) {
+            if (!shards.containsKey(shard) && !notStarted.contains(shard) && !held.contains(placed.group())) {
                 start(shard, placed);
             }
         });
@@ -241,6 +273,7 @@ final class ShardHost {
         Optional<Tombstone> tombstone = deletion.replace(group);
         NodeLog nodeLog = runtime.nodeLog();
         GroupLog groupLog = nodeLog.group(group);
+        new ForcedLog(deletion.directory(group), groupLog).complete();
         NodeLogArchive archive =
                 new NodeLogArchive(groupLog, runtime, backfiller.of(groupLog, () -> plan.candidates(config.self())));
         ShardMachine machine = new ShardMachine(
@@ -252,6 +285,7 @@ final class ShardHost {
                 Optional.of(new IndexFiles(shard, deletion.directory(group))));
         machine.beforeFeatureLevel(storage::raiseFeatureLevel);
         HostedShard hosted = new HostedShard(shard, machine, archive, environment);
+        eraser.add(hosted, machine, archive);
         JRaftShardLog log = JRaftShardLog.start(runtime, setup(placed, tombstone), hosted);
         archive.attach(log::recentEntry);
         hosted.attach(log);

@@ -39,6 +39,11 @@ public final class Members {
                 .toList();
     }
 
+    /** The storage incarnation of a member. */
+    public static long incarnation(String member) {
+        return RaftPeers.storageIncarnation(peer(member));
+    }
+
     static PeerId peer(String member) {
         int colon = member.lastIndexOf(':');
         Checks.check(colon > 0, "member", member, "node:incarnation");

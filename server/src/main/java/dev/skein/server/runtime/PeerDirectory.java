@@ -56,6 +56,8 @@ public final class PeerDirectory implements PeerMembership {
     /** Takes over what the control group says. */
     public void update(ControlState state) {
         Map<String, Place> next = new HashMap<>(founding);
+        // Nothing is forwarded to a founder that was declared lost, whatever it claims to lead.
+        state.getFencedList().forEach(fenced -> next.remove(fenced.getNode()));
         for (NodeRecord node : state.getNodesList()) {
             next.put(node.getNode(), new Place(node.getRegion(), node.getPeerAddress()));
         }

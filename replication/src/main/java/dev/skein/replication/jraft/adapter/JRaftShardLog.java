@@ -96,7 +96,9 @@ public final class JRaftShardLog implements ShardLog {
         MachineAdapter adapter =
                 new MachineAdapter(setup.group(), RaftPeers.node(self), machine, runtime.snapshotWriter());
         BooleanSupplier mayVote = () -> setup.tombstone().isEmpty()
-                || setup.tombstone().get().isReachedBy(endOf(runtime, setup.group(), adapter.installed()));
+                || setup.tombstone().get().isReachedBy(endOf(runtime, setup.group(), adapter.installed()))
+                || committedOf(runtime, setup.group())
+                        >= setup.tombstone().get().endIndex();
         GroupNode node = new GroupNode(
                 setup.group(),
                 self,
@@ -118,6 +120,11 @@ public final class JRaftShardLog implements ShardLog {
                 .filter(log -> log.firstIndex() > installed.getIndex() + 1 && log.firstIndex() <= log.committedIndex())
                 .map(log -> new LogId(log.firstIndex(), log.termAt(log.firstIndex())))
                 .orElse(installed);
+    }
+
+    /** Tells how far a replica is when its snapshots have emptied its log. */
+    private static long committedOf(JRaftRuntime runtime, String group) {
+        return runtime.nodeLog().find(group).map(GroupLog::committedIndex).orElse(0L);
     }
 
     private static LogId lastOf(JRaftRuntime runtime, String group) {

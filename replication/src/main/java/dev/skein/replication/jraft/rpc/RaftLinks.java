@@ -37,6 +37,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +69,7 @@ public final class RaftLinks implements AutoCloseable {
     private final Map<NodeId, PeerLink> peers = new ConcurrentHashMap<>();
     private final Set<ReplicatorGroup> groups = ConcurrentHashMap.newKeySet();
     private volatile List<String> unheard = List.of();
+    private volatile BiPredicate<String, Long> fenced = (node, incarnation) -> false;
     private long tickedNanos;
 
     public RaftLinks(LinkConfig config, LinkEnvironment environment) {
@@ -75,7 +77,14 @@ public final class RaftLinks implements AutoCloseable {
         AnswerTimes answerTimes = new AnswerTimes(environment.time()::nanoTime, this::responsiveUntilNanos);
         LinkMetrics metrics = new LinkMetrics(environment.metrics());
         metrics.answerMillis(answerTimes::typicalMillis);
-        setup = new LinkSetup(config, environment, threads, metrics, answerTimes, () -> unheard);
+        setup = new LinkSetup(
+                config,
+                environment,
+                threads,
+                metrics,
+                answerTimes,
+                () -> unheard,
+                (node, incarnation) -> fenced.test(node, incarnation));
         service = new LinkService(setup, new RaftRequests(setup, new SenderGate(environment.time())), inbound);
         tickedNanos = environment.time().nanoTime();
     }
@@ -83,6 +92,11 @@ public final class RaftLinks implements AutoCloseable {
     /** The gRPC services to serve to other nodes; messages of up to {@code Limits.GRPC_MESSAGE_BYTES_MAX} come in. */
     public List<BindableService> services() {
         return List.of(service);
+    }
+
+    /** Ends a link at its next message once the storage at the other end, by node and incarnation, matches. */
+    public void refuse(BiPredicate<String, Long> storages) {
+        fenced = storages;
     }
 
     /** Lets Raft nodes of this process start. */

@@ -12,6 +12,8 @@ import java.util.Optional;
  * What stands for a replica that was deleted because its group had let it go. When its node gets the group's replica again, Raft knows it by the same name as the deleted one: it votes
  * only once it has as much again as that one can have had, so that nobody whom that one would have refused is elected.
  *
+ * <p>A forced recovery leaves one with every surviving replica, which then votes only once it has the forced entries.
+ *
  * @param stage what has become of the replica
  * @param term the last term that the deleted replica knew; what it acknowledged then is no promise any more
  * @param endTerm with {@code endIndex}: no entry of the deleted replica came after this one

@@ -32,6 +32,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
     private final InboundLinks links;
     private final ByteBudget budget = new ByteBudget(LinkLimits.INBOUND_BYTES_MAX);
     private volatile Executor eventLoop;
+    private LinkHello hello = LinkHello.getDefaultInstance();
     private volatile boolean closed;
     private volatile @Nullable PeerId peer;
     private volatile @Nullable LinkWriter writer;
@@ -68,7 +69,14 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         if (closed) {
             return;
         }
-        if (peer == null && !greet(message.getHello())) {
+        if (peer == null) {
+            hello = message.getHello();
+        }
+        if (setup.fenced().test(hello.getNode(), hello.getStorageIncarnation())) {
+            close(Status.FAILED_PRECONDITION.withDescription(hello.getNode() + " was fenced by a forced recovery"));
+            return;
+        }
+        if (peer == null && !greet()) {
             return;
         }
         setup.answerTimes().told(RaftPeers.node(peer()), message.getAnswerMillis());
@@ -76,7 +84,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         message.getFramesList().forEach(this::handle);
     }
 
-    private boolean greet(LinkHello hello) {
+    private boolean greet() {
         NodeId node;
         PeerId greeted;
         try {

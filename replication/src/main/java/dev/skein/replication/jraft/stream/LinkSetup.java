@@ -4,12 +4,14 @@ import dev.skein.core.TimeSource;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.jraft.AnswerTimes;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
  * What every part of one node's links shares.
  *
  * @param unheard nodes of which this one has heard nothing for about a second
+ * @param fenced whether a storage, by node and incarnation, was declared lost: no message of it is handled
  */
 public record LinkSetup(
         LinkConfig config,
@@ -17,7 +19,8 @@ public record LinkSetup(
         LinkThreads threads,
         LinkMetrics metrics,
         AnswerTimes answerTimes,
-        Supplier<List<String>> unheard) {
+        Supplier<List<String>> unheard,
+        BiPredicate<String, Long> fenced) {
 
     public DiskFitness disk() {
         return environment.disk();

@@ -58,6 +58,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     private final PendingCalls calls;
     private final AtomicBoolean ended = new AtomicBoolean();
     private final long startedNanos;
+    private long peerIncarnation;
     private volatile boolean open;
     private volatile long heardNanos;
     private volatile long pingedNanos;
@@ -156,6 +157,13 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
 
     @Override
     public void onNext(LinkFrames message) {
+        if (!open) {
+            peerIncarnation = message.getHello().getStorageIncarnation();
+        }
+        if (setup.fenced().test(peer.value(), peerIncarnation)) {
+            end(new RemotingException(peer + " was fenced by a forced recovery"));
+            return;
+        }
         heard();
         if (!open) {
             open(message);

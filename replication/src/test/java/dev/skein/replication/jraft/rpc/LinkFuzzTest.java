@@ -134,7 +134,8 @@ final class LinkFuzzTest {
                 threads,
                 new LinkMetrics(environment.metrics()),
                 new AnswerTimes(environment.time()::nanoTime, node -> OptionalLong.empty()),
-                List::of);
+                List::of,
+                (node, incarnation) -> false);
         RaftRequests requests = new RaftRequests(setup, new SenderGate(environment.time()));
         return new InboundLink(setup, answers, requests::dispatch, new InboundLinks(node -> {}));
     }

@@ -1,0 +1,54 @@
+package dev.skein.replication.control;
+
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.NodeRecord;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Who votes in the control group: the founding voters, until a forced recovery removes one. From then on the control
+ * state names the voters, and they spread out again as nodes join. Stateless.
+ */
+public final class ControlVoters {
+
+    private ControlVoters() {}
+
+    /** The ids of the voters, in the order of preference. */
+    public static List<String> of(ControlState state, ControlBirth birth) {
+        return state.getControlVotersCount() > 0
+                ? state.getControlVotersList()
+                : birth.voters().stream().map(NodeRecord::getNode).toList();
+    }
+
+    /** The voters that are registered. */
+    public static List<NodeRecord> records(ControlState state, ControlBirth birth) {
+        return among(state.getNodesList(), of(state, birth));
+    }
+
+    /** Whether nodes have joined that allow more voters, or more widely spread ones, than a recovery has left. */
+    public static boolean canGrow(ControlState state, List<String> regionOrder) {
+        List<String> present = state.getControlVotersList();
+        return !present.isEmpty()
+                && !choose(present, state.getNodesList(), regionOrder).equals(present);
+    }
+
+    /** The present voters if all are among the nodes and no other choice is better; else the best choice. */
+    static List<String> choose(List<String> present, List<NodeRecord> nodes, List<String> regionOrder) {
+        List<NodeRecord> kept = among(nodes, present);
+        List<NodeRecord> best = ControlBirth.voters(nodes, regionOrder);
+        boolean good = kept.size() == present.size()
+                && kept.size() >= best.size()
+                && count(kept, NodeRecord::getRegion) >= count(best, NodeRecord::getRegion);
+        return good ? present : best.stream().map(NodeRecord::getNode).toList();
+    }
+
+    private static List<NodeRecord> among(List<NodeRecord> nodes, List<String> ids) {
+        return ids.stream()
+                .flatMap(id -> nodes.stream().filter(node -> node.getNode().equals(id)))
+                .toList();
+    }
+
+    private static long count(List<NodeRecord> nodes, Function<NodeRecord, String> domain) {
+        return nodes.stream().map(domain).distinct().count();
+    }
+}
