@@ -1,8 +1,10 @@
 package dev.skein.cli;
 
 import dev.skein.cli.messages.ChannelsCommand;
+import dev.skein.cli.messages.DeleteCommand;
 import dev.skein.cli.messages.HistoryCommand;
 import dev.skein.cli.messages.PublishCommand;
+import dev.skein.cli.messages.PurgeCommand;
 import dev.skein.cli.messages.SubscribeCommand;
 import dev.skein.cli.operate.AuditCommand;
 import dev.skein.cli.operate.DrainCommand;
@@ -41,6 +43,8 @@ import picocli.CommandLine.Spec;
             SubscribeCommand.class,
             HistoryCommand.class,
             ChannelsCommand.class,
+            DeleteCommand.class,
+            PurgeCommand.class,
             NamespacesCommand.class,
             KeysCommand.class,
             TokenCommand.class,
