@@ -5,16 +5,19 @@ import static dev.skein.core.FeatureLevel.INITIAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.store.InMemoryShardStore;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +44,22 @@ final class CleanupDutyTest {
         assertEquals(1, retained(ROOM));
         assertEquals(1, shard.rows().get('E'));
         assertProposesNothing();
+    }
+
+    @Test
+    void aNewLeaderFinishesAPurgeAndForgetsTheChannelWithItsGap() {
+        shard.policy(FeatureLevel.DELETION, Retention.newBuilder().setForgetChannelsAfterMs(60_000));
+        publish(1_000);
+        shard.remove(Removal.newBuilder().setChannel(ROOM).setFirstSerial(1).setLastSerial(1_000));
+        assertEquals(0, retained(ROOM));
+
+        shard.restart();
+        shard.run(2_000);
+        assertEquals(Set.of('D', 'H', 'M', 'Y'), shard.rows().keySet());
+        assertProposesNothing();
+
+        shard.run(80_000);
+        assertEquals(Set.of('M', 'Y'), shard.rows().keySet());
     }
 
     @Test

@@ -13,6 +13,8 @@ import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.shard.ApplyBatch;
@@ -95,6 +97,12 @@ final class LedShard extends ProposalLog implements AutoCloseable {
         return outcome.get(0);
     }
 
+    void remove(Removal.Builder removal) {
+        ByteString entry = ShardEntry.newBuilder().setRemoval(removal).build().toByteString();
+        proposer.command(entry, outcome -> {}, Error::getDefaultInstance);
+        commit();
+    }
+
     void change(PresenceChange change) {
         presence.change(change, outcome -> {});
         commit();
@@ -149,6 +157,8 @@ final class LedShard extends ProposalLog implements AutoCloseable {
             batch.finish();
             if (next.getValue() instanceof Proposer.ProposedPresence change) {
                 change.applied(batch.presence());
+            } else if (next.getValue() instanceof Proposer.ProposedCommand command) {
+                command.applied(batch.command());
             } else {
                 ((Proposer.ProposedEntry) next.getValue()).applied(outcomes);
             }

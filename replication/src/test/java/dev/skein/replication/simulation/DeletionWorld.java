@@ -329,6 +329,8 @@ final class DeletionWorld implements TimeSource {
         followRetention();
         catchUp(replica);
         replica.takeSnapshot();
+        // A message that had expired when it was imported is due a millisecond later.
+        now++;
         while (replica.erase(64)) {}
         assertEquals(OptionalLong.empty(), replica.machine.erasure().dueThrough(now));
         assertEquals(replica.machine.appliedIndex(), replica.machine.erasure().erasedThrough());
