@@ -442,7 +442,7 @@ final class TestCluster implements AutoCloseable {
         propose(ControlCommand.newBuilder().setAlterNamespace(change));
     }
 
-    private void propose(ControlCommand.Builder wanted) {
+    void propose(ControlCommand.Builder wanted) {
         ControlCommand command = wanted.setCommandId(new Random().nextLong())
                 .setTimeMs(System.currentTimeMillis())
                 .build();
