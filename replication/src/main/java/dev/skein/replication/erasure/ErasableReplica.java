@@ -26,7 +26,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  */
 final class ErasableReplica {
 
-    private static final int BATCH_ENTRIES = 4_096;
+    private static final int BATCH_ENTRIES = 1_024;
 
     private final GroupLog log;
     private final HostedShard shard;

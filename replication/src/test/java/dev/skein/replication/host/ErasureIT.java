@@ -42,12 +42,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After an erasure, no file of a data directory contains the payload. Each test has a namespace of its own. */
 @Timeout(180)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ErasureIT {
 
     private static final String NODE = "ap-a";
@@ -64,6 +68,7 @@ class ErasureIT {
     private static TestCluster cluster;
 
     private ShardId shard;
+    private int fillers;
 
     @BeforeAll
     static void startCluster() throws IOException {
@@ -150,9 +155,13 @@ class ErasureIT {
                         .isPresent()));
     }
 
+    // The repair tests come first and use a segment of their own. One with dead records may be copied into the active
+    // segment at any time, where corruption is fatal.
     @Test
+    @Order(1)
     void aRepairFromANodeThatHasNotErasedYetDoesNotBringThePayloadBack() throws IOException {
         create("repair", Retention.getDefaultInstance());
+        sealSegment();
         publish(message("kept"), message("deleted"));
         sealSegment();
         delete(2);
@@ -166,8 +175,10 @@ class ErasureIT {
     }
 
     @Test
+    @Order(2)
     void aRedactedCopyDoesNotRepairAnEntryThatRaftMayStillApply() throws IOException {
         create("unreleased", Retention.getDefaultInstance());
+        sealSegment();
         publish(message("kept"), message("deleted"));
         sealSegment();
         delete(2);
@@ -175,7 +186,11 @@ class ErasureIT {
         erase(OTHERS);
         corrupt("kept");
 
-        eventually("the repair waits", () -> read(NODE).isEmpty() && isRepairWaiting());
+        // Unless the node has meanwhile taken two snapshots to free space.
+        var replica = cluster.node(NODE).replica(shard).orElseThrow();
+        eventually(
+                "the repair waits",
+                () -> read(NODE).isEmpty() ? isRepairWaiting() : replica.report().firstIndex() > 1);
 
         erase(List.of(NODE));
         assertGone(ALL, "deleted");
@@ -318,10 +333,10 @@ class ErasureIT {
     /** Segments of the test cluster have 1 MiB. */
     private void sealSegment() {
         for (int i = 0; i < 3; i++) {
-            String text = "x".repeat(400_000) + payload("filler " + i);
+            String text = "x".repeat(400_000) + payload("filler " + ++fillers);
             cluster.publish(shard, TestCluster.section(shard.namespace() + ":filler", ByteString.EMPTY, 0, text));
         }
-        awaitOnDisk("filler 2", ALL);
+        awaitOnDisk("filler " + fillers, ALL);
     }
 
     private void delete(long serial) {

@@ -14,6 +14,11 @@ import java.util.List;
  */
 public record Patch(long position, ByteString bytes, int zeros) {
 
+    /** The position after its last byte. */
+    long end() {
+        return position + length();
+    }
+
     public int length() {
         return bytes.size() + zeros;
     }
@@ -27,7 +32,8 @@ public record Patch(long position, ByteString bytes, int zeros) {
         int end = after.limit();
         for (int at = nextDifference(before, after, 0); at < end; at = nextDifference(before, after, at)) {
             int start = at;
-            while (at < end && after.get(at) != 0 && after.get(at) != before.get(at)) {
+            // A single zero between changed bytes is cheaper than another patch.
+            while (isNew(before, after, at) || (at < end && after.get(at) == 0 && isNew(before, after, at + 1))) {
                 at++;
             }
             int zerosFrom = at;
@@ -38,6 +44,10 @@ public record Patch(long position, ByteString bytes, int zeros) {
                     position + start, ByteString.copyFrom(after.slice(start, zerosFrom - start)), at - zerosFrom));
         }
         return patches;
+    }
+
+    private static boolean isNew(ByteBuffer before, ByteBuffer after, int at) {
+        return at < after.limit() && after.get(at) != 0 && after.get(at) != before.get(at);
     }
 
     private static int nextDifference(ByteBuffer before, ByteBuffer after, int from) {

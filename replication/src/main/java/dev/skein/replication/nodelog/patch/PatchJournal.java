@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +37,10 @@ public final class PatchJournal {
     private static final Logger LOG = LoggerFactory.getLogger(PatchJournal.class);
     private static final int PATCH_HEADER_BYTES = Long.BYTES + 2 * Integer.BYTES;
 
-    /** Adjacent patches are joined into writes of up to this size. */
+    /** Patches less than a page apart are joined into writes of about this size. */
     private static final int WRITE_BYTES = 256 << 10;
+
+    private static final int PAGE_BYTES = 4 << 10;
 
     private final Segments segments;
     private final StorageId storage;
@@ -119,8 +122,7 @@ public final class PatchJournal {
     }
 
     private static long endOf(List<Patch> sorted) {
-        Patch last = sorted.get(sorted.size() - 1);
-        return Positions.offset(last.position()) + last.length();
+        return Positions.offset(sorted.get(sorted.size() - 1).end());
     }
 
     private void apply(Segment segment, List<Patch> sorted) throws IOException {
@@ -128,7 +130,7 @@ public final class PatchJournal {
             segment.beginOverwrite();
             try {
                 for (int from = 0; from < sorted.size(); ) {
-                    from = writeAdjacent(file, sorted, from);
+                    from = writeNearby(segment, file, sorted, from);
                 }
             } catch (IOException torn) {
                 // Before a waiting reader takes the torn frame for corruption.
@@ -141,17 +143,25 @@ public final class PatchJournal {
         }
     }
 
-    /** Writes one patch together with those that follow it without a gap. Returns the next one to write. */
-    private static int writeAdjacent(AppendFile file, List<Patch> sorted, int from) throws IOException {
+    /**
+     * Writes one patch together with those that follow it closely, which saves a system call per message. Returns the
+     * next one to write.
+     */
+    private static int writeNearby(Segment segment, AppendFile file, List<Patch> sorted, int from) throws IOException {
         long start = sorted.get(from).position();
-        int length = 0;
-        int to = from;
-        while (to < sorted.size() && length < WRITE_BYTES && sorted.get(to).position() == start + length) {
-            length += sorted.get(to++).length();
+        long end = sorted.get(from).end();
+        int to = from + 1;
+        while (to < sorted.size() && end - start < WRITE_BYTES && sorted.get(to).position() - end < PAGE_BYTES) {
+            end = sorted.get(to++).end();
         }
-        ByteBuffer bytes = ByteBuffer.allocate(length);
+        ByteBuffer bytes = ByteBuffer.allocate((int) (end - start));
+        segment.read(bytes, Positions.offset(start));
+        if (bytes.hasRemaining()) {
+            throw new IOException(segment.path() + ": shorter than its size");
+        }
         for (Patch patch : sorted.subList(from, to)) {
             patch.bytes().copyTo(bytes.position((int) (patch.position() - start)));
+            Arrays.fill(bytes.array(), bytes.position(), bytes.position() + patch.zeros(), (byte) 0);
         }
         file.write(bytes.clear(), Positions.offset(start));
         return to;
@@ -164,7 +174,11 @@ public final class PatchJournal {
         }
         List<Patch> patches = decode(ByteBuffer.wrap(Files.readAllBytes(path)));
         LOG.info("node log: finishing an interrupted erasure of {} ranges", patches.size());
-        apply(patches);
+        try {
+            apply(patches);
+        } finally {
+            segments.all().forEach(Segment::reopen);
+        }
     }
 
     /** Empty for an incomplete journal. */

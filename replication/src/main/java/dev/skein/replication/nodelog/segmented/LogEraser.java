@@ -191,13 +191,18 @@ public final class LogEraser {
             for (long offset = range.from(); offset < Math.min(range.to(), scan.size()); ) {
                 Frame frame = frameAt(segment, scan, offset);
                 zeroIfDead(frame, Positions.of(segment.number(), offset)).ifPresent(patches::add);
-                if (patches.size() == BATCH_PATCHES) {
+                if (isFull(patches, Positions.of(segment.number(), offset))) {
                     overwriteDead(patches);
                 }
                 offset += frame.paddedBytes();
             }
         }
         overwriteDead(patches);
+    }
+
+    private static boolean isFull(List<Patch> patches, long position) {
+        return patches.size() == BATCH_PATCHES
+                || (!patches.isEmpty() && position - patches.get(0).position() >= BATCH_BYTES);
     }
 
     private Frame frameAt(Segment segment, SegmentScan scan, long offset) throws IOException {

@@ -122,7 +122,7 @@ class LogEraserTest {
             disk.bytes.set(0);
             log.eraser().redact("g", List.of(5L), SECRETS);
             eraseDead(log);
-            assertTrue(disk.bytes.get() < 100, disk.bytes + " bytes written");
+            assertTrue(disk.bytes.get() < 200, disk.bytes + " bytes written");
             assertEquals(List.of(), filesWith(5));
         }
     }
@@ -213,7 +213,7 @@ class LogEraserTest {
             eraseDead(log);
             erasing.set(false);
         }
-        assertTrue(crashes.size() > 5);
+        assertTrue(crashes.size() >= 5);
         for (LogDirectory crashed : crashes) {
             try (SegmentedNodeLog log = crashed.open()) {
                 for (long index = 2; index <= 20; index++) {
