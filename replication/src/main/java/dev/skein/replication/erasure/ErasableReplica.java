@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.Mutation;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.catchup.NodeLogArchive;
 import dev.skein.replication.group.HostedShard;
@@ -115,7 +116,7 @@ final class ErasableReplica {
             if (batch.isEmpty()) {
                 return Batch.NONE;
             }
-            List<Long> entries = afterFetching(batch);
+            List<Long> entries = Mutation.ERASURE_SKIPPED.isOn() ? List.of() : afterFetching(batch);
             eraser.redact(log.name(), entries, (index, entry) -> checked(batch.redact(index, entry)));
             requireRunning();
             batch.done();

@@ -1,6 +1,7 @@
 package dev.skein.replication.nodelog.patch;
 
 import com.google.protobuf.ByteString;
+import dev.skein.replication.nodelog.segment.Frame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,9 +38,7 @@ public record Patch(long position, ByteString bytes, int zeros) {
                 at++;
             }
             int zerosFrom = at;
-            while (at < end && after.get(at) == 0) {
-                at++;
-            }
+            at = Frame.skipZeros(after, at);
             patches.add(new Patch(
                     position + start, ByteString.copyFrom(after.slice(start, zerosFrom - start)), at - zerosFrom));
         }

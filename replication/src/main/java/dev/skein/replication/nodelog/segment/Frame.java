@@ -113,12 +113,19 @@ public record Frame(
 
     /** Whether the payload has only zeros, as that of an erased dead record. */
     public boolean hasZeroPayload() {
-        for (int at = payload.position(); at < payload.limit(); at++) {
-            if (payload.get(at) != 0) {
-                return false;
-            }
+        return skipZeros(payload, payload.position()) == payload.limit();
+    }
+
+    /** The first index from {@code from} on whose byte is not zero; the limit if there is none. */
+    public static int skipZeros(ByteBuffer bytes, int from) {
+        int at = from;
+        while (at + Long.BYTES <= bytes.limit() && bytes.getLong(at) == 0) {
+            at += Long.BYTES;
         }
-        return true;
+        while (at < bytes.limit() && bytes.get(at) == 0) {
+            at++;
+        }
+        return at;
     }
 
     /** Reads a valid frame; its payload is a view of the source. */
