@@ -190,7 +190,9 @@ class ErasureIT {
         var replica = cluster.node(NODE).replica(shard).orElseThrow();
         eventually(
                 "the repair waits",
-                () -> read(NODE).isEmpty() ? isRepairWaiting() : replica.report().firstIndex() > 1);
+                () -> read(NODE).isEmpty()
+                        ? isRepairWaiting()
+                        : replica.report().firstIndex() > 1);
 
         erase(List.of(NODE));
         assertGone(ALL, "deleted");
@@ -206,7 +208,10 @@ class ErasureIT {
                         .setLatestPerKey(true)
                         .build());
         publish(message("trimmed"));
-        publish(message("superseded").setKey("key"), message("expired").setTtlMs(1), message("later").setTtlMs(1_500));
+        publish(
+                message("superseded").setKey("key"),
+                message("expired").setTtlMs(1),
+                message("later").setTtlMs(1_500));
         publish(message("kept-1").setKey("key"), message("kept-2").setTtlMs(3_600_000));
         awaitOnDisk("kept-2", ALL);
 
@@ -364,12 +369,14 @@ class ErasureIT {
                         .usePlaintext()
                         .build()));
         try {
-            eventually("erased on " + nodes, () -> channels.values().stream()
-                            .mapToInt(channel -> NodeErasureGrpc.newBlockingStub(channel)
-                                    .eraseOnNode(request)
-                                    .getPendingCount())
-                            .sum()
-                    == 0);
+            eventually(
+                    "erased on " + nodes,
+                    () -> channels.values().stream()
+                                    .mapToInt(channel -> NodeErasureGrpc.newBlockingStub(channel)
+                                            .eraseOnNode(request)
+                                            .getPendingCount())
+                                    .sum()
+                            == 0);
         } finally {
             channels.values().forEach(ManagedChannel::shutdownNow);
         }
@@ -413,7 +420,12 @@ class ErasureIT {
                 .toList();
         for (String node : nodes) {
             eventually("readable on " + node, () -> read(node).equals(Optional.of(expected)));
-            assertTrue(cluster.node(node).replica(shard).orElseThrow().report().fenced().isEmpty());
+            assertTrue(cluster.node(node)
+                    .replica(shard)
+                    .orElseThrow()
+                    .report()
+                    .fenced()
+                    .isEmpty());
         }
     }
 
