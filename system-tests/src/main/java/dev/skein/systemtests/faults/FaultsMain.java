@@ -9,6 +9,8 @@ import dev.skein.local.run.Runs;
 import dev.skein.systemtests.faults.plan.FaultPlan;
 import dev.skein.systemtests.faults.plan.MachineScenarios;
 import dev.skein.systemtests.faults.plan.Scenario;
+import dev.skein.systemtests.faults.recovery.RecoveryReport;
+import dev.skein.systemtests.faults.recovery.RecoveryRun;
 import dev.skein.systemtests.faults.result.FaultPicture;
 import dev.skein.systemtests.faults.result.FaultReport;
 import dev.skein.systemtests.faults.result.FaultRun;
@@ -138,8 +140,16 @@ public final class FaultsMain implements Callable<Integer> {
             return NOT_HERE;
         }
         FaultPlan plan = plan(possible);
+        Checks.check(
+                !plan.isRecovery() || (ledger == null && !disks),
+                "scenario",
+                "recovery",
+                "one that has rounds, for --ledger and --disks");
         Runs.quietClients();
         progress.say("faults in " + plan.data() + ", seed " + plan.seed() + ", scenarios " + plan.scenarioNames());
+        if (plan.isRecovery()) {
+            return finish(new RecoveryRun(plan, progress).run());
+        }
         FaultRun run = new Conductor(plan, progress).run();
         progress.say("checking");
         FaultReport report = FaultReport.of(run);
@@ -167,6 +177,20 @@ public final class FaultsMain implements Callable<Integer> {
         return 0;
     }
 
+    private int finish(RecoveryReport report) throws IOException {
+        Path data = report.plan().data();
+        Path file = json == null ? data.resolve("report.json") : json;
+        report.writeJson(file);
+        System.out.print(report.table());
+        System.out.println("report: " + file);
+        if (!report.isClean()) {
+            System.out.println("logs and data of the cluster: " + data);
+            return BROKEN;
+        }
+        FileTree.delete(data.resolve("data"));
+        return 0;
+    }
+
     private static String listed() {
         StringBuilder text = new StringBuilder();
         Scenario.all()
@@ -176,6 +200,7 @@ public final class FaultsMain implements Callable<Integer> {
                         scenario.line(),
                         scenario.zones() > 1 ? " (" + scenario.zones() + " zones)" : "")));
         text.append(String.format("%n%-16s %s%n", Scenario.UPGRADE.name(), Scenario.UPGRADE.line()));
+        text.append(String.format("%-16s %s%n", Scenario.RECOVERY.name(), Scenario.RECOVERY.line()));
         text.append(String.format("%nthese need support from the machine, mostly root:%n"));
         Scenario.ofTheMachine()
                 .forEach(scenario -> text.append(String.format(

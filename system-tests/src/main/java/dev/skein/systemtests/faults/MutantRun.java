@@ -7,6 +7,8 @@ import dev.skein.local.process.Progress;
 import dev.skein.systemtests.faults.plan.FaultPlan;
 import dev.skein.systemtests.faults.plan.Mutant;
 import dev.skein.systemtests.faults.plan.Scenario;
+import dev.skein.systemtests.faults.recovery.RecoveryReport;
+import dev.skein.systemtests.faults.recovery.RecoveryRun;
 import dev.skein.systemtests.faults.result.FaultReport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,16 +48,24 @@ record MutantRun(Mutant mutant, List<Promise> broken, long millis, String failur
         FaultPlan plan = plan(mutant, seed, directory, patience);
         long start = System.nanoTime();
         try {
+            if (plan.isRecovery()) {
+                RecoveryReport report = new RecoveryRun(plan, progress).run();
+                report.writeJson(directory.resolve("report.json"));
+                return new MutantRun(mutant, broken(report.verdicts()), since(start), "", report.replay());
+            }
             FaultReport report = FaultReport.of(new Conductor(plan, progress).run());
             report.writeJson(directory.resolve("report.json"));
-            List<Promise> broken = report.verdicts().stream()
-                    .filter(verdict -> verdict.violations() > 0)
-                    .map(Verdict::promise)
-                    .toList();
-            return new MutantRun(mutant, broken, since(start), "", report.replay());
+            return new MutantRun(mutant, broken(report.verdicts()), since(start), "", report.replay());
         } catch (IOException nothingToJudge) {
             return new MutantRun(mutant, List.of(), since(start), String.valueOf(nothingToJudge.getMessage()), "");
         }
+    }
+
+    private static List<Promise> broken(List<Verdict> verdicts) {
+        return verdicts.stream()
+                .filter(verdict -> verdict.violations() > 0)
+                .map(Verdict::promise)
+                .toList();
     }
 
     private static FaultPlan plan(Mutant mutant, long seed, Path directory, Duration patience) {

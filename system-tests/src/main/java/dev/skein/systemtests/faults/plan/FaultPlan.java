@@ -62,6 +62,11 @@ public record FaultPlan(
                 "minutes",
                 duration.toSeconds() / 60.0,
                 "more than 0, at most " + MINUTES_MAX);
+        Checks.check(
+                scenarios.size() == 1 || !scenarios.contains(Scenario.RECOVERY),
+                "scenario",
+                scenarios.stream().map(Scenario::name).toList(),
+                "recovery alone");
         Checks.check(rounds >= 0 && rounds <= 10_000, "rounds", rounds, "0 to 10000");
         Checks.check(rate >= 1 && rate <= 10_000, "rate", rate, "1 to 10000 messages a second");
         Checks.check(regions.size() >= 3, "regions", regions, "at least three, so that one can be lost");
@@ -92,6 +97,10 @@ public record FaultPlan(
 
     public boolean hasBlackouts() {
         return scenarios.stream().anyMatch(scenario -> scenario.kinds().contains(FaultKind.BLACKOUT));
+    }
+
+    public boolean isRecovery() {
+        return scenarios.contains(Scenario.RECOVERY);
     }
 
     public boolean hasDeletions() {

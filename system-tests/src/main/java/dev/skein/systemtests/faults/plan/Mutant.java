@@ -53,7 +53,12 @@ public record Mutant(
             inServers("M-p", Mutation.SYNC_RETRIED, "kill-leader", 1, QUIET_IN_THE_END),
             inServers("M-q", Mutation.SAME_INCARNATION, "amnesia", 1, ACKED_NOT_LOST),
             inServers("M-r", Mutation.OWNER_UNCHECKED, "swapped", 1, DAMAGE_REFUSED),
-            inServers("M-s", Mutation.REPLAY_AS_PRESENT, "quiet", 1, Promise.MESSAGE_TIMES));
+            inServers("M-s", Mutation.REPLAY_AS_PRESENT, "quiet", 1, Promise.MESSAGE_TIMES),
+            inServers(
+                    "M-t", Mutation.SNAPSHOT_WITHOUT_DELETIONS, "snapshots,wiped,deletion", 2, Promise.DELETED_IS_GONE),
+            inServers("M-u", Mutation.ERASURE_SKIPPED, "deletion", 1, Promise.ERASED),
+            inServers("M-v", Mutation.RECOVERY_KEEPS_EPOCH, "recovery", 1, Promise.POSITIONS_HOLD),
+            inServers("M-w", Mutation.OLD_VOTERS_UNFENCED, "recovery", 1, Promise.OLD_VOTERS_FENCED));
 
     private static Mutant inServers(String letter, Mutation mutation, String scenarios, int rounds, Promise checker) {
         return new Mutant(letter, mutation.word(), Optional.of(mutation), scenarios, rounds, checker);

@@ -215,6 +215,13 @@ public record Scenario(
             false,
             Set.of());
 
+    /** Runs alone, and has steps of its own instead of rounds. */
+    public static final Scenario RECOVERY = scenario(
+            "recovery",
+            "a majority is lost for good, the rest recovered by force, and the old voters return; runs alone",
+            CUT_REGION,
+            KILL_REGION);
+
     private static Scenario scenario(String name, String line, FaultKind... kinds) {
         return new Scenario(name, line, List.of(kinds), LIGHT, false, Set.of());
     }
@@ -250,7 +257,7 @@ public record Scenario(
     }
 
     private static Stream<Scenario> known() {
-        return Stream.of(ALL, List.of(UPGRADE), MachineScenarios.ALL).flatMap(List::stream);
+        return Stream.of(ALL, List.of(UPGRADE, RECOVERY), MachineScenarios.ALL).flatMap(List::stream);
     }
 
     /** Whether each of its rounds takes minutes. */

@@ -20,7 +20,7 @@ class MutantTest {
 
     @Test
     void theWholeListOfTheProgrammeIsThereInItsOrder() {
-        List<String> letters = IntStream.rangeClosed('a', 's')
+        List<String> letters = IntStream.rangeClosed('a', 'w')
                 .mapToObj(letter -> "M-" + (char) letter)
                 .toList();
 
