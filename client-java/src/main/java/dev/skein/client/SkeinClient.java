@@ -3,6 +3,7 @@ package dev.skein.client;
 import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
 import dev.skein.client.erasure.Erasure;
+import dev.skein.client.recovery.Recovery;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -102,6 +103,11 @@ public interface SkeinClient extends AutoCloseable {
     /** Waiting until deleted data has left the files of every node. */
     default Erasure erasure() {
         throw new UnsupportedOperationException("erasure");
+    }
+
+    /** Forced recovery from the permanent loss of a quorum. */
+    default Recovery recovery() {
+        throw new UnsupportedOperationException("recovery");
     }
 
     /** Where this client would be sent now, best first. */

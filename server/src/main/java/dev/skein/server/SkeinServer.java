@@ -35,6 +35,7 @@ import dev.skein.server.health.Shedder;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.RouterNeighbours;
 import dev.skein.server.metrics.BucketedRegistry;
+import dev.skein.server.recovery.RecoveryService;
 import dev.skein.server.runtime.ChannelFactory;
 import dev.skein.server.runtime.Cleanup;
 import dev.skein.server.runtime.EventLoops;
@@ -305,6 +306,7 @@ public final class SkeinServer implements AutoCloseable {
         messaging.clientServices().stream().map(BindableService::bindService).forEach(services::add);
         services.add(router.routingService().bindService());
         services.add(admin);
+        services.add(new RecoveryService(replication).bindService());
         services.add(new ErasureService(replication, peers).bindService());
         services.add(audit.clientService().bindService());
         services.add(backup.forClients().bindService());

@@ -45,11 +45,13 @@ import dev.skein.client.internal.grpc.AdminRequests;
 import dev.skein.client.internal.grpc.DeletionRequests;
 import dev.skein.client.internal.grpc.ErasureRequests;
 import dev.skein.client.internal.grpc.PresenceLink;
+import dev.skein.client.internal.grpc.RecoveryRequests;
 import dev.skein.client.internal.grpc.Requests;
 import dev.skein.client.internal.grpc.RouteFinder;
 import dev.skein.client.internal.grpc.SessionStream;
 import dev.skein.client.internal.grpc.SuppliedCredentials;
 import dev.skein.client.internal.grpc.Transport;
+import dev.skein.client.recovery.Recovery;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.Hello;
 import dev.skein.proto.client.v1.ResolveRequest;
@@ -353,6 +355,11 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     @Override
     public Admin adminAt(String endpoint) {
         return new AdminRequests(requests, callbacks, settings.requestTimeout(), Optional.of(endpoint));
+    }
+
+    @Override
+    public Recovery recovery() {
+        return new RecoveryRequests(adminCalls());
     }
 
     @Override

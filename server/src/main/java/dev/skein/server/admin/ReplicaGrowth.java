@@ -54,13 +54,13 @@ public final class ReplicaGrowth implements Runnable {
 
     private void report(NamespaceSpec spec, @Nullable Throwable failure) {
         if (failure == null) {
-            log.info("namespace {} is being replicated to three zones", spec.getName());
+            log.info("namespace {} is being replicated as its survival goal asks", spec.getName());
             return;
         }
         String cause = ControlPlane.errorOf(failure).getText();
         if (!cause.equals(lastFailure)) {
             lastFailure = cause;
-            log.warn("namespace {} cannot be replicated to three zones yet: {}", spec.getName(), cause);
+            log.warn("namespace {} cannot meet its survival goal yet: {}", spec.getName(), cause);
         }
     }
 }

@@ -16,6 +16,7 @@ import dev.skein.proto.replication.v1.NodeErasureGrpc;
 import dev.skein.proto.replication.v1.ProposeRequest;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.proto.replication.v1.StateCheckGrpc;
+import dev.skein.proto.replication.v1.SurvivorGrpc;
 import dev.skein.server.tls.PeerRpc.Says;
 import io.grpc.MethodDescriptor;
 import java.util.HashMap;
@@ -81,6 +82,7 @@ final class PeerRpcs {
         put(all, BackupPeerGrpc.getExportMethod(), PeerRpc.ANONYMOUS);
         put(all, BackupPeerGrpc.getImportMethod(), PeerRpc.ANONYMOUS);
         AdminGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
+        SurvivorGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
         return Map.copyOf(all);
     }
 
