@@ -1,53 +1,54 @@
 package dev.skein.systemtests.access;
 
-import dev.skein.client.admin.Namespace;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import dev.skein.client.admin.Presence;
-import dev.skein.client.admin.Retention;
-import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.admin.Quota;
-import dev.skein.client.admin.KeySpec;
-import dev.skein.client.admin.CreatedKey;
-import dev.skein.client.admin.Permission;
-import dev.skein.client.admin.Capability;
-import dev.skein.client.Closed;
-import dev.skein.client.Gap;
-import dev.skein.client.Message;
-import dev.skein.client.SubscriptionEvent;
-import dev.skein.client.SubscribeOptions;
-import dev.skein.client.SkeinException;
-import dev.skein.client.Receipt;
-import dev.skein.client.Credential;
-import dev.skein.client.Reason;
-import dev.skein.client.OutgoingMessage;
-import dev.skein.client.DeletionResult;
-import dev.skein.client.Deletion;
-import dev.skein.client.SkeinClient;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.io.StringWriter;
-import java.io.PrintWriter;
-import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
-import java.util.OptionalLong;
-import java.util.Optional;
-import java.util.List;
-import dev.skein.cli.SkeinCli;
 import static dev.skein.client.BlockingClient.await;
 import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.skein.cli.SkeinCli;
+import dev.skein.client.Closed;
+import dev.skein.client.Credential;
+import dev.skein.client.Deletion;
+import dev.skein.client.DeletionResult;
+import dev.skein.client.Gap;
+import dev.skein.client.Message;
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Reason;
+import dev.skein.client.Receipt;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
+import dev.skein.client.SubscribeOptions;
+import dev.skein.client.SubscriptionEvent;
+import dev.skein.client.admin.Capability;
+import dev.skein.client.admin.CreatedKey;
+import dev.skein.client.admin.KeySpec;
+import dev.skein.client.admin.Namespace;
+import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.Permission;
+import dev.skein.client.admin.Presence;
+import dev.skein.client.admin.Quota;
+import dev.skein.client.admin.Retention;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Deleting, purging and retention by key on three nodes, through the Java client and the CLI. */
 @Timeout(180)
@@ -67,8 +68,11 @@ class DeletionIT {
 
     @BeforeAll
     static void start() throws IOException {
-        nodes = AccessNodes.start(directory, "{rootKey: \"" + Files.writeString(directory.resolve("root"), ROOT) + "\"}");
-        clients = nodes.endpoints().stream().map(endpoint -> connect(endpoint, ROOT)).toList();
+        nodes = AccessNodes.start(
+                directory, "{rootKey: \"" + Files.writeString(directory.resolve("root"), ROOT) + "\"}");
+        clients = nodes.endpoints().stream()
+                .map(endpoint -> connect(endpoint, ROOT))
+                .toList();
         client = clients.get(0);
         eventually(() -> await(client.deletions().preview(Deletion.purge("any"))));
     }
@@ -81,12 +85,15 @@ class DeletionIT {
 
     @Test
     void everyNodeDeletesAndReadersEverywhereGetAGapAndTheNotice() {
-        List<Events> attached = clients.stream().map(each -> new Events(each, "room")).toList();
+        List<Events> attached =
+                clients.stream().map(each -> new Events(each, "room")).toList();
         publish("room", "a", "b", "c", "d", "e");
         attached.forEach(events -> events.expect("1 a", "2 b", "3 c", "4 d", "5 e"));
 
         for (int node = 0; node < 3; node++) {
-            DeletionResult result = await(clients.get(node).deletions().delete(Deletion.of("room", node + 2).withNotice(OutgoingMessage.of("n"))));
+            DeletionResult result = await(clients.get(node)
+                    .deletions()
+                    .delete(Deletion.of("room", node + 2).withNotice(OutgoingMessage.of("n"))));
             assertEquals(1, result.messages());
             assertEquals(OptionalLong.of(6 + node), result.noticeSerial());
         }
@@ -99,9 +106,13 @@ class DeletionIT {
 
     @Test
     void aPurgeRemovesOnlyWhatItsPreviewCoveredAndTheSerialsContinue() {
-        assertEquals(0, await(client.deletions().delete(Deletion.purge("purged"))).messages());
+        assertEquals(
+                0, await(client.deletions().delete(Deletion.purge("purged"))).messages());
         publish("purged", "a", "b");
-        assertEquals(0, await(client.deletions().delete(Deletion.purgeBefore("purged", Instant.EPOCH))).messages());
+        assertEquals(
+                0,
+                await(client.deletions().delete(Deletion.purgeBefore("purged", Instant.EPOCH)))
+                        .messages());
         Deletion purge = Deletion.purgeBefore("purged", Instant.now().plusSeconds(3_600));
         DeletionResult preview = await(client.deletions().preview(purge));
         publish("purged", "c");
@@ -118,9 +129,14 @@ class DeletionIT {
 
         assertRefused(Reason.INVALID_ARGUMENT, "serial: 2 (expected: at most 1", client, Deletion.of("kept", 1, 2));
         assertRefused(Reason.INVALID_ARGUMENT, "before_serial: 3", client, Deletion.purgeBefore("kept", 3));
-        assertRefused(Reason.WRONG_EPOCH, "epoch: 5", client, Deletion.purge("kept").withEpoch(5));
+        assertRefused(
+                Reason.WRONG_EPOCH, "epoch: 5", client, Deletion.purge("kept").withEpoch(5));
         assertRefused(Reason.UNKNOWN_NAMESPACE, "nowhere", client, Deletion.purge("nowhere:kept"));
-        assertRefused(Reason.MESSAGE_TOO_LARGE, "notice", client, Deletion.purge("kept").withNotice(large));
+        assertRefused(
+                Reason.MESSAGE_TOO_LARGE,
+                "notice",
+                client,
+                Deletion.purge("kept").withNotice(large));
 
         new Events(client, "kept").expect("1 a");
     }
@@ -129,7 +145,8 @@ class DeletionIT {
     void deletingNeedsItsPermissionOnTheChannelAndANoticeNeedsPublish() {
         publish("moderated", "a");
         List<Capability> capabilities = List.of(new Capability("default:moderated", List.of(Permission.DELETE)));
-        CreatedKey key = await(client.admin().createKey(new KeySpec("moderator", capabilities, Quota.unlimited(), Optional.empty())));
+        CreatedKey key = await(
+                client.admin().createKey(new KeySpec("moderator", capabilities, Quota.unlimited(), Optional.empty())));
         Deletion deletion = Deletion.of("moderated", 1);
 
         try (SkeinClient moderator = connect(nodes.endpoints().get(0), key.text())) {
@@ -142,7 +159,9 @@ class DeletionIT {
 
     @Test
     void aLateSubscriberGetsOnlyTheLatestMessagePerKey() {
-        create(NamespaceSpec.named("state").withShards(1).withRetention(Retention.unlimited().withLatestPerKey()));
+        create(NamespaceSpec.named("state")
+                .withShards(1)
+                .withRetention(Retention.unlimited().withLatestPerKey()));
         Events attached = new Events(client, "state:doc");
         skein(0, "publish state:doc --message-key title draft");
         attached.expect("1 title=draft");
@@ -165,38 +184,47 @@ class DeletionIT {
         await(client.admin().deleteNamespace("reused", epoch));
         attached.expect("closed UNKNOWN_NAMESPACE");
         create(spec.withShards(2));
-        List<CompletableFuture<Receipt>> receipts = IntStream.range(0, 200).mapToObj(i -> client.publish("reused:" + i % 20, OutgoingMessage.of("new"))).toList();
+        List<CompletableFuture<Receipt>> receipts = IntStream.range(0, 200)
+                .mapToObj(i -> client.publish("reused:" + i % 20, OutgoingMessage.of("new")))
+                .toList();
 
         for (int i = 0; i < receipts.size(); i++) {
             assertEquals(i / 20 + 1, await(receipts.get(i)).serial());
         }
         new Events(client, "reused:0").expect("1 new");
-await(client.presence("reused:1").enter());
-assertEquals(1, await(client.presence("reused:1").members()).size());
+        await(client.presence("reused:1").enter());
+        assertEquals(1, await(client.presence("reused:1").members()).size());
     }
 
     @Test
     void theCommandsPreviewDeleteAndPurge() {
         publish("cli", "a", "b", "c", "d");
 
-        assertTrue(skein(0, "delete cli --serial 2-3 --dry-run").contains("would delete 2 messages from default:cli (serials 2 to 3)"));
+        assertTrue(skein(0, "delete cli --serial 2-3 --dry-run")
+                .contains("would delete 2 messages from default:cli (serials 2 to 3)"));
         assertTrue(skein(2, "delete cli --serial 3-2").contains("--serial: 3-2 (expected:"));
         assertTrue(skein(2, "purge cli --before 0").contains("--before: 0 (expected:"));
-        assertTrue(skein(0, "delete cli --serial 3 --notice gone --yes").contains("deleted 1 message from default:cli (serial 3); the notice has serial 5"));
+        assertTrue(skein(0, "delete cli --serial 3 --notice gone --yes")
+                .contains("deleted 1 message from default:cli (serial 3); the notice has serial 5"));
         assertTrue(skein(0, "purge cli --before 2 --yes --json").contains("\"messages\":1"));
 
         new Events(client, "cli").expect("1-1 DELETED", "2 b", "3-3 DELETED", "4 d", "5 gone");
     }
 
     private static SkeinClient connect(String endpoint, String key) {
-        return SkeinClient.builder().endpoints(List.of(endpoint)).followRoutes(false).credential(Credential.apiKey(key))
-            .requestTimeout(Duration.ofSeconds(60)).publishTimeout(Duration.ofSeconds(60)).build();
+        return SkeinClient.builder()
+                .endpoints(List.of(endpoint))
+                .followRoutes(false)
+                .credential(Credential.apiKey(key))
+                .requestTimeout(Duration.ofSeconds(60))
+                .publishTimeout(Duration.ofSeconds(60))
+                .build();
     }
 
     private static Namespace create(NamespaceSpec spec) {
-Namespace created = await(client.admin().createNamespace(spec));
+        Namespace created = await(client.admin().createNamespace(spec));
         clients.forEach(each -> eventually(() -> each.blocking().describeChannel(spec.name() + ":any")));
-return created;
+        return created;
     }
 
     private static void publish(String channel, String... texts) {
@@ -206,7 +234,8 @@ return created;
     }
 
     private static void assertRefused(Reason reason, String text, SkeinClient by, Deletion deletion) {
-        SkeinException refused = assertThrows(SkeinException.class, () -> await(by.deletions().delete(deletion)));
+        SkeinException refused =
+                assertThrows(SkeinException.class, () -> await(by.deletions().delete(deletion)));
         assertEquals(reason, refused.reason(), refused::toString);
         assertTrue(refused.toString().contains(text), refused::toString);
     }
@@ -214,7 +243,10 @@ return created;
     private static String skein(int exitCode, String command) {
         StringWriter printed = new StringWriter();
         String options = " --endpoints " + nodes.endpoints().get(0) + " --timeout 60s --api-key " + ROOT;
-        int actual = SkeinCli.commandLine().setOut(new PrintWriter(printed)).setErr(new PrintWriter(printed)).execute((command + options).split(" "));
+        int actual = SkeinCli.commandLine()
+                .setOut(new PrintWriter(printed))
+                .setErr(new PrintWriter(printed))
+                .execute((command + options).split(" "));
         assertEquals(exitCode, actual, printed::toString);
         return printed.toString();
     }
@@ -225,12 +257,14 @@ return created;
         private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
         Events(SkeinClient client, String channel) {
-            await(client.subscribe(channel, SubscribeOptions.fromSerial(1), this::add).started());
+            await(client.subscribe(channel, SubscribeOptions.fromSerial(1), this::add)
+                    .started());
         }
 
         private void add(SubscriptionEvent event) {
             if (event instanceof Message message) {
-                lines.add(message.serial() + " " + message.key().map(key -> key + "=").orElse("") + message.text());
+                lines.add(message.serial() + " "
+                        + message.key().map(key -> key + "=").orElse("") + message.text());
             } else if (event instanceof Gap gap) {
                 lines.add(gap.firstSerial() + "-" + gap.lastSerial() + " " + gap.cause());
             } else if (event instanceof Closed closed) {

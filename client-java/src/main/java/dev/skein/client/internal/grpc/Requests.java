@@ -237,7 +237,9 @@ public final class Requests {
             }
             Duration pause = backoff.delay(attempts);
             boolean outcomeOpen = unreachable || cause.outcomeUnknown();
-            boolean again = cause.advice() != RetryAdvice.NEVER && (!outcomeOpen || harmlessToRepeat);
+            // An epoch does not come back, so the caller has to change the request.
+            boolean outdated = cause.reason() == Reason.WRONG_EPOCH || cause.reason() == Reason.POSITION_LOST;
+            boolean again = cause.advice() != RetryAdvice.NEVER && !outdated && (!outcomeOpen || harmlessToRepeat);
             if (again && elapsed().plus(pause).compareTo(timeout) < 0) {
                 timers.in(pause, this::attempt);
             } else {

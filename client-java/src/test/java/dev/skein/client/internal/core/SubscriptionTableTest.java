@@ -176,32 +176,41 @@ class SubscriptionTableTest {
     }
 
     @Test
-void waitsForARestoreAndContinuesInItsEpochWithoutAnEvent() {
-SubscriptionState state = begin(SubscribeOptions.fromSerial(1), 0);
-messages(1, 1, 2);
-closed(1, dev.skein.proto.error.v1.Reason.REASON_NAMESPACE_RESTORING, Map.of());
-clock.advance(Duration.ofSeconds(5));
-subscribed(2, 2);
+    void waitsForARestoreAndContinuesInItsEpochWithoutAnEvent() {
+        SubscriptionState state = begin(SubscribeOptions.fromSerial(1), 0);
+        messages(1, 1, 2);
+        closed(1, dev.skein.proto.error.v1.Reason.REASON_NAMESPACE_RESTORING, Map.of());
+        clock.advance(Duration.ofSeconds(5));
+        subscribed(2, 2);
 
-table.onFrame(ServerFrame.newBuilder().setGap(dev.skein.proto.client.v1.Gap.newBuilder().setSubscriptionId(2).setEpoch(9).setFirstSerial(3).setLastSerial(2)
-  .setCause(dev.skein.proto.client.v1.GapCause.GAP_CAUSE_NEW_EPOCH).setContinuous(true)).build());
+        table.onFrame(ServerFrame.newBuilder()
+                .setGap(dev.skein.proto.client.v1.Gap.newBuilder()
+                        .setSubscriptionId(2)
+                        .setEpoch(9)
+                        .setFirstSerial(3)
+                        .setLastSerial(2)
+                        .setCause(dev.skein.proto.client.v1.GapCause.GAP_CAUSE_NEW_EPOCH)
+                        .setContinuous(true))
+                .build());
 
-assertEquals(2, events.size());
-assertEquals(Optional.of(new Position(9, 2)), state.position());
-}
+        assertEquals(2, events.size());
+        assertEquals(Optional.of(new Position(9, 2)), state.position());
+    }
 
-@Test
-void endsWhenItsPositionIsLost() {
-begin(SubscribeOptions.fromSerial(1), 0);
-messages(1, 1, 2);
+    @Test
+    void endsWhenItsPositionIsLost() {
+        begin(SubscribeOptions.fromSerial(1), 0);
+        messages(1, 1, 2);
 
-closed(1, dev.skein.proto.error.v1.Reason.REASON_POSITION_LOST, Map.of("epoch", "9", "serial", "1"));
+        closed(1, dev.skein.proto.error.v1.Reason.REASON_POSITION_LOST, Map.of("epoch", "9", "serial", "1"));
 
-assertEquals(Reason.POSITION_LOST, ((Closed) events.get(2)).cause().orElseThrow().reason());
-assertEquals(0, counters.subscriptions.get());
-}
+        assertEquals(
+                Reason.POSITION_LOST,
+                ((Closed) events.get(2)).cause().orElseThrow().reason());
+        assertEquals(0, counters.subscriptions.get());
+    }
 
-@Test
+    @Test
     void endsWhenTheFirstStartIsRefusedForGood() {
         begin(SubscribeOptions.fromPosition(new Position(1, 1)), -1);
         closed(1, dev.skein.proto.error.v1.Reason.REASON_WRONG_EPOCH, Map.of("epoch", "9"));
