@@ -81,7 +81,7 @@ public record AdminRpc(List<Permission> anyOf, String action, boolean polled) {
         table.accept(BackupGrpc.getImportKeysMethod(), action("restore.keys", PERMISSION_RESTORE));
         table.accept(DeletionGrpc.getDeleteMessagesMethod(), action("channel.delete", PERMISSION_DELETE));
         table.accept(ErasureGrpc.getEraseMethod(), unrecorded(PERMISSION_DELETE, PERMISSION_DELETE_NAMESPACE));
-        table.accept(RecoveryGrpc.getRecoverMethod(), polled("cluster.recover", PERMISSION_RECOVER));
+        table.accept(RecoveryGrpc.getRecoverMethod(), action("cluster.recover", PERMISSION_RECOVER));
         return Map.copyOf(all);
     }
 

@@ -1,6 +1,9 @@
 package dev.skein.systemtests.faults.recovery;
 
+import dev.skein.client.BlockingClient;
+import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
+import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.local.check.RecoveryHolds.Evidence;
 import dev.skein.local.check.RecoveryHolds.Followed;
 import dev.skein.local.check.RecoveryHolds.Return;
@@ -14,20 +17,17 @@ import dev.skein.local.launch.PlaceName;
 import dev.skein.local.process.Progress;
 import dev.skein.local.run.ClusterStartException;
 import dev.skein.local.traffic.Homes;
-import dev.skein.proto.admin.v1.RecoverRequest;
-import dev.skein.proto.admin.v1.RecoverResponse;
-import dev.skein.proto.admin.v1.RecoveryGrpc;
 import dev.skein.systemtests.faults.environment.Pause;
 import dev.skein.systemtests.faults.plan.FaultPlan;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * One forced recovery under load. The last region is cut off, so that the others acknowledge messages that it lacks.
@@ -127,30 +127,27 @@ public final class RecoveryRun {
     /** Recovers past the WAN emulator, and repeats after a failure as an operator would. Returns how long it took. */
     private Duration recover(LocalCluster cluster) throws IOException, InterruptedException {
         long start = System.nanoTime();
-        ManagedChannel channel = ManagedChannelBuilder.forTarget(
-                        cluster.endpoints(survivor).get(0))
-                .usePlaintext()
-                .build();
-        try {
-            RecoverRequest.Builder request = RecoverRequest.newBuilder().addAllLostRegions(lostRegions);
-            RecoverResponse planned = call(channel, request.setDryRun(true).build(), start);
-            progress.say("dry run: " + planned.getShardsCount() + " shards have lost their quorum");
-            call(channel, request.setDryRun(false).build(), start);
+        RecoveryRequest request = new RecoveryRequest(List.of(), lostRegions, Optional.empty());
+        try (SkeinClient operator = SkeinClient.builder()
+                .endpoints(cluster.endpoints(survivor))
+                .followRoutes(false)
+                .build()) {
+            int shards = repeat(() -> operator.recovery().preview(request), start)
+                    .shards()
+                    .size();
+            progress.say("dry run: " + shards + " shards have lost their quorum");
+            repeat(() -> operator.recovery().recover(request), start);
             progress.say("recovered");
             return Duration.ofNanos(System.nanoTime() - start);
-        } finally {
-            channel.shutdownNow();
         }
     }
 
-    private RecoverResponse call(ManagedChannel channel, RecoverRequest request, long startNanos)
+    private <T> T repeat(Supplier<CompletableFuture<T>> call, long startNanos)
             throws IOException, InterruptedException {
         while (true) {
             try {
-                return RecoveryGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                        .recover(request);
-            } catch (StatusRuntimeException failed) {
+                return BlockingClient.await(call.get());
+            } catch (SkeinException failed) {
                 progress.say("  recover: " + failed.getMessage());
                 if (!Pause.upTo(TimeUnit.SECONDS.toMillis(2), startNanos + TIMEOUT.toNanos())) {
                     throw new IOException("the recovery failed: " + failed.getMessage(), failed);
