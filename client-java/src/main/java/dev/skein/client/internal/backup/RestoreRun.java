@@ -47,11 +47,11 @@ final class RestoreRun {
     RestoreReport run() {
         BackupDirectory backup = BackupDirectory.open(directory);
         List<RestorePlan> plans = RestorePlan.of(backup, options);
-        Checks.check(
-                options.newName().isEmpty() || plans.size() == 1,
-                "namespaces",
-                plans.stream().map(RestorePlan::name).toList(),
-                "exactly one, to restore under a new name");
+        if (options.newName().isPresent() && plans.size() != 1) {
+            List<String> names = plans.stream().map(RestorePlan::name).toList();
+            String text = Checks.text("namespaces", names, "exactly one, to restore under a new name");
+            throw new SkeinException(Reason.INVALID_ARGUMENT, text, RetryAdvice.NEVER, Map.of());
+        }
         Keys keys = options.keys() ? keys(backup) : Keys.getDefaultInstance();
         List<BeginRestoreRequest> requests =
                 plans.stream().map(plan -> request(backup, plan)).toList();

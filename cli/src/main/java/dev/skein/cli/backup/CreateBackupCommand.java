@@ -1,0 +1,64 @@
+package dev.skein.cli.backup;
+
+import dev.skein.cli.options.ClusterOptions;
+import dev.skein.cli.output.Output;
+import dev.skein.client.BlockingClient;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.backup.BackupOptions;
+import dev.skein.client.backup.BackupReport;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Adds an increment to a backup. */
+@Command(
+        name = "create",
+        description = "Backs up a running cluster. If DIR holds a backup, adds what has changed since.",
+        footer = {"", "Run it again to resume an interrupted backup. Progress goes to standard error."})
+final class CreateBackupCommand implements Runnable {
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Parameters(paramLabel = "DIR", description = "A missing or empty directory, or an earlier backup of this cluster.")
+    private Path directory = Path.of("");
+
+    @Option(
+            names = "--namespace",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Only these namespaces. Default: all.")
+    private List<String> namespaces = new ArrayList<>();
+
+    @Option(
+            names = "--keys",
+            description = "Include API keys, with the hashes of their secrets, and token revocations.")
+    private boolean keys;
+
+    @Option(names = "--allow-stale", description = "Also read shards without a quorum; recent changes may be missing.")
+    private boolean allowStale;
+
+    @Mixin
+    private RateOption rate = new RateOption();
+
+    @Override
+    public void run() {
+        Output output = cluster.output();
+        BackupOptions options = BackupOptions.defaults()
+                .withKeys(keys)
+                .withAllowStale(allowStale)
+                .withBytesPerSecond(rate.bytesPerSecond())
+                .withProgress(new ProgressLines(output));
+        for (String namespace : namespaces) {
+            options = options.withNamespace(namespace);
+        }
+        try (SkeinClient client = cluster.connect()) {
+            BackupReport increment = BlockingClient.await(client.backups().create(directory, options));
+            output.print(Increments.json(increment), Increments.table(List.of(increment)));
+        }
+    }
+}
