@@ -48,7 +48,7 @@ public final class ControlMachine {
     }
 
     /** An independent machine in the same state, for trial runs. */
-    public ControlMachine copy() {
+    ControlMachine copy() {
         return new ControlMachine(state, regionOrder);
     }
 
