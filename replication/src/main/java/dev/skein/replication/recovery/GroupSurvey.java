@@ -130,13 +130,24 @@ final class GroupSurvey {
                 .build();
     }
 
+    /** Without the configurations, of which every new leader appends one. */
+    private long unconfirmedEntries() {
+        List<Long> configurations =
+                best().map(StoredReplica::getConfigurationsList).orElse(List.of());
+        return lastIndex()
+                - committedIndex
+                - configurations.stream()
+                        .filter(index -> index > committedIndex)
+                        .count();
+    }
+
     /** The survey as the operator sees it. */
     GroupRecovery.Builder report(String fallback) {
         GroupRecovery.Builder report = GroupRecovery.newBuilder()
                 .setSource(Members.node(best().map(StoredReplica::getMember).orElse(fallback))
                         .value())
                 .setLastEntryMs(best().map(StoredReplica::getLastEntryMs).orElse(0L))
-                .setUnconfirmedEntries(lastIndex() - committedIndex);
+                .setUnconfirmedEntries(unconfirmedEntries());
         if (GroupNames.isShard(group)) {
             ShardId shard = GroupNames.shardOf(group);
             report.setNamespace(shard.namespace()).setShard(shard.number());

@@ -1,65 +1,87 @@
 package dev.skein.replication.control;
 
-import org.junit.jupiter.api.Test;
-import java.util.stream.Stream;
-import dev.skein.core.ShardId;
-import dev.skein.replication.ReplicationException;
-import dev.skein.proto.error.v1.Reason;
-import dev.skein.proto.replication.v1.NodeRecord;
-import dev.skein.proto.admin.v1.NamespaceSpec;
-import dev.skein.proto.admin.v1.Namespace;
-import java.util.List;
-import dev.skein.replication.jraft.GroupNames;
-import dev.skein.proto.replication.v1.FinishRestore;
-import dev.skein.core.FeatureLevel;
-import dev.skein.proto.replication.v1.DeleteNamespace;
-import dev.skein.proto.replication.v1.ControlState;
-import dev.skein.proto.replication.v1.ControlCommand;
-import java.util.concurrent.CompletableFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.core.FeatureLevel;
+import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.DeleteNamespace;
+import dev.skein.proto.replication.v1.FinishRestore;
+import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.replication.ReplicationException;
+import dev.skein.replication.jraft.GroupNames;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
 class NamespaceLifecycleTest {
 
     private final ControlMachine machine = new ControlMachine(
-            ControlBirth.of("test", Stream.of("a", "b", "c").map(NamespaceLifecycleTest::node).toList(), List.of("us"))
-                    .state().toBuilder().setFeatureLevel(FeatureLevel.DELETION).build(),
+            ControlBirth.of(
+                            "test",
+                            Stream.of("a", "b", "c")
+                                    .map(NamespaceLifecycleTest::node)
+                                    .toList(),
+                            List.of("us"))
+                    .state()
+                    .toBuilder()
+                    .setFeatureLevel(FeatureLevel.DELETION)
+                    .build(),
             List.of("us"));
     private final CommandPlanner planner = new CommandPlanner(machine, this::append);
 
     private static NodeRecord node(String zone) {
-        return NodeRecord.newBuilder().setNode("us-" + zone).setRegion("us").setZone(zone).build();
+        return NodeRecord.newBuilder()
+                .setNode("us-" + zone)
+                .setRegion("us")
+                .setZone(zone)
+                .build();
     }
 
     private CompletableFuture<Long> append(ControlCommand command) {
         long index = machine.state().getVersion() + 1;
         var refusal = machine.apply(index, command);
-        return refusal == null ? CompletableFuture.completedFuture(index) : CompletableFuture.failedFuture(new ReplicationException(refusal));
+        return refusal == null
+                ? CompletableFuture.completedFuture(index)
+                : CompletableFuture.failedFuture(new ReplicationException(refusal));
     }
 
     /** Returns why the command was refused, or null. */
     private Reason propose(ControlCommand.Builder command) {
-        return planner.propose(command.setCommandId(machine.state().getVersion()).build())
+        return planner.propose(
+                        command.setCommandId(machine.state().getVersion()).build())
                 .handle((index, failure) -> failure == null ? null : reasonOf(failure))
                 .join();
     }
 
     private static Reason reasonOf(Throwable failure) {
-        return failure instanceof ReplicationException refused ? refused.error().getReason() : reasonOf(failure.getCause());
+        return failure instanceof ReplicationException refused
+                ? refused.error().getReason()
+                : reasonOf(failure.getCause());
     }
 
     private Reason create(String name, String restoreId) {
-        return propose(ControlCommand.newBuilder().setCreateNamespace(NamespaceSpec.newBuilder().setName(name).setShards(1)).setRestoreId(restoreId));
+        return propose(ControlCommand.newBuilder()
+                .setCreateNamespace(NamespaceSpec.newBuilder().setName(name).setShards(1))
+                .setRestoreId(restoreId));
     }
 
     private Reason finish(String restoreId) {
-        return propose(ControlCommand.newBuilder().setFinishRestore(FinishRestore.newBuilder().setName("chat").setRestoreId(restoreId)));
+        return propose(ControlCommand.newBuilder()
+                .setFinishRestore(FinishRestore.newBuilder().setName("chat").setRestoreId(restoreId)));
     }
 
     private Reason delete(long epoch) {
-        return propose(ControlCommand.newBuilder().setDeleteNamespace(DeleteNamespace.newBuilder().setName("chat").setEpoch(epoch)));
+        return propose(ControlCommand.newBuilder()
+                .setDeleteNamespace(DeleteNamespace.newBuilder().setName("chat").setEpoch(epoch)));
     }
 
     private Namespace chat() {
@@ -101,7 +123,9 @@ class NamespaceLifecycleTest {
     @Test
     void deletingAndRestoringNeedTheirFeatureLevel() {
         create("chat", "");
-        machine.load(machine.state().toBuilder().setFeatureLevel(FeatureLevel.DELETION - 1).build());
+        machine.load(machine.state().toBuilder()
+                .setFeatureLevel(FeatureLevel.DELETION - 1)
+                .build());
 
         assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, delete(0));
         assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, create("copy", "first"));

@@ -1,23 +1,24 @@
 package dev.skein.replication.control;
 
-import org.junit.jupiter.api.Test;
-import dev.skein.proto.admin.v1.SurvivalGoal;
-import java.util.stream.Stream;
-import dev.skein.proto.admin.v1.ShardPlacement;
-import java.util.Set;
-import dev.skein.proto.replication.v1.RemoveLostNodes;
-import dev.skein.proto.replication.v1.RegisterNode;
-import java.util.Random;
-import java.util.function.Predicate;
-import dev.skein.proto.replication.v1.NodeRecord;
-import dev.skein.proto.admin.v1.Namespace;
-import java.util.List;
-import dev.skein.proto.replication.v1.ControlState;
-import dev.skein.proto.replication.v1.ControlCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.ShardPlacement;
+import dev.skein.proto.admin.v1.SurvivalGoal;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.proto.replication.v1.RegisterNode;
+import dev.skein.proto.replication.v1.RemoveLostNodes;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class SurvivorPlacementTest {
 
@@ -27,7 +28,8 @@ class SurvivorPlacementTest {
         List<NodeRecord> nodes = Stream.of("us", "eu", "ap")
                 .flatMap(region -> Stream.of("a", "b", "c").map(zone -> node(region, zone)))
                 .toList();
-        ControlMachine machine = new ControlMachine(ControlBirth.of("test", nodes, REGIONS).state(), REGIONS);
+        ControlMachine machine =
+                new ControlMachine(ControlBirth.of("test", nodes, REGIONS).state(), REGIONS);
         ControlCommand.Builder create = ControlCommand.newBuilder();
         create.getCreateNamespaceBuilder().setName("chat").setShards(3).setSurvivalGoal(goal);
         apply(machine, create.build());
@@ -35,7 +37,12 @@ class SurvivorPlacementTest {
     }
 
     private static NodeRecord node(String region, String zone) {
-        return NodeRecord.newBuilder().setNode(region + "-" + zone).setRegion(region).setZone(zone).setPeerAddress("127.0.0.1:1").build();
+        return NodeRecord.newBuilder()
+                .setNode(region + "-" + zone)
+                .setRegion(region)
+                .setZone(zone)
+                .setPeerAddress("127.0.0.1:1")
+                .build();
     }
 
     private static void apply(ControlMachine machine, ControlCommand command) {
@@ -45,7 +52,9 @@ class SurvivorPlacementTest {
     private static ControlState lose(ControlMachine machine, String home, Predicate<NodeRecord> lost) {
         ControlCommand.Builder command = ControlCommand.newBuilder();
         RemoveLostNodes.Builder removal = command.getRemoveLostNodesBuilder().setHomeRegion(home);
-        machine.state().getNodesList().stream().filter(lost).forEach(node -> removal.addNodes(LostNodes.fence(node.getNode(), node.getStorageIncarnation())));
+        machine.state().getNodesList().stream()
+                .filter(lost)
+                .forEach(node -> removal.addNodes(LostNodes.fence(node.getNode(), node.getStorageIncarnation())));
         apply(machine, SurvivorPlacement.attach(command.build(), machine.state(), REGIONS));
         return machine.state();
     }
@@ -53,8 +62,10 @@ class SurvivorPlacementTest {
     @Test
     void aZoneNamespaceMovesToTheRegionThatWasAskedForOrElseToTheFirstLargest() {
         Predicate<NodeRecord> us = node -> node.getRegion().equals("us");
-        Namespace asked = lose(cluster(SurvivalGoal.SURVIVAL_GOAL_ZONE), "ap", us).getNamespaces(0);
-        Namespace chosen = lose(cluster(SurvivalGoal.SURVIVAL_GOAL_ZONE), "", us).getNamespaces(0);
+        Namespace asked =
+                lose(cluster(SurvivalGoal.SURVIVAL_GOAL_ZONE), "ap", us).getNamespaces(0);
+        Namespace chosen =
+                lose(cluster(SurvivalGoal.SURVIVAL_GOAL_ZONE), "", us).getNamespaces(0);
 
         assertEquals(List.of("ap-a", "ap-b", "ap-c"), asked.getPlacements(0).getVotersList());
         assertEquals("eu", chosen.getSpec().getHomeRegion());
@@ -67,16 +78,22 @@ class SurvivorPlacementTest {
         Namespace chat = state.getNamespaces(0);
 
         assertEquals(SurvivalGoal.SURVIVAL_GOAL_REGION, chat.getSpec().getSurvivalGoal());
-        assertEquals(Set.of("ap-a", "ap-b", "ap-c"), Set.copyOf(chat.getPlacements(1).getVotersList()));
+        assertEquals(
+                Set.of("ap-a", "ap-b", "ap-c"), Set.copyOf(chat.getPlacements(1).getVotersList()));
         assertFalse(SmallCluster.isOutgrown(chat, state.getNodesList()));
         assertFalse(ControlVoters.canGrow(state, REGIONS));
 
         for (String region : List.of("us", "eu")) {
-            apply(machine, ControlCommand.newBuilder().setRegisterNode(RegisterNode.newBuilder().setNode(node(region, "a"))).build());
+            apply(
+                    machine,
+                    ControlCommand.newBuilder()
+                            .setRegisterNode(RegisterNode.newBuilder().setNode(node(region, "a")))
+                            .build());
         }
         assertTrue(SmallCluster.isOutgrown(chat, machine.state().getNodesList()));
         assertTrue(ControlVoters.canGrow(machine.state(), REGIONS));
-        assertFalse(machine.state().getNodesList().stream().anyMatch(node -> LostNodes.isFenced(state.getFencedList(), node)));
+        assertFalse(machine.state().getNodesList().stream()
+                .anyMatch(node -> LostNodes.isFenced(state.getFencedList(), node)));
     }
 
     @Test
@@ -92,7 +109,8 @@ class SurvivorPlacementTest {
 
             ControlState state = lose(machine, "", node -> !node.equals(spared) && random.nextInt(3) > 0);
 
-            List<String> nodes = state.getNodesList().stream().map(NodeRecord::getNode).toList();
+            List<String> nodes =
+                    state.getNodesList().stream().map(NodeRecord::getNode).toList();
             assertTrue(nodes.containsAll(state.getControlVotersList()), "seed " + seed);
             assertFalse(ControlVoters.canGrow(state, REGIONS), "seed " + seed);
             for (Namespace namespace : state.getNamespacesList()) {

@@ -1,19 +1,20 @@
 package dev.skein.replication.recovery;
 
-import org.junit.jupiter.api.Test;
-import java.util.stream.Stream;
-import dev.skein.proto.replication.v1.StoredReplica;
-import dev.skein.proto.replication.v1.ShardEntry;
-import java.util.Set;
-import dev.skein.proto.replication.v1.Removal;
-import java.util.Optional;
-import java.util.List;
-import dev.skein.proto.replication.v1.ForcedGroup;
-import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.skein.proto.replication.v1.ForcedGroup;
+import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.proto.replication.v1.StoredReplica;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class GroupSurveyTest {
 
@@ -21,7 +22,10 @@ class GroupSurveyTest {
 
     /** @param ends pairs of index and term: the committed entry, then the last entry of each later term */
     private static StoredReplica.Builder replica(String member, long... ends) {
-        StoredReplica.Builder replica = StoredReplica.newBuilder().setMember(member).setTerm(ends[ends.length - 1]).addAllVoters(VOTERS);
+        StoredReplica.Builder replica = StoredReplica.newBuilder()
+                .setMember(member)
+                .setTerm(ends[ends.length - 1])
+                .addAllVoters(VOTERS);
         for (int i = 0; i < ends.length; i += 2) {
             replica.addEndsBuilder().setIndex(ends[i]).setTerm(ends[i + 1]);
         }
@@ -29,7 +33,8 @@ class GroupSurveyTest {
     }
 
     private static GroupSurvey survey(StoredReplica.Builder... replicas) {
-        return new GroupSurvey("chat--0", Stream.of(replicas).map(StoredReplica.Builder::build).toList());
+        return new GroupSurvey(
+                "chat--0", Stream.of(replicas).map(StoredReplica.Builder::build).toList());
     }
 
     private static String best(GroupSurvey survey) {
@@ -85,13 +90,15 @@ class GroupSurveyTest {
 
     @Test
     void aMovedDeletionStillTakesEffectAndAnEarlierEpochDoesNotBeginAgain() {
-        ShardEntry.Builder deletion = ShardEntry.newBuilder().setRemoval(Removal.newBuilder().setChannel("chat:a"));
+        ShardEntry.Builder deletion =
+                ShardEntry.newBuilder().setRemoval(Removal.newBuilder().setChannel("chat:a"));
         ByteBuffer unconditional = bytes(deletion);
         deletion.getRemovalBuilder().setEpoch(7);
 
         assertEquals(Optional.of(unconditional), Survivor.moved(bytes(deletion), 7));
         assertEquals(Optional.of(bytes(deletion)), Survivor.moved(bytes(deletion), 8));
-        assertEquals(Optional.empty(), Survivor.moved(bytes(ShardEntry.newBuilder().setNewEpoch(9)), 7));
+        assertEquals(
+                Optional.empty(), Survivor.moved(bytes(ShardEntry.newBuilder().setNewEpoch(9)), 7));
     }
 
     private static ByteBuffer bytes(ShardEntry.Builder entry) {

@@ -116,6 +116,9 @@ public final class StoredLog {
         Tombstone.read(directory)
                 .ifPresent(tombstone -> replica.setDeleted(tombstone.stage() != Tombstone.Stage.REPLACED)
                         .setAbstains(!tombstone.isReachedBy(new LogId(lastIndex, termAt(lastIndex)))));
+        log.configurationIndexes().stream()
+                .filter(index -> index > committed && index <= lastIndex)
+                .forEach(replica::addConfigurations);
         addVoters(replica);
         return replica;
     }

@@ -1,25 +1,25 @@
 package dev.skein.replication.jraft.offline;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.Stream;
-import dev.skein.proto.replication.v1.StoredReplica;
-import java.nio.file.Path;
-import java.util.Optional;
-import dev.skein.replication.nodelog.NodeLog;
-import dev.skein.replication.nodelog.LogRecord;
-import java.util.List;
-import java.io.IOException;
-import dev.skein.replication.nodelog.GroupLog;
-import dev.skein.proto.replication.v1.ForcedGroup;
-import dev.skein.proto.replication.v1.EntryId;
-import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import dev.skein.proto.replication.v1.EntryId;
+import dev.skein.proto.replication.v1.ForcedGroup;
+import dev.skein.proto.replication.v1.StoredReplica;
+import dev.skein.replication.nodelog.GroupLog;
+import dev.skein.replication.nodelog.LogRecord;
+import dev.skein.replication.nodelog.NodeLog;
 import dev.skein.replication.nodelog.segmented.LogDirectory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ForcedLogTest {
 
@@ -47,12 +47,15 @@ class ForcedLogTest {
     }
 
     private StoredReplica describe(GroupLog log, long appliedIndex, long appliedTerm) throws IOException {
-        EntryId applied = EntryId.newBuilder().setIndex(appliedIndex).setTerm(appliedTerm).build();
+        EntryId applied =
+                EntryId.newBuilder().setIndex(appliedIndex).setTerm(appliedTerm).build();
         return new StoredLog(directory.resolve("g"), log).describe(applied).build();
     }
 
     private static List<String> ends(StoredReplica replica) {
-        return replica.getEndsList().stream().map(end -> end.getIndex() + "@" + end.getTerm()).toList();
+        return replica.getEndsList().stream()
+                .map(end -> end.getIndex() + "@" + end.getTerm())
+                .toList();
     }
 
     @Test
@@ -88,7 +91,10 @@ class ForcedLogTest {
             assertFalse(replica.getAbstains());
             assertEquals(
                     List.of(42, 3, 5),
-                    Stream.of(4, 5, 6).map(index -> (int) log.read(index).orElseThrow().payload().get()).toList());
+                    Stream.of(4, 5, 6)
+                            .map(index -> (int)
+                                    log.read(index).orElseThrow().payload().get())
+                            .toList());
 
             log.append(List.of(LogRecord.data(7, 10, new byte[1])));
             new ForcedLog(directory.resolve("g"), log).complete();
