@@ -65,6 +65,7 @@ class AdminActionsIT {
         assertTrue(skein("a", admin, 1, "namespaces delete doomed --yes").contains("delete_namespace for "));
         eventually(() -> assertTrue(skein("a", deleter, 0, "namespaces delete doomed --dry-run")
                 .contains("up to 2 messages in 1 channels")));
+        assertTrue(skein("a", deleter, 2, "namespaces delete doomed").contains("--yes: not given"));
         skein("a", deleter, 0, "namespaces delete doomed --yes");
         assertTrue(skein("a", deleter, 1, "namespaces delete doomed --yes").contains("UNKNOWN_NAMESPACE"));
 
