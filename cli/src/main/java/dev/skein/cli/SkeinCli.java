@@ -1,5 +1,6 @@
 package dev.skein.cli;
 
+import dev.skein.cli.backup.BackupCommand;
 import dev.skein.cli.messages.ChannelsCommand;
 import dev.skein.cli.messages.DeleteCommand;
 import dev.skein.cli.messages.HistoryCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Spec;
             DeleteCommand.class,
             PurgeCommand.class,
             NamespacesCommand.class,
+            BackupCommand.class,
             KeysCommand.class,
             TokenCommand.class,
             AuditCommand.class,

@@ -1,15 +1,17 @@
 package dev.skein.local.check;
 
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import dev.skein.local.check.DeletionsHold.Stored;
-import dev.skein.local.check.DeletionsHold.Removal;
+
+import dev.skein.local.check.DeletionsHold.Evidence;
 import dev.skein.local.check.DeletionsHold.Item;
 import dev.skein.local.check.DeletionsHold.Reading;
+import dev.skein.local.check.DeletionsHold.Removal;
 import dev.skein.local.check.DeletionsHold.Search;
-import dev.skein.local.check.DeletionsHold.Evidence;
+import dev.skein.local.check.DeletionsHold.Stored;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
 class DeletionsHoldTest {
 
     private static final List<Stored> STORED = List.of(new Stored("c", 1, "one"), new Stored("c", 2, "two"));
@@ -46,10 +48,16 @@ class DeletionsHoldTest {
 
     private static List<Promise> broken(long nanos, Item... items) {
         Reading reading = new Reading("reader", "c", nanos, nanos, List.of(items), true);
-        return DeletionsHold.check(new Evidence(STORED, List.of(FIRST), List.of(reading), List.of())).stream().filter(verdict -> verdict.violations() > 0).map(Verdict::promise).toList();
+        return DeletionsHold.check(new Evidence(STORED, List.of(FIRST), List.of(reading), List.of())).stream()
+                .filter(verdict -> verdict.violations() > 0)
+                .map(Verdict::promise)
+                .toList();
     }
 
     private static String erasure(Set<String> found) {
-        return DeletionsHold.check(new Evidence(STORED, List.of(FIRST), List.of(), List.of(new Search("node", 30, found)))).get(2).word();
+        return DeletionsHold.check(
+                        new Evidence(STORED, List.of(FIRST), List.of(), List.of(new Search("node", 30, found))))
+                .get(2)
+                .word();
     }
 }

@@ -1,14 +1,16 @@
 package dev.skein.local.check;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.Map;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import dev.skein.local.check.RecoveryHolds.Seen;
+
 import dev.skein.local.check.RecoveryHolds.Acknowledged;
-import dev.skein.local.check.RecoveryHolds.Followed;
 import dev.skein.local.check.RecoveryHolds.Evidence;
+import dev.skein.local.check.RecoveryHolds.Followed;
+import dev.skein.local.check.RecoveryHolds.Seen;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
 class RecoveryHoldsTest {
 
     private static final Seen SHARED = new Seen("c", 1, 1, "shared");
@@ -50,7 +52,16 @@ class RecoveryHoldsTest {
     }
 
     private static List<Promise> broken(List<Acknowledged> receipts, List<Followed> subscriptions) {
-        Evidence evidence = new Evidence(receipts, List.of(SHARED), subscriptions, List.of(), Map.of("c", List.of(SHARED, SECOND, THIRD)), FENCED);
-        return RecoveryHolds.check(evidence).stream().filter(verdict -> verdict.violations() > 0).map(Verdict::promise).toList();
+        Evidence evidence = new Evidence(
+                receipts,
+                List.of(SHARED),
+                subscriptions,
+                List.of(),
+                Map.of("c", List.of(SHARED, SECOND, THIRD)),
+                FENCED);
+        return RecoveryHolds.check(evidence).stream()
+                .filter(verdict -> verdict.violations() > 0)
+                .map(Verdict::promise)
+                .toList();
     }
 }
