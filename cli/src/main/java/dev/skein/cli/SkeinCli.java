@@ -19,6 +19,7 @@ import dev.skein.cli.operate.TransferCommand;
 import dev.skein.cli.options.Arguments;
 import dev.skein.cli.output.OutputException;
 import dev.skein.cli.output.StandardOutput;
+import dev.skein.cli.recovery.RecoverCommand;
 import dev.skein.cli.replay.ReplayCommand;
 import dev.skein.cli.token.TokenCommand;
 import java.io.PrintWriter;
@@ -55,6 +56,7 @@ import picocli.CommandLine.Spec;
             RoutesCommand.class,
             DrainCommand.class,
             RemoveCommand.class,
+            RecoverCommand.class,
             TransferCommand.class,
             DumpCommand.class,
             ReplayCommand.class,

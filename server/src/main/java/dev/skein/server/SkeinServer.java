@@ -172,9 +172,14 @@ public final class SkeinServer implements AutoCloseable {
             Bootstrap bootstrap = new Bootstrap(config.cluster(), replication, control, house.timed());
             bootstrap.start();
             house.every(ReplicaGrowth.CHECK_MILLIS, new ReplicaGrowth(replication, control));
+            failed.thenRun(bootstrap::cancel);
             if (!bootstrap.await(NAMESPACES_PATIENCE)) {
                 log.warn("serving before all configured namespaces exist; check with skein status that the control"
                         + " group has a leader");
+            }
+            if (failed.isDone()) {
+                // For example, it has learned that a recovery declared it lost. It must not accept clients.
+                throw failed.join();
             }
             List<ServerServiceDefinition> forClients =
                     access.guarded(clientServices(admin, peers), new AuditInterceptor(audit, time, false));

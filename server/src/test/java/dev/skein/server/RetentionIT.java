@@ -55,6 +55,9 @@ class RetentionIT {
                 StatusRuntimeException.class,
                 () -> alter(AlterNamespaceRequest.newBuilder().setPayload(PayloadFormat.PAYLOAD_FORMAT_JSON)));
         assertTrue(refused.getMessage().contains("3 for the namespace option payload"), refused::getMessage);
+        refused = assertThrows(
+                StatusRuntimeException.class, () -> alter(Retention.newBuilder().setLatestPerKey(true)));
+        assertTrue(refused.getMessage().contains("4 for retention by key"), refused::getMessage);
         stop();
 
         nodes = recipe.withNodeOptions(EDGE).startAll();

@@ -68,6 +68,11 @@ public final class Bootstrap {
         }
     }
 
+    /** Ends the wait of {@link #await}, because the node must stop. */
+    public void cancel() {
+        complete.countDown();
+    }
+
     private void step() {
         Optional<NamespaceConfig> missing = missingNamespace(replication.control());
         if (missing.isEmpty()) {
