@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.channel;
 
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.RecentRow;
@@ -9,6 +10,7 @@ import dev.skein.replication.store.ChangingRow;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.wire.ChannelKey;
 import java.util.Deque;
+import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,12 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
     Deque<Run> oldest;
 
     HeadMarks marks = HeadMarks.NONE;
+
+    /** All its gaps by last serial, while {@link GapCache} keeps them. Not part of the row. */
+    @Nullable
+    NavigableMap<Long, HistoryGap> gaps;
+
+    boolean gapsTried;
 
     /** Whether a reader made this head for a channel without a row. */
     boolean atFloor;

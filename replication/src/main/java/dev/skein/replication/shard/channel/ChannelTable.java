@@ -40,6 +40,7 @@ public final class ChannelTable {
 
     private final PendingWrites writes;
     private final Progress progress;
+    final GapTable gaps;
     private final RecentRows<ChannelKey, ChannelHead> heads = new RecentRows<>(ChannelTable::recentMax, this::stored);
 
     /** The entry's runs, one for each channel. */
@@ -48,6 +49,7 @@ public final class ChannelTable {
     public ChannelTable(PendingWrites writes, Progress progress) {
         this.writes = writes;
         this.progress = progress;
+        this.gaps = new GapTable(writes, progress, new GapCache());
         TABLES.add(this);
     }
 

@@ -147,9 +147,18 @@ public final class DeadEntries {
         if (!EntryRuns.anyRun(row, channels::isRetained)) {
             writes.remove(key);
             removedSome = true;
-        } else if (progress.hasGaps && !EntryRuns.isHollow(row) && !EntryRuns.anyRun(row, this::isReadable)) {
+        } else if (progress.hasGaps && !EntryRuns.isHollow(row) && !isReadable(row)) {
             writes.put(key, EntryRuns.hollow(row));
         }
+    }
+
+    /** The first test needs no lookup in the index, and decides most rows. */
+    private boolean isReadable(byte[] row) {
+        return EntryRuns.anyRun(row, this::startsReadable) || EntryRuns.anyRun(row, this::isReadable);
+    }
+
+    private boolean startsReadable(EntryRuns.Name run) {
+        return channels.isRetained(run) && !Gaps.hides(writes, channels.head(run.channel()), run.firstSerial());
     }
 
     private boolean isReadable(EntryRuns.Name run) {

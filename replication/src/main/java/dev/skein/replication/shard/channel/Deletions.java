@@ -42,7 +42,7 @@ public final class Deletions {
         this.retention = retention;
         this.dead = dead;
         this.journal = journal;
-        this.gaps = new GapTable(writes, progress);
+        this.gaps = channels.gaps;
         this.keys = new KeyTable(writes, progress);
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
  * Writes a shard's {@link Gaps}. A gap outlives the runs in it, so that readers learn its cause, and goes when retention
  * passes it. The caller marks the head as changed. Owned by the apply thread.
  */
-record GapTable(PendingWrites writes, Progress progress) {
+record GapTable(PendingWrites writes, Progress progress, GapCache cache) {
 
     /** Puts a range into a gap, replacing the cause of those parts that were in one. */
     void add(ChannelHead head, long first, long last, GapCause cause) {
@@ -20,6 +20,7 @@ record GapTable(PendingWrites writes, Progress progress) {
 
     /** Puts a serial into a gap unless it is in one; returns whether it did. */
     boolean addIfReadable(ChannelHead head, long serial, GapCause cause) {
+        cache.use(writes, head);
         List<HistoryGap> touching = touching(head, serial, serial);
         if (touching.stream().anyMatch(gap -> gap.getFirstSerial() <= serial && serial <= gap.getLastSerial())) {
             return false;
@@ -35,7 +36,7 @@ record GapTable(PendingWrites writes, Progress progress) {
         }
         for (HistoryGap gap : Gaps.overlapping(writes, head, 1, head.firstSerial - 1, Integer.MAX_VALUE)) {
             if (gap.getLastSerial() < head.firstSerial) {
-                writes.remove(Gaps.key(head, gap.getLastSerial()));
+                remove(head, gap);
             }
         }
         HistoryGap lowest = Gaps.from(writes, head, head.firstSerial);
@@ -53,7 +54,7 @@ record GapTable(PendingWrites writes, Progress progress) {
         long first = added.getFirstSerial();
         long last = added.getLastSerial();
         for (HistoryGap old : touching) {
-            writes.remove(Gaps.key(head, old.getLastSerial()));
+            remove(head, old);
             if (old.getCause() == added.getCause()) {
                 first = Math.min(first, old.getFirstSerial());
                 last = Math.max(last, old.getLastSerial());
@@ -80,7 +81,13 @@ record GapTable(PendingWrites writes, Progress progress) {
     private void put(ChannelHead head, long first, long last, GapCause cause) {
         if (first <= last) {
             writes.put(Gaps.key(head, last), Gaps.row(first, last, cause));
+            cache.put(head, Gaps.of(first, last, cause));
         }
+    }
+
+    private void remove(ChannelHead head, HistoryGap gap) {
+        writes.remove(Gaps.key(head, gap.getLastSerial()));
+        cache.remove(head, gap);
     }
 
     private void skipLeadingGaps(ChannelHead head) {

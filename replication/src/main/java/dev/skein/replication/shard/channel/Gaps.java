@@ -25,6 +25,15 @@ public final class Gaps {
             return List.of();
         }
         List<HistoryGap> gaps = new ArrayList<>();
+        if (head.gaps != null) {
+            for (HistoryGap gap : head.gaps.tailMap(first, true).values()) {
+                if (gap.getFirstSerial() > last || gaps.size() == max) {
+                    break;
+                }
+                gaps.add(gap);
+            }
+            return gaps;
+        }
         try (Cursor rows =
                 view.ascending(key(head, Math.max(first, head.marks.firstGap())), key(head, Long.MAX_VALUE))) {
             for (long reached = 0; reached < last && gaps.size() < max && rows.next(); ) {
@@ -79,13 +88,17 @@ public final class Gaps {
         if (!head.retains(runStart)) {
             return false;
         }
-        return overlapping(view, head, runStart, runStart, 1).isEmpty()
-                || countOutside(
-                                view,
-                                head,
-                                runStart,
-                                RunCursor.at(view, head, runStart).lastSerial())
-                        > 0;
+        if (!hides(view, head, runStart)) {
+            return true;
+        }
+        return countOutside(
+                        view, head, runStart, RunCursor.at(view, head, runStart).lastSerial())
+                > 0;
+    }
+
+    /** Whether a serial is in a gap. */
+    static boolean hides(StoreReader view, ChannelHead head, long serial) {
+        return !overlapping(view, head, serial, serial, 1).isEmpty();
     }
 
     public static HistoryGap of(long first, long last, GapCause cause) {

@@ -31,7 +31,7 @@ public final class RestoredRuns {
         this.writes = writes;
         this.progress = progress;
         this.channels = channels;
-        this.gaps = new GapTable(writes, progress);
+        this.gaps = channels.gaps;
     }
 
     /** Adds a run above the channel's last serial. */

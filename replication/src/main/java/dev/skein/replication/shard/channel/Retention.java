@@ -52,7 +52,7 @@ public final class Retention {
         this.dead = dead;
         this.totals = totals;
         this.journal = journal;
-        this.gaps = new GapTable(writes, progress);
+        this.gaps = channels.gaps;
         this.keys = new KeyTable(writes, progress);
         this.limits = ChannelLimits.of(progress.policy);
     }

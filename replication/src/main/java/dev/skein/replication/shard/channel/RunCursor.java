@@ -51,9 +51,16 @@ public final class RunCursor implements AutoCloseable {
 
     /** The run that holds a retained serial. */
     public static Run at(StoreReader view, ChannelHead head, long serial) {
-        try (RunCursor cursor = up(view, head, serial)) {
-            return cursor.next();
+        for (Run run : block(view, head, serial)) {
+            if (holds(run, serial)) {
+                return run;
+            }
         }
+        throw notIndexed(head, serial);
+    }
+
+    private static StateBrokenException notIndexed(ChannelHead head, long serial) {
+        return new StateBrokenException("serial " + serial + " of " + head.channel() + " is retained but not indexed");
     }
 
     /** The runs of the block that holds a retained serial, ascending. */
@@ -105,8 +112,7 @@ public final class RunCursor implements AutoCloseable {
         }
         if (runs.isEmpty()) {
             close();
-            throw new StateBrokenException(
-                    "serial " + serial + " of " + head.channel() + " is retained but not indexed");
+            throw notIndexed(head, serial);
         }
     }
 
