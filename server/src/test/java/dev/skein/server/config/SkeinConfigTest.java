@@ -140,7 +140,7 @@ class SkeinConfigTest {
                 "name: chat | name: control | cluster.namespaces[1].name: control",
                 "age: 7d | age: 7x | cluster.namespaces[1].retention.age: 7x (expected: a duration such as",
                 "bytes: 64MiB | bytes: 64XB | cluster.namespaces[1].retention.bytes: 64XB (expected: a size such as",
-                "bytes: 64MiB | size: 64MiB | cluster.namespaces[1].retention.size: unknown key (expected: one of age, bytes, messages, forgetChannelsAfter)",
+                "bytes: 64MiB | size: 64MiB | cluster.namespaces[1].retention.size: unknown key (expected: one of age, bytes, messages, forgetChannelsAfter, latestPerKey)",
                 "messageSizeMax: 64KiB | messageSizeMax: 1MiB | cluster.namespaces[1].messageSizeMax: 1MiB (expected: 1B to 512KiB)",
                 "lease: 20s | lease: 1s | cluster.namespaces[1].presence.lease: 1s (expected: 3s to 10m)",
                 "lease: 20s | enabled: maybe | cluster.namespaces[1].presence.enabled: maybe (expected: true or false)",
