@@ -230,6 +230,8 @@ final class Conductor {
             questions.start();
             watch.start();
             Thread.sleep(CALM_MILLIS);
+            // The first traffic can stall cold nodes on a busy machine for longer than one status request waits.
+            cluster.waitUntilAllLed(LED_TIMEOUT);
             Quiet.Bounds left = left(cluster, fleet);
             rounds(ground, deleting, start + plan.duration().toNanos());
             // Probes go on for a while, so that the last round's recovery can be seen.
