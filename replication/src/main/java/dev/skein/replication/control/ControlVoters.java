@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Who votes in the control group: the founding voters, until a forced recovery removes one. From then on the control
+ * Who votes in the control group: the founding voters, until the first forced recovery. From then on the control
  * state names the voters, and they spread out again as nodes join. Stateless.
  */
 public final class ControlVoters {

@@ -76,6 +76,16 @@ public final class Fence {
         }
     }
 
+    /**
+     * Fences this node's own storage, because a node has refused it. Does nothing if a storage of that node is fenced
+     * here, because the refusal may have come from that one.
+     */
+    public void refusedBy(String node) {
+        if (!excludes(node, 0)) {
+            add(List.of(LostNodes.fence(self, incarnation)));
+        }
+    }
+
     /** Whether a fenced storage has sent the response. */
     boolean isFromFenced(JoinResponse response) {
         return isFromFenced(nodes, response);

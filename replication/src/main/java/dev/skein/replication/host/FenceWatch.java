@@ -1,5 +1,8 @@
 package dev.skein.replication.host;
 
+import java.util.List;
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.replication.jraft.stream.LinkFence;
 import com.google.common.util.concurrent.Futures;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
@@ -25,14 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a forced recovery has fenced this node while it was cut off. The survivors refuse its links, so it
- * asks the nodes that it has no response from; and all nodes while it has no control leader, because then nobody may
- * have tried them. On the host thread.
+ * Finds out whether a forced recovery has fenced this node while it was cut off. Usually a survivor refuses its link
+ * and says so. Because TLS may refuse the link first, the node also asks the nodes that it has no response from; and
+ * all nodes while it has no control leader, because then it may have tried none. On the host thread.
  */
-final class FenceWatch {
+final class FenceWatch implements LinkFence {
 
     private static final Logger LOG = LoggerFactory.getLogger(FenceWatch.class);
-    private static final long TICK_MILLIS = 500;
+    private static final long TICK_MILLIS = 1_000;
     private static final long CALL_TIMEOUT_MILLIS = 2_000;
     private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -40,18 +43,24 @@ final class FenceWatch {
     private final ControlGroup control;
     private final RaftLinks links;
     private final Fence fence;
+    private final NodeThreads threads;
     private final JoinRequest request;
     private final Consumer<String> stopNode;
-    private final Set<String> asking = ConcurrentHashMap.newKeySet();
+
+    /** One call at a time: an overloaded cluster looks the same, and needs no more connections. */
+    private volatile boolean asking;
+
+    private int turn;
     private boolean stopped;
 
     /** @param stopNode told once why this node must stop */
     FenceWatch(
-            ReplicationConfig config, ControlGroup control, RaftLinks links, Fence fence, Consumer<String> stopNode) {
+            ReplicationConfig config, ControlGroup control, RaftLinks links, Fence fence, NodeThreads threads, Consumer<String> stopNode) {
         this.config = config;
         this.control = control;
         this.links = links;
         this.fence = fence;
+        this.threads = threads;
         this.stopNode = stopNode;
         // As a new storage, so that nobody collects acknowledgements for it.
         this.request = OpenStorage.joinRequest(config, FeatureLevel.SUPPORTED)
@@ -59,29 +68,51 @@ final class FenceWatch {
                 .build();
     }
 
-    void start(NodeThreads threads) {
+    void start() {
+        links.refuse(this);
         control.onState(state -> fence.add(state.getFencedList()));
-        threads.repeat(TICK_MILLIS, TICK_MILLIS, "checking for a fence failed", () -> tick(threads.host));
+        threads.repeat(TICK_MILLIS, TICK_MILLIS, "checking for a fence failed", this::tick);
     }
 
-    private void tick(Executor host) {
-        if (stopIfFenced()) {
+    @Override
+    public boolean excludes(String node, long incarnation) {
+        return fence.excludes(node, incarnation);
+    }
+
+    @Override
+    public void refusedBy(NodeId node) {
+        learn(() -> fence.refusedBy(node.value()));
+    }
+
+    private void learn(Runnable change) {
+        try {
+            threads.host.execute(() -> {
+                change.run();
+                stopIfFenced();
+            });
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("a fence is ignored: the node is stopping");
+        }
+    }
+
+    private void tick() {
+        if (stopIfFenced() || asking || FeatureGate.level(control.state()) < FeatureLevel.DELETION) {
             return;
         }
         boolean leaderless = !control.leads()
                 && control.log()
                         .filter(log -> log.silentNanos() > LEADERLESS_NANOS)
                         .isPresent();
-        for (NodeRecord node : control.state().getNodesList()) {
-            String id = node.getNode();
-            boolean suspect = links.unheard().contains(id) || (leaderless && !links.isUp(new NodeId(id)));
-            if (suspect && !id.equals(config.self().getNode()) && asking.add(id)) {
-                ask(node, host);
-            }
+        List<NodeRecord> suspects = control.state().getNodesList().stream()
+                .filter(node -> !node.getNode().equals(config.self().getNode()))
+                .filter(node -> leaderless ? !links.isUp(new NodeId(node.getNode())) : links.unheard().contains(node.getNode()))
+                .toList();
+        if (!suspects.isEmpty()) {
+            ask(suspects.get(Math.floorMod(turn++, suspects.size())));
         }
     }
 
-    private void ask(NodeRecord node, Executor host) {
+    private void ask(NodeRecord node) {
         ManagedChannel channel = config.channels().apply(node.getPeerAddress());
         var call = MembershipGrpc.newFutureStub(channel)
                 .withDeadlineAfter(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
@@ -89,17 +120,15 @@ final class FenceWatch {
         Runnable done = () -> {
             try {
                 JoinResponse response = Objects.requireNonNull(Futures.getDone(call));
-                host.execute(() -> {
-                    fence.learn(response);
-                    stopIfFenced();
-                });
-            } catch (ExecutionException | RejectedExecutionException failed) {
+                learn(() -> fence.learn(response));
+            } catch (ExecutionException failed) {
                 LOG.debug("no list of fenced nodes from {}: {}", node.getNode(), failed.toString());
             } finally {
                 channel.shutdownNow();
-                asking.remove(node.getNode());
+                asking = false;
             }
         };
+        asking = true;
         call.addListener(done, Runnable::run);
     }
 

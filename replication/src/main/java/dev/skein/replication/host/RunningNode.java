@@ -265,12 +265,12 @@ final class RunningNode {
         Survivor local = new Survivor(config, present.nodeLog(), fence, groups);
         threads.repeat(1_000, 1_000, "replicas that a recovery had stopped did not start", local::expire);
         survivor = local;
-        new FenceWatch(config, replica.group(), present.links(), fence, reason -> {
+        new FenceWatch(config, replica.group(), present.links(), fence, threads, reason -> {
                     config.onFatal().accept(reason);
                     host.retire();
                     replica.stop();
                 })
-                .start(threads);
+                .start();
     }
 
     private List<String> controlVoters() {

@@ -1,5 +1,6 @@
 package dev.skein.replication.jraft.rpc;
 
+import dev.skein.replication.jraft.stream.LinkFence;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -69,7 +70,7 @@ public final class RaftLinks implements AutoCloseable {
     private final Map<NodeId, PeerLink> peers = new ConcurrentHashMap<>();
     private final Set<ReplicatorGroup> groups = ConcurrentHashMap.newKeySet();
     private volatile List<String> unheard = List.of();
-    private volatile BiPredicate<String, Long> fenced = (node, incarnation) -> false;
+    private volatile LinkFence fence = (node, incarnation) -> false;
     private long tickedNanos;
 
     public RaftLinks(LinkConfig config, LinkEnvironment environment) {
@@ -84,7 +85,7 @@ public final class RaftLinks implements AutoCloseable {
                 metrics,
                 answerTimes,
                 () -> unheard,
-                (node, incarnation) -> fenced.test(node, incarnation));
+                () -> fence);
         service = new LinkService(setup, new RaftRequests(setup, new SenderGate(environment.time())), inbound);
         tickedNanos = environment.time().nanoTime();
     }
@@ -94,9 +95,9 @@ public final class RaftLinks implements AutoCloseable {
         return List.of(service);
     }
 
-    /** Ends a link at its next message once the storage at the other end, by node and incarnation, matches. */
-    public void refuse(BiPredicate<String, Long> storages) {
-        fenced = storages;
+    /** Ends a link at its next message once the fence excludes the storage at the other end. */
+    public void refuse(LinkFence storages) {
+        fence = storages;
     }
 
     /** Lets Raft nodes of this process start. */

@@ -32,7 +32,6 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
     private final InboundLinks links;
     private final ByteBudget budget = new ByteBudget(LinkLimits.INBOUND_BYTES_MAX);
     private volatile Executor eventLoop;
-    private LinkHello hello = LinkHello.getDefaultInstance();
     private volatile boolean closed;
     private volatile @Nullable PeerId peer;
     private volatile @Nullable LinkWriter writer;
@@ -69,14 +68,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         if (closed) {
             return;
         }
-        if (peer == null) {
-            hello = message.getHello();
-        }
-        if (setup.fenced().test(hello.getNode(), hello.getStorageIncarnation())) {
-            close(Status.FAILED_PRECONDITION.withDescription(hello.getNode() + " was fenced by a forced recovery"));
-            return;
-        }
-        if (peer == null && !greet()) {
+        if (peer == null ? !greet(message.getHello()) : closeIfFenced(peer())) {
             return;
         }
         setup.answerTimes().told(RaftPeers.node(peer()), message.getAnswerMillis());
@@ -84,7 +76,15 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         message.getFramesList().forEach(this::handle);
     }
 
-    private boolean greet() {
+    private boolean closeIfFenced(PeerId sender) {
+        boolean fenced = setup.fence().get().excludes(RaftPeers.node(sender).value(), RaftPeers.storageIncarnation(sender));
+        if (fenced) {
+            close(Status.FAILED_PRECONDITION.withDescription(LinkFence.REFUSAL));
+        }
+        return fenced;
+    }
+
+    private boolean greet(LinkHello hello) {
         NodeId node;
         PeerId greeted;
         try {
@@ -93,6 +93,9 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         } catch (IllegalArgumentException | ArithmeticException e) {
             log.warn("link refused: {}", e.getMessage());
             close(Status.FAILED_PRECONDITION.withDescription(e.getMessage()));
+            return false;
+        }
+        if (closeIfFenced(greeted)) {
             return false;
         }
         metrics = setup.metrics().peer(node);

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * What every part of one node's links shares.
  *
  * @param unheard nodes of which this one has heard nothing for about a second
- * @param fenced whether a storage, by node and incarnation, was declared lost: no message of it is handled
+ * @param fence the one in force
  */
 public record LinkSetup(
         LinkConfig config,
@@ -20,7 +20,7 @@ public record LinkSetup(
         LinkMetrics metrics,
         AnswerTimes answerTimes,
         Supplier<List<String>> unheard,
-        BiPredicate<String, Long> fenced) {
+        Supplier<LinkFence> fence) {
 
     public DiskFitness disk() {
         return environment.disk();

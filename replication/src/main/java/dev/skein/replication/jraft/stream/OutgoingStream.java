@@ -1,5 +1,6 @@
 package dev.skein.replication.jraft.stream;
 
+import io.grpc.Status;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.google.protobuf.ByteString;
@@ -160,7 +161,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         if (!open) {
             peerIncarnation = message.getHello().getStorageIncarnation();
         }
-        if (setup.fenced().test(peer.value(), peerIncarnation)) {
+        if (setup.fence().get().excludes(peer.value(), peerIncarnation)) {
             end(new RemotingException(peer + " was fenced by a forced recovery"));
             return;
         }
@@ -230,6 +231,9 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
 
     @Override
     public void onError(Throwable cause) {
+        if (LinkFence.REFUSAL.equals(Status.fromThrowable(cause).getDescription())) {
+            setup.fence().get().refusedBy(peer);
+        }
         end(cause);
     }
 

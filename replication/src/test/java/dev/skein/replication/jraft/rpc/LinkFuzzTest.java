@@ -135,7 +135,7 @@ final class LinkFuzzTest {
                 new LinkMetrics(environment.metrics()),
                 new AnswerTimes(environment.time()::nanoTime, node -> OptionalLong.empty()),
                 List::of,
-                (node, incarnation) -> false);
+                () -> (node, incarnation) -> false);
         RaftRequests requests = new RaftRequests(setup, new SenderGate(environment.time()));
         return new InboundLink(setup, answers, requests::dispatch, new InboundLinks(node -> {}));
     }

@@ -1,0 +1,16 @@
+package dev.skein.replication.jraft.stream;
+
+import dev.skein.core.NodeId;
+
+/** Keeps the links of storages that a forced recovery has declared lost apart from the others. Must not block. */
+public interface LinkFence {
+
+    /** The description of the status with which a fenced storage's link is ended. */
+    String REFUSAL = "this storage was fenced by a forced recovery";
+
+    /** Whether a storage is fenced. No message of it is handled. */
+    boolean excludes(String node, long incarnation);
+
+    /** A node of this cluster has refused this node's link, because it has fenced this node's storage. */
+    default void refusedBy(NodeId node) {}
+}
