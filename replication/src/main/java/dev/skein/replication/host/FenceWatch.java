@@ -1,8 +1,5 @@
 package dev.skein.replication.host;
 
-import java.util.List;
-import dev.skein.replication.control.FeatureGate;
-import dev.skein.replication.jraft.stream.LinkFence;
 import com.google.common.util.concurrent.Futures;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
@@ -12,15 +9,15 @@ import dev.skein.proto.replication.v1.MembershipGrpc;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.control.ControlGroup;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.Fence;
 import dev.skein.replication.jraft.rpc.RaftLinks;
+import dev.skein.replication.jraft.stream.LinkFence;
 import io.grpc.ManagedChannel;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -55,7 +52,12 @@ final class FenceWatch implements LinkFence {
 
     /** @param stopNode told once why this node must stop */
     FenceWatch(
-            ReplicationConfig config, ControlGroup control, RaftLinks links, Fence fence, NodeThreads threads, Consumer<String> stopNode) {
+            ReplicationConfig config,
+            ControlGroup control,
+            RaftLinks links,
+            Fence fence,
+            NodeThreads threads,
+            Consumer<String> stopNode) {
         this.config = config;
         this.control = control;
         this.links = links;
@@ -105,7 +107,9 @@ final class FenceWatch implements LinkFence {
                         .isPresent();
         List<NodeRecord> suspects = control.state().getNodesList().stream()
                 .filter(node -> !node.getNode().equals(config.self().getNode()))
-                .filter(node -> leaderless ? !links.isUp(new NodeId(node.getNode())) : links.unheard().contains(node.getNode()))
+                .filter(node -> leaderless
+                        ? !links.isUp(new NodeId(node.getNode()))
+                        : links.unheard().contains(node.getNode()))
                 .toList();
         if (!suspects.isEmpty()) {
             ask(suspects.get(Math.floorMod(turn++, suspects.size())));

@@ -1,6 +1,5 @@
 package dev.skein.replication.jraft.rpc;
 
-import dev.skein.replication.jraft.stream.LinkFence;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -18,6 +17,7 @@ import dev.skein.replication.jraft.stream.CommitPush;
 import dev.skein.replication.jraft.stream.InboundLinks;
 import dev.skein.replication.jraft.stream.LinkConfig;
 import dev.skein.replication.jraft.stream.LinkEnvironment;
+import dev.skein.replication.jraft.stream.LinkFence;
 import dev.skein.replication.jraft.stream.LinkLimits;
 import dev.skein.replication.jraft.stream.LinkMetrics;
 import dev.skein.replication.jraft.stream.LinkSetup;
@@ -38,7 +38,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,14 +77,7 @@ public final class RaftLinks implements AutoCloseable {
         AnswerTimes answerTimes = new AnswerTimes(environment.time()::nanoTime, this::responsiveUntilNanos);
         LinkMetrics metrics = new LinkMetrics(environment.metrics());
         metrics.answerMillis(answerTimes::typicalMillis);
-        setup = new LinkSetup(
-                config,
-                environment,
-                threads,
-                metrics,
-                answerTimes,
-                () -> unheard,
-                () -> fence);
+        setup = new LinkSetup(config, environment, threads, metrics, answerTimes, () -> unheard, () -> fence);
         service = new LinkService(setup, new RaftRequests(setup, new SenderGate(environment.time())), inbound);
         tickedNanos = environment.time().nanoTime();
     }

@@ -77,7 +77,8 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
     }
 
     private boolean closeIfFenced(PeerId sender) {
-        boolean fenced = setup.fence().get().excludes(RaftPeers.node(sender).value(), RaftPeers.storageIncarnation(sender));
+        boolean fenced =
+                setup.fence().get().excludes(RaftPeers.node(sender).value(), RaftPeers.storageIncarnation(sender));
         if (fenced) {
             close(Status.FAILED_PRECONDITION.withDescription(LinkFence.REFUSAL));
         }

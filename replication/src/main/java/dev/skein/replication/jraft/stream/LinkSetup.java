@@ -4,7 +4,6 @@ import dev.skein.core.TimeSource;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.jraft.AnswerTimes;
 import java.util.List;
-import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
