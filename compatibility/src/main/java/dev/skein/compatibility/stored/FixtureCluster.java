@@ -4,7 +4,6 @@ import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import com.google.protobuf.Message;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.NamespaceStatus;
 import dev.skein.proto.admin.v1.SnapshotRequest;
@@ -82,7 +81,8 @@ final class FixtureCluster implements AutoCloseable {
         eventually(() -> {
             for (FixtureNode node : nodes) {
                 StatusResponse status = node.status();
-                if (status.getNodesList().stream().anyMatch(each -> featureLevel(each) != featureLevel(status))) {
+                if (status.getNodesList().stream()
+                        .anyMatch(each -> each.getFeatureLevel() != status.getFeatureLevel())) {
                     throw new AssertionError("the feature level was not raised: " + status);
                 }
             }
@@ -132,12 +132,6 @@ final class FixtureCluster implements AutoCloseable {
         }
         String rootKey = Files.readString(fixture.rootKey());
         servers.forEach(server -> nodes.add(new FixtureNode(server.clientAddress(), rootKey)));
-    }
-
-    /** By name, because the first release has no such field. */
-    private static int featureLevel(Message status) {
-        var field = status.getDescriptorForType().findFieldByName("feature_level");
-        return field == null ? 1 : (Integer) status.getField(field);
     }
 
     private static void onNewThread(Runnable task) {

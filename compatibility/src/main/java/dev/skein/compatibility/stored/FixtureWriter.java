@@ -3,6 +3,8 @@ package dev.skein.compatibility.stored;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.skein.systemtests.cluster.Eventually.eventually;
 
+import dev.skein.client.Credential;
+import dev.skein.client.SkeinClient;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.Capability;
@@ -10,6 +12,7 @@ import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
 import dev.skein.proto.admin.v1.CreateNamespaceRequest;
 import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.Quota;
 import dev.skein.proto.admin.v1.Retention;
@@ -82,8 +85,12 @@ public final class FixtureWriter {
         Files.writeString(fixture.configuration(), CONFIGURATION);
         Files.writeString(fixture.rootKey(), "root.this-secret-opens-only-the-test-fixture");
         Files.writeString(fixture.clock(), Long.toString(START.toEpochMilli()));
-        try (FixtureCluster cluster = FixtureCluster.start(fixture)) {
-            new FixtureWriter(fixture, cluster).write();
+        try (FixtureCluster cluster = FixtureCluster.start(fixture);
+                SkeinClient client = SkeinClient.builder()
+                        .endpoints("127.0.0.1:10872")
+                        .credential(Credential.apiKey(Files.readString(fixture.rootKey())))
+                        .build()) {
+            new FixtureWriter(fixture, cluster).write(new FixtureRemovals(cluster, client, work.resolve("backup")));
             // A node that stops removes its clients' members, so the fixture continues from a copy of running nodes.
             cluster.saveClock();
             fixture.pack(image);
@@ -98,13 +105,14 @@ public final class FixtureWriter {
         System.exit(0);
     }
 
-    private void write() throws IOException, InterruptedException, StatusException {
+    private void write(FixtureRemovals removals) throws IOException, InterruptedException, StatusException {
         cluster.awaitFeatureLevel();
         createNamespace();
         createJsonNamespace();
         traffic.conversation();
         leaveGapsInTheLog();
 
+        removals.writeErased();
         traffic.large("chat:files", 120);
         traffic.conversation();
         enter("ada", "chat:lobby", "chat:garden");
@@ -121,6 +129,7 @@ public final class FixtureWriter {
         enter("cy", "chat:lobby", "chat:kitchen");
         createKey("late", "aged:*");
         revoke(revoked);
+        removals.writeToLog();
         node.admin()
                 .alterNamespace(AlterNamespaceRequest.newBuilder()
                         .setName("aged")
@@ -154,17 +163,12 @@ public final class FixtureWriter {
         cluster.awaitLeaders();
     }
 
-    /** The option is found by name, because this class is also compiled against releases without it. */
     private void createJsonNamespace() {
-        var payload = NamespaceSpec.getDescriptor().findFieldByName("payload");
-        if (payload == null) {
-            return;
-        }
         NamespaceSpec.Builder spec = NamespaceSpec.newBuilder()
                 .setName("json")
                 .setShards(1)
                 .setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_ZONE)
-                .setField(payload, payload.getEnumType().findValueByName("PAYLOAD_FORMAT_JSON"));
+                .setPayload(PayloadFormat.PAYLOAD_FORMAT_JSON);
         node.admin()
                 .createNamespace(
                         CreateNamespaceRequest.newBuilder().setSpec(spec).build());

@@ -3,6 +3,8 @@ package dev.skein.compatibility.stored;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import dev.skein.proto.admin.v1.ApiKey;
+import dev.skein.proto.admin.v1.AuditGrpc;
+import dev.skein.proto.admin.v1.AuditRecord;
 import dev.skein.proto.admin.v1.ChannelSummary;
 import dev.skein.proto.admin.v1.ListChannelsRequest;
 import dev.skein.proto.admin.v1.ListKeysRequest;
@@ -10,6 +12,8 @@ import dev.skein.proto.admin.v1.ListKeysResponse;
 import dev.skein.proto.admin.v1.ListNamespacesRequest;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.PayloadFormat;
+import dev.skein.proto.admin.v1.ReadAuditRequest;
 import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.client.v1.ChannelMember;
 import dev.skein.proto.client.v1.HistoryGap;
@@ -18,9 +22,13 @@ import dev.skein.proto.client.v1.HistoryResponse;
 import dev.skein.proto.client.v1.ListMembersRequest;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.MessagingGrpc;
+import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.client.v1.PresenceGrpc;
+import dev.skein.proto.client.v1.Start;
 import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.proto.client.v1.SubscribeRequest;
 import dev.skein.wire.Errors;
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,10 +57,16 @@ final class ObservedState {
     static List<String> of(FixtureNode node, List<String> apiKeys) {
         ObservedState state = new ObservedState(node);
         state.add("cluster", node.status().getClusterId());
-        for (Namespace namespace : node.admin()
+        List<Namespace> namespaces = node.admin()
                 .listNamespaces(ListNamespacesRequest.getDefaultInstance())
-                .getNamespacesList()) {
+                .getNamespacesList();
+        for (Namespace namespace : namespaces) {
             state.namespace(namespace);
+            if (!namespace.getRestoreId().isEmpty()) {
+                namespaces.stream()
+                        .filter(source -> source.getSpec().getName().equals(FixtureRemovals.EDITED))
+                        .forEach(source -> state.lineage(namespace.getSpec(), source.getEpoch()));
+            }
             apiKeys.forEach(key -> state.access(key, namespace.getSpec().getName() + ":lobby"));
         }
         state.keys();
@@ -90,9 +104,14 @@ final class ObservedState {
                 name,
                 spec.getPresence().getEnabled(),
                 spec.getPresence().getLeaseMs());
-        var payload = spec.getDescriptorForType().findFieldByName("payload");
-        if (payload != null && spec.hasField(payload)) {
-            add("payload", name, spec.getField(payload));
+        if (spec.getPayload() != PayloadFormat.PAYLOAD_FORMAT_UNSPECIFIED) {
+            add("payload", name, spec.getPayload());
+        }
+        if (retention.getLatestPerKey()) {
+            add("latest per key", name, namespace.getGeneration());
+        }
+        if (name.equals(FixtureRemovals.EDITED)) {
+            audit(name);
         }
         for (String channel : channels(node, spec)) {
             history(channel);
@@ -133,6 +152,51 @@ final class ObservedState {
                         .map(header -> header.getKey() + "=" + text(header.getValue()))
                         .toList(),
                 text(body.getPayload()));
+        if (!body.getKey().isEmpty()) {
+            add("message key", channel, message.getSerial(), body.getKey());
+        }
+    }
+
+    /** Whether each position of the backup's source resumes in a restored namespace. */
+    private void lineage(NamespaceSpec restored, long sourceEpoch) {
+        for (String channel : channels(node, restored)) {
+            for (long serial = 9; serial <= 12; serial++) {
+                Position.Builder position =
+                        Position.newBuilder().setEpoch(sourceEpoch).setSerial(serial);
+                add("resume", channel, serial, resume(channel, position.build()));
+            }
+        }
+    }
+
+    private String resume(String channel, Position position) {
+        SubscribeRequest request = SubscribeRequest.newBuilder()
+                .setChannel(channel)
+                .setStart(Start.newBuilder().setPosition(position))
+                .build();
+        Context.CancellableContext call = Context.current().withCancellation();
+        Context outer = call.attach();
+        try {
+            return "after "
+                    + node.messaging()
+                            .subscribe(request)
+                            .next()
+                            .getSubscribed()
+                            .getPosition()
+                            .getSerial();
+        } catch (StatusRuntimeException refused) {
+            return reason(refused);
+        } finally {
+            call.detachAndCancel(outer, null);
+        }
+    }
+
+    private void audit(String namespace) {
+        ReadAuditRequest request =
+                ReadAuditRequest.newBuilder().setTarget(namespace).build();
+        for (AuditRecord each :
+                AuditGrpc.newBlockingStub(node.channel()).readAudit(request).getRecordsList()) {
+            add("audit", each.getId(), each.getTimeMs(), each.getActor(), each.getAction(), each.getOutcome());
+        }
     }
 
     private void members(String channel) {
