@@ -1,5 +1,8 @@
 package dev.skein.replication.simulation;
 
+import dev.skein.core.FeatureLevel;
+import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.RemovalResult;
 import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
 import dev.skein.core.testing.History;
@@ -49,6 +52,8 @@ final class SimulatedWorld {
     private final List<SimulatedFollower> followers = new ArrayList<>();
     private final List<SimulatedPublisher> publishers = new ArrayList<>();
     private final List<SimulatedHolder> holders = new ArrayList<>();
+    private final SimulatedModerator moderator = new SimulatedModerator(this);
+    private final boolean deletes;
     private final Random random;
     private final Defect defect;
     private final SimulatedLog log;
@@ -64,6 +69,7 @@ final class SimulatedWorld {
         // Neighbouring seeds give neighbouring first numbers.
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         this.defect = defect;
+        this.deletes = seed % 4 == 3;
         log = new SimulatedLog(time, random, defect);
         lossPercent = random.nextInt(25);
         troublesMax = 2 + random.nextInt(8);
@@ -110,6 +116,9 @@ final class SimulatedWorld {
         log.elect(anyUp());
         publishLater();
         holders.forEach(this::actLater);
+        if (deletes) {
+ moderateLater();
+}
         troubleLater();
         long trouble = TROUBLE_NANOS_MAX / 4 + random.nextInt((int) (TROUBLE_NANOS_MAX * 3 / 4));
         long peaceAt = time.nanoTime() + trouble * length;
@@ -192,6 +201,21 @@ final class SimulatedWorld {
         });
     }
 
+    /** The same for a removal. Only a success comes back. */
+    void send(Removal removal, ByteString notice, Consumer<RemovalResult> answer) {
+        SimulatedReplica target = random.nextInt(4) == 0 && !peace ? any() : log.leader().orElseGet(this::any);
+        boolean answerIsLost = happens(lossPercent);
+        time.after(delay(), () -> {
+            if (target.isUp()) {
+                var unused = target.shard().remove(removal, Optional.of(notice)).thenAccept(result -> {
+                    if (!answerIsLost) {
+                        time.after(delay(), () -> answer.accept(result));
+                    }
+                });
+            }
+        });
+    }
+
     private boolean happens(int percent) {
         return !peace && random.nextInt(100) < percent;
     }
@@ -226,6 +250,13 @@ final class SimulatedWorld {
             if (holder.isAlive()) {
                 actLater(holder);
             }
+        });
+    }
+
+    private void moderateLater() {
+        time.afterMillis(20 + random.nextInt(150), () -> {
+            moderator.act(!peace);
+            moderateLater();
         });
     }
 
@@ -306,7 +337,7 @@ final class SimulatedWorld {
     private boolean isSettled() {
         return publishers.stream().allMatch(SimulatedPublisher::isDone)
                 && replicas.stream().allMatch(each -> each.appliedIndex() == log.committedIndex())
-                && holders.stream().allMatch(SimulatedHolder::isDone)
+                && holders.stream().allMatch(SimulatedHolder::isDone) && moderator.isDone()
                 && replicas.stream().allMatch(each -> each.machine().holders().keySet().stream()
                         .allMatch(this::isPresent))
                 && followers.stream().allMatch(this::isAtTheEnd);
@@ -360,6 +391,7 @@ final class SimulatedWorld {
             History.check(each.machine().digest() == digest, () -> each.node() + " has another digest");
             History.check(each.dump().equals(dump), () -> each.node() + " holds something else");
             checkPresence(each);
+ moderator.checkEnd(each);
         }
         history.checkTold();
     }
@@ -383,6 +415,6 @@ final class SimulatedWorld {
         if (random.nextInt(3) == 0) {
             policy.setRetention(Retention.newBuilder().setMessagesPerChannel(2 + random.nextInt(6)));
         }
-        return policy.build();
+        return policy.setFeatureLevel(deletes ? FeatureLevel.DELETION : 0).build();
     }
 }
