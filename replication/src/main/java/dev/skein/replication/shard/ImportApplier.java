@@ -32,7 +32,8 @@ import java.util.zip.CRC32C;
 
 /**
  * The rules of a restore: batches take effect once and in order, and only until the shard's first publish. Retention by
- * count, bytes and key is not enforced on them, because the backup says what was left. Owned by the apply thread.
+ * count and bytes is not enforced on them, and by key only on request, because the backup says what was left. Owned by
+ * the apply thread.
  */
 record ImportApplier(
         Progress progress,
@@ -47,10 +48,16 @@ record ImportApplier(
         Optional<Error> refusal = fresh ? refusal(batch) : Optional.empty();
         int unused = entry.sections();
         if (fresh && refusal.isEmpty()) {
-            unused = addMessages(batch, entry);
+            List<Keyed> keyed = new ArrayList<>();
+            unused = addMessages(batch, entry, keyed);
             batch.getChannelsList()
                     .forEach(state -> runs.extend(state.getChannel(), state.getLastSerial(), state.getTrimmedTimeMs()));
             runs.endEntry();
+            if (batch.getSupersede()) {
+                keyed.forEach(each -> deletions.supersede(each.channel(), each.key(), each.serial()));
+            } else {
+                keyed.forEach(each -> deletions.restoreKey(each.channel(), each.key(), each.serial()));
+            }
             batch.getChannelsList().forEach(this::finish);
             adopt(batch.getSummary());
             progress.importedThrough = batch.getThrough();
@@ -76,7 +83,8 @@ record ImportApplier(
     }
 
     /** Returns how many sections hold messages that the shard already had. */
-    private int addMessages(ImportBatch batch, EntryView entry) throws InvalidProtocolBufferException {
+    private int addMessages(ImportBatch batch, EntryView entry, List<Keyed> keyed)
+            throws InvalidProtocolBufferException {
         int repeated = 0;
         Draft draft = new Draft("", 0, 0);
         for (int i = 0; i < batch.getRunsCount(); i++) {
@@ -91,17 +99,17 @@ record ImportApplier(
             int from = (int) Math.min(section.messages(), draft.nextSerial() - place.getFirstSerial());
             repeated += from > 0 ? 1 : 0;
             if (from < section.messages()) {
-                take(draft, section, i, from);
+                take(draft, section, i, from, keyed);
             }
         }
         add(draft);
         return repeated;
     }
 
-    private void take(Draft draft, SectionView section, int ordinal, int from) {
+    private void take(Draft draft, SectionView section, int ordinal, int from, List<Keyed> keyed) {
         progress.advanceTime(draft.timeMillis);
         draft.slices.add(new Slice(ordinal, from, section.messages() - from, progress.shardSerial + 1));
-        boolean keyed = progress.policy.getRetention().getLatestPerKey();
+        boolean latestPerKey = progress.policy.getRetention().getLatestPerKey();
         WireReader reader = section.reader();
         CRC32C crc = new CRC32C();
         for (int i = from; i < section.messages(); i++) {
@@ -115,9 +123,9 @@ record ImportApplier(
             if (!id.isEmpty()) {
                 ids.remember(draft.channel, id, serial, progress.shardSerial, draft.timeMillis);
             }
-            ByteString key = keyed ? MessageFields.key(section, i, reader) : ByteString.EMPTY;
+            ByteString key = latestPerKey ? MessageFields.key(section, i, reader) : ByteString.EMPTY;
             if (!key.isEmpty()) {
-                deletions.restoreKey(draft.channel, key, serial);
+                keyed.add(new Keyed(draft.channel, key, serial));
             }
         }
         progress.digest.add(crc.getValue());
@@ -166,6 +174,8 @@ record ImportApplier(
         progress.floorTime = Math.max(progress.floorTime, summary.getFloorTimeMs());
         progress.digest.add(progress.serialFloor);
     }
+
+    private record Keyed(String channel, ByteString key, long serial) {}
 
     /** Adjacent sections of one channel and time. They become one run, as they were in the source. */
     private static final class Draft {

@@ -55,7 +55,8 @@ public final class ImportEntries {
                 .setAfter(batch.getAfter())
                 .setThrough(batch.getThrough())
                 .addAllChannels(batch.getChannelsList())
-                .setSummary(batch.getSummary());
+                .setSummary(batch.getSummary())
+                .setSupersede(batch.getSupersede());
         for (MessageRun run : batch.getRunsList()) {
             places.addRuns(MessageRun.newBuilder()
                     .setFirstSerial(run.getFirstSerial())

@@ -82,6 +82,19 @@ final class RestoreTest {
     }
 
     @Test
+    void importedMessagesSupersedeEachOtherOnlyOnRequest() {
+        ImportBatch.Builder batch = ImportBatch.newBuilder()
+                .setThrough(1)
+                .addRuns(run(1).clearBodies().addBodies(keyed("k", "old")).addBodies(keyed("k", "new")));
+
+        source.command(ImportEntries.entry(batch.build()));
+        target.command(ImportEntries.entry(batch.setSupersede(true).build()));
+
+        assertEquals(List.of("old", "new"), source.texts());
+        assertEquals(List.of("new"), target.texts());
+    }
+
+    @Test
     void aChannelWithThousandsOfGapsTakesSeveralRecordsAndPages() {
         ImportBatch.Builder batch = ImportBatch.newBuilder().setThrough(1);
         for (int i = 1; i <= 4_200; i++) {

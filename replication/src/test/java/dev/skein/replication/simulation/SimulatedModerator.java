@@ -1,10 +1,10 @@
 package dev.skein.replication.simulation;
 
 import com.google.protobuf.ByteString;
-import dev.skein.replication.ChannelExtent;
 import dev.skein.core.testing.History;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.Removal;
+import dev.skein.replication.ChannelExtent;
 
 /**
  * Purges a channel of its own again and again, each time with a notice, and repeats each request until it is answered.

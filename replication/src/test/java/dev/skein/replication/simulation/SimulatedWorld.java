@@ -1,14 +1,14 @@
 package dev.skein.replication.simulation;
 
-import dev.skein.core.FeatureLevel;
-import dev.skein.proto.replication.v1.Removal;
-import dev.skein.proto.replication.v1.RemovalResult;
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.testing.History;
 import dev.skein.core.testing.VirtualTime;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.replication.v1.PresenceChange;
+import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.group.ShardDirective;
@@ -117,8 +117,8 @@ final class SimulatedWorld {
         publishLater();
         holders.forEach(this::actLater);
         if (deletes) {
- moderateLater();
-}
+            moderateLater();
+        }
         troubleLater();
         long trouble = TROUBLE_NANOS_MAX / 4 + random.nextInt((int) (TROUBLE_NANOS_MAX * 3 / 4));
         long peaceAt = time.nanoTime() + trouble * length;
@@ -203,7 +203,8 @@ final class SimulatedWorld {
 
     /** The same for a removal. Only a success comes back. */
     void send(Removal removal, ByteString notice, Consumer<RemovalResult> answer) {
-        SimulatedReplica target = random.nextInt(4) == 0 && !peace ? any() : log.leader().orElseGet(this::any);
+        SimulatedReplica target =
+                random.nextInt(4) == 0 && !peace ? any() : log.leader().orElseGet(this::any);
         boolean answerIsLost = happens(lossPercent);
         time.after(delay(), () -> {
             if (target.isUp()) {
@@ -337,7 +338,8 @@ final class SimulatedWorld {
     private boolean isSettled() {
         return publishers.stream().allMatch(SimulatedPublisher::isDone)
                 && replicas.stream().allMatch(each -> each.appliedIndex() == log.committedIndex())
-                && holders.stream().allMatch(SimulatedHolder::isDone) && moderator.isDone()
+                && holders.stream().allMatch(SimulatedHolder::isDone)
+                && moderator.isDone()
                 && replicas.stream().allMatch(each -> each.machine().holders().keySet().stream()
                         .allMatch(this::isPresent))
                 && followers.stream().allMatch(this::isAtTheEnd);
@@ -391,7 +393,7 @@ final class SimulatedWorld {
             History.check(each.machine().digest() == digest, () -> each.node() + " has another digest");
             History.check(each.dump().equals(dump), () -> each.node() + " holds something else");
             checkPresence(each);
- moderator.checkEnd(each);
+            moderator.checkEnd(each);
         }
         history.checkTold();
     }
