@@ -37,6 +37,10 @@ final class Snapshot {
         this.control = control;
         control.getNodesList().forEach(node -> nodes.put(node.getNode(), node));
         members.forEach(member -> this.members.put(member.record().getNode(), member));
+        // Gossip remembers a node for a day after a forced recovery has removed it.
+        control.getFencedList().stream()
+                .filter(fenced -> !nodes.containsKey(fenced.getNode()))
+                .forEach(fenced -> this.members.remove(fenced.getNode()));
         MemberView known = this.members.get(self.getNode());
         MemberRecord own = known == null
                 ? self
