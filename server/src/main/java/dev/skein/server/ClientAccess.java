@@ -6,7 +6,7 @@ import dev.skein.replication.Replication;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.AccessGuard;
 import dev.skein.server.access.keys.AccessFileException;
-import dev.skein.server.audit.AuditInterceptor;
+import dev.skein.server.audit.log.AuditInterceptor;
 import dev.skein.server.config.AccessConfig;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.runtime.House;

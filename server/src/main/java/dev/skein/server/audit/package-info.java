@@ -1,6 +1,5 @@
 /**
- * The audit log: who did which admin action, when, and with what outcome. One thread owns the files. Start reading with
- * {@link dev.skein.server.audit.Audit}.
+ * The interface through which front ends record admin actions. It has no state; {@code audit.log} implements it.
  */
 @NullMarked
 package dev.skein.server.audit;

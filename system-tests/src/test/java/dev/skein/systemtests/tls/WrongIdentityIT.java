@@ -49,6 +49,10 @@ class WrongIdentityIT {
             "skein.replication.v1.RaftLink",
             "skein.replication.v1.StateCheck",
             "skein.replication.v1.Membership",
+            "skein.replication.v1.NodeErasure",
+            "skein.replication.v1.Survivor",
+            "skein.admin.v1.AuditCopies",
+            "skein.backup.v1.BackupPeer",
             "skein.gossip.v1.Gossip",
             "skein.node.v1.NodeService",
             "skein.admin.v1.Admin");
@@ -58,6 +62,11 @@ class WrongIdentityIT {
             "skein.client.v1.Presence",
             "skein.client.v1.Routing",
             "skein.admin.v1.Admin",
+            "skein.admin.v1.Audit",
+            "skein.admin.v1.Deletion",
+            "skein.admin.v1.Erasure",
+            "skein.admin.v1.Recovery",
+            "skein.backup.v1.Backup",
             HealthGrpc.SERVICE_NAME,
             ServerReflectionGrpc.SERVICE_NAME);
 

@@ -1,4 +1,4 @@
-package dev.skein.server.audit;
+package dev.skein.server.audit.log;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
@@ -10,6 +10,7 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.admin.Forwarded;
 import dev.skein.server.admin.Reply;
+import dev.skein.server.audit.Audit;
 import dev.skein.wire.Errors;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;

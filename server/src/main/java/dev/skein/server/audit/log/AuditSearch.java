@@ -1,4 +1,4 @@
-package dev.skein.server.audit;
+package dev.skein.server.audit.log;
 
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;

@@ -1,4 +1,4 @@
-package dev.skein.server.audit;
+package dev.skein.server.audit.log;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;

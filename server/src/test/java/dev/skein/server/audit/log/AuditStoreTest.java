@@ -1,4 +1,4 @@
-package dev.skein.server.audit;
+package dev.skein.server.audit.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,4 +1,4 @@
-package dev.skein.server.audit;
+package dev.skein.server.audit.log;
 
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;

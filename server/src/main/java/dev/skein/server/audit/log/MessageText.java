@@ -1,4 +1,4 @@
-package dev.skein.server.audit;
+package dev.skein.server.audit.log;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;

@@ -1,4 +1,4 @@
-package dev.skein.server.audit;
+package dev.skein.server.audit.log;
 
 import com.codahale.metrics.Counter;
 import com.google.protobuf.Message;
@@ -19,6 +19,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.admin.Reply;
+import dev.skein.server.audit.Audit;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.wire.Errors;
