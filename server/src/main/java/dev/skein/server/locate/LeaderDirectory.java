@@ -1,5 +1,6 @@
 package dev.skein.server.locate;
 
+import java.util.function.Predicate;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -91,7 +92,14 @@ public final class LeaderDirectory {
         hints.put(shard, new Word(leader, time.nanoTime()));
     }
 
-    private Optional<NodeId> byReplica(ShardId shard, ShardReplica replica) {
+    /** Forgets the shards of deleted namespaces. */
+public void forget(Predicate<String> deleted) {
+for (Map<ShardId, ?> table : List.of(hints, denials, turns)) {
+table.keySet().removeIf(shard -> deleted.test(shard.namespace()));
+}
+}
+
+private Optional<NodeId> byReplica(ShardId shard, ShardReplica replica) {
         Optional<NodeId> leader = replica.leader().filter(node -> !node.equals(self) && !denied(shard, node));
         return leader.isPresent() ? leader : hint(shard).filter(node -> !node.equals(self));
     }

@@ -1,5 +1,6 @@
 package dev.skein.server.metrics;
 
+import java.util.function.Predicate;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.ShardId;
@@ -24,9 +25,23 @@ public final class NamespaceMeters {
     public void mark(ShardId shard, long count) {
         Meter meter = meters.get(shard.namespace());
         if (meter == null) {
-            meter = registry.meter(name + "{namespace=" + shard.namespace() + "}");
+            meter = registry.meter(series(shard.namespace()));
             meters.put(shard.namespace(), meter);
         }
         meter.mark(count);
     }
+
+/** Removes the series of deleted namespaces. */
+public void forget(Predicate<String> deleted) {
+for (String namespace : meters.keySet()) {
+if (deleted.test(namespace)) {
+registry.remove(series(namespace));
+meters.remove(namespace);
+}
+}
+}
+
+private String series(String namespace) {
+return name + "{namespace=" + namespace + "}";
+}
 }

@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.fanout;
 
+import java.util.function.Predicate;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
@@ -41,4 +42,8 @@ final class FanoutMetrics {
         long newest = messages.get(messages.size() - 1).timeMillis();
         latency.update(Math.max(0, time.wallMillis() - newest), TimeUnit.MILLISECONDS);
     }
+
+void forget(Predicate<String> deleted) {
+byNamespace.forget(deleted);
+}
 }

@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.publish;
 
+import java.util.function.Predicate;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -108,7 +109,15 @@ public final class NodeProposals implements Proposals, AutoCloseable {
                 .ifPresent(channel -> link(node, channel).inquire(shard, outcome -> heard(shard, node, outcome))));
     }
 
-    @Override
+    /** Forgets the shards of deleted namespaces. */
+public void forget(Predicate<String> deleted) {
+inquiries.keySet().removeIf(shard -> deleted.test(shard.namespace()));
+spared.forget(deleted);
+leaders.forget(deleted);
+metrics.forget(deleted);
+}
+
+@Override
     public void close() {
         closed = true;
         links.values().forEach(ForwardLink::close);

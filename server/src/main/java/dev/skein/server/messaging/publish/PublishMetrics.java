@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.publish;
 
+import java.util.function.Predicate;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
@@ -47,4 +48,10 @@ public final class PublishMetrics {
     public void rejected(Reason reason) {
         registry.meter("rejected{reason=" + Errors.shortName(reason) + "}").mark();
     }
+
+/** Removes the series of deleted namespaces. */
+public void forget(Predicate<String> deleted) {
+namespaceMessages.forget(deleted);
+namespaceBytes.forget(deleted);
+}
 }

@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.publish;
 
+import java.util.function.Predicate;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -54,4 +55,8 @@ final class SparedShards {
                             + TimeUnit.MILLISECONDS.toNanos(refused.error().getRetryAfterMs()) / 2);
         }
     }
+
+void forget(Predicate<String> deleted) {
+until.keySet().removeIf(leader -> deleted.test(leader.shard().namespace()));
+}
 }
