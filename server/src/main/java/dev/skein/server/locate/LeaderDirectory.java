@@ -1,6 +1,5 @@
 package dev.skein.server.locate;
 
-import java.util.function.Predicate;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Which node to send a shard's publishes to. Three sources, best first: the local replica (Raft's own word), the newest hint of a
@@ -93,13 +93,13 @@ public final class LeaderDirectory {
     }
 
     /** Forgets the shards of deleted namespaces. */
-public void forget(Predicate<String> deleted) {
-for (Map<ShardId, ?> table : List.of(hints, denials, turns)) {
-table.keySet().removeIf(shard -> deleted.test(shard.namespace()));
-}
-}
+    public void forget(Predicate<String> deleted) {
+        for (Map<ShardId, ?> table : List.of(hints, denials, turns)) {
+            table.keySet().removeIf(shard -> deleted.test(shard.namespace()));
+        }
+    }
 
-private Optional<NodeId> byReplica(ShardId shard, ShardReplica replica) {
+    private Optional<NodeId> byReplica(ShardId shard, ShardReplica replica) {
         Optional<NodeId> leader = replica.leader().filter(node -> !node.equals(self) && !denied(shard, node));
         return leader.isPresent() ? leader : hint(shard).filter(node -> !node.equals(self));
     }

@@ -101,7 +101,7 @@ public final class MessagingServices implements AutoCloseable {
         parts.replication.onControl(state -> {
             fanout.namespacesChanged();
             presence.namespacesChanged();
-proposals.forget(namespace -> shards.namespace(namespace).isEmpty());
+            proposals.forget(namespace -> shards.namespace(namespace).isEmpty());
         });
         sessions = new SessionRegistry(self, parts.sessionLimits.sessionsMax(), loops, parts.time, parts.random);
         parts.metrics.gauge("deliver.readsQueued", () -> readers::queued);

@@ -1,11 +1,11 @@
 package dev.skein.server.metrics;
 
-import java.util.function.Predicate;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.ShardId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * One meter per namespace, labelled with its name. The namespace comes from a shard that exists, never from a client's
@@ -31,17 +31,17 @@ public final class NamespaceMeters {
         meter.mark(count);
     }
 
-/** Removes the series of deleted namespaces. */
-public void forget(Predicate<String> deleted) {
-for (String namespace : meters.keySet()) {
-if (deleted.test(namespace)) {
-registry.remove(series(namespace));
-meters.remove(namespace);
-}
-}
-}
+    /** Removes the series of deleted namespaces. */
+    public void forget(Predicate<String> deleted) {
+        for (String namespace : meters.keySet()) {
+            if (deleted.test(namespace)) {
+                registry.remove(series(namespace));
+                meters.remove(namespace);
+            }
+        }
+    }
 
-private String series(String namespace) {
-return name + "{namespace=" + namespace + "}";
-}
+    private String series(String namespace) {
+        return name + "{namespace=" + namespace + "}";
+    }
 }

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PublishDesk {
 
+    /** How long a node may deny a namespace that another one has described. */
+    private static final Duration LATE_NODE_MAX = Duration.ofSeconds(5);
+
     private final Timers timers;
     private final Consumer<String> describeNamespace;
     private final PublishOutcomes outcomes;
@@ -298,15 +301,14 @@ final class PublishDesk {
         switch (error.getReason()) {
             case REASON_SEQUENCE_GAP -> outOfOrder(attempt, error, expected(error));
             case REASON_UNKNOWN_PRODUCER -> outOfOrder(attempt, error, 1);
-            // A lane exists only for a namespace that was described, so the node only hasn't heard of it yet.
-            case REASON_UNKNOWN_NAMESPACE -> retry(attempt, error);
-            case REASON_WRONG_EPOCH -> table.lanesOf(attempt.namespace()).forEach(lane -> lane.outdated = error);
+            case REASON_UNKNOWN_NAMESPACE -> unknownNamespace(attempt, error);
+            case REASON_WRONG_EPOCH -> outdate(attempt.namespace(), error);
             default -> refusedByClass(attempt, error);
         }
     }
 
     /**
-     * The namespace was created again with another shard count. Once all that was sent is answered, its lanes are replaced:
+     * The namespace was deleted, or created again with another shard count. Once all that was sent is answered, its lanes are replaced:
      * a publish that may have been taken fails, and the others wait for the new description.
      */
     private void replaceLanes(String namespace, Error error) {
@@ -322,6 +324,19 @@ final class PublishDesk {
                 }
             }
         }
+    }
+
+    /** The namespace was described once, so the node may only be late. If the refusals last, it was deleted. */
+    private void unknownNamespace(Attempt attempt, Error error) {
+        if (attempt.lane.namespaceUnknownFor(timers.nanoTime()).compareTo(LATE_NODE_MAX) < 0) {
+            retry(attempt, error);
+        } else {
+            outdate(attempt.namespace(), error);
+        }
+    }
+
+    private void outdate(String namespace, Error error) {
+        table.lanesOf(namespace).forEach(lane -> lane.outdated = error);
     }
 
     private void refusedByClass(Attempt attempt, Error error) {

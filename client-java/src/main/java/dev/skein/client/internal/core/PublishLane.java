@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -55,6 +56,9 @@ final class PublishLane {
     private boolean rewinding;
     private long resumeAtNanos;
 
+    /** Since when nodes have denied the namespace; empty once a publish is taken. */
+    private OptionalLong unknownSinceNanos = OptionalLong.empty();
+
     private long dueNanos = Long.MAX_VALUE;
 
     /** The desk's: it stands in the queue of lanes to look at. */
@@ -63,7 +67,7 @@ final class PublishLane {
     /** The desk's: a timer will look at it. */
     boolean wakePlanned;
 
-    /** The desk's: the refusal that told of another shard count. While it is set, nothing is sent. */
+    /** The desk's: the refusal that showed that the namespace was deleted. While it is set, nothing is sent. */
     @Nullable
     Error outdated;
 
@@ -118,6 +122,7 @@ final class PublishLane {
 
     /** The server has settled the attempt and its sequences are used up. */
     void settleTaken(Attempt attempt) {
+        unknownSinceNanos = OptionalLong.empty();
         if (attempt.isPresent()) {
             // Numbers of a former producer say nothing about the present one's.
             takenThrough = Math.max(takenThrough, attempt.lastSequence());
@@ -147,6 +152,14 @@ final class PublishLane {
     void retryOneByOne(Attempt attempt, long nowNanos) {
         attempt.publishes.forEach(publish -> publish.alone = true);
         rewind(nowNanos, Duration.ZERO);
+    }
+
+    /** A node does not know the namespace. Returns how long that has lasted. */
+    Duration namespaceUnknownFor(long nowNanos) {
+        if (unknownSinceNanos.isEmpty()) {
+            unknownSinceNanos = OptionalLong.of(nowNanos);
+        }
+        return Duration.ofNanos(nowNanos - unknownSinceNanos.getAsLong());
     }
 
     long takenThrough() {

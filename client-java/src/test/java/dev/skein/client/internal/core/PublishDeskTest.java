@@ -242,6 +242,43 @@ class PublishDeskTest extends PublishDeskScenario {
     }
 
     @Test
+    void givesUpTheLanesOfANamespaceThatStaysUnknown() {
+        start();
+        CompletableFuture<?> open = publish(1).get(0);
+        refuse(last(link.takePublishes()), dev.skein.proto.error.v1.Reason.REASON_UNKNOWN_NAMESPACE, Map.of());
+        clock.advance(Duration.ofSeconds(6));
+        refuse(last(link.takePublishes()), dev.skein.proto.error.v1.Reason.REASON_UNKNOWN_NAMESPACE, Map.of());
+
+        assertEquals(List.of("default"), described);
+        desk.namespaceRefused("default", new SkeinException(Reason.UNKNOWN_NAMESPACE, "", false));
+        assertFalse(failure(open).outcomeUnknown());
+        assertEquals(0, counters.messagesUnanswered.get());
+    }
+
+    @Test
+    void anotherShardCountResendsOnlyWhatCannotHaveBeenTaken() {
+        start();
+        CompletableFuture<?> uncertain = publish(1).get(0);
+        desk.detached();
+        link.takePublishes();
+        attach();
+        CompletableFuture<?> fresh = publish(1).get(0);
+        List<Publish> sent = link.takePublishes();
+        sent.forEach(each -> refuse(each, dev.skein.proto.error.v1.Reason.REASON_WRONG_EPOCH, Map.of("shards", "4")));
+        desk.namespaceDescribed("default", 4);
+        endTurn();
+
+        assertTrue(failure(uncertain).outcomeUnknown());
+        Publish again = onlyOne(link.takePublishes());
+        assertEquals(4, again.getShards());
+        assertEquals(1, again.getSection().getFirstSequence());
+        assertNotEquals(
+                sent.get(0).getSection().getProducer(), again.getSection().getProducer());
+        accept(again, false);
+        assertTrue(fresh.isDone());
+    }
+
+    @Test
     void aPublishThatWasNeverSentFailsForGoodWhenItsTimeIsOver() {
         desk.namespaceDescribed("default", 1);
         CompletableFuture<?> waiting = publish(1).get(0);

@@ -92,7 +92,7 @@ public final class Fanout implements AutoCloseable {
     /** Ends the subscriptions of deleted namespaces. Call it after each change of the shard map. */
     public void namespacesChanged() {
         tails.forEach(this::endIfDeleted);
-parts.metrics().forget(namespace -> shards.namespace(namespace).isEmpty());
+        parts.metrics().forget(namespace -> shards.namespace(namespace).isEmpty());
     }
 
     private void endIfDeleted(ChannelTail tail) {

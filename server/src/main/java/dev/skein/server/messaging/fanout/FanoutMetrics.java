@@ -1,6 +1,5 @@
 package dev.skein.server.messaging.fanout;
 
-import java.util.function.Predicate;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
@@ -10,6 +9,7 @@ import dev.skein.replication.TailMessage;
 import dev.skein.server.metrics.NamespaceMeters;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Counts deliveries: messages, time from log time to send, store reads. Thread-safe. */
 final class FanoutMetrics {
@@ -43,7 +43,7 @@ final class FanoutMetrics {
         latency.update(Math.max(0, time.wallMillis() - newest), TimeUnit.MILLISECONDS);
     }
 
-void forget(Predicate<String> deleted) {
-byNamespace.forget(deleted);
-}
+    void forget(Predicate<String> deleted) {
+        byNamespace.forget(deleted);
+    }
 }

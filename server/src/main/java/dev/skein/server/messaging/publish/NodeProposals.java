@@ -1,6 +1,5 @@
 package dev.skein.server.messaging.publish;
 
-import java.util.function.Predicate;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Proposes at the local replica, or over one link to each other node that all sessions share. Thread-safe. */
@@ -110,14 +110,14 @@ public final class NodeProposals implements Proposals, AutoCloseable {
     }
 
     /** Forgets the shards of deleted namespaces. */
-public void forget(Predicate<String> deleted) {
-inquiries.keySet().removeIf(shard -> deleted.test(shard.namespace()));
-spared.forget(deleted);
-leaders.forget(deleted);
-metrics.forget(deleted);
-}
+    public void forget(Predicate<String> deleted) {
+        inquiries.keySet().removeIf(shard -> deleted.test(shard.namespace()));
+        spared.forget(deleted);
+        leaders.forget(deleted);
+        metrics.forget(deleted);
+    }
 
-@Override
+    @Override
     public void close() {
         closed = true;
         links.values().forEach(ForwardLink::close);

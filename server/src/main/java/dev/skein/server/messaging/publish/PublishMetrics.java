@@ -1,6 +1,5 @@
 package dev.skein.server.messaging.publish;
 
-import java.util.function.Predicate;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
@@ -9,6 +8,7 @@ import dev.skein.replication.PublishOutcome;
 import dev.skein.server.metrics.NamespaceMeters;
 import dev.skein.wire.Errors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Counts publishes: rate, time from acceptance to acknowledgement, refusals by reason, forwards. Thread-safe. */
 public final class PublishMetrics {
@@ -49,9 +49,9 @@ public final class PublishMetrics {
         registry.meter("rejected{reason=" + Errors.shortName(reason) + "}").mark();
     }
 
-/** Removes the series of deleted namespaces. */
-public void forget(Predicate<String> deleted) {
-namespaceMessages.forget(deleted);
-namespaceBytes.forget(deleted);
-}
+    /** Removes the series of deleted namespaces. */
+    public void forget(Predicate<String> deleted) {
+        namespaceMessages.forget(deleted);
+        namespaceBytes.forget(deleted);
+    }
 }

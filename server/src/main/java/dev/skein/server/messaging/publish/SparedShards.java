@@ -1,6 +1,5 @@
 package dev.skein.server.messaging.publish;
 
-import java.util.function.Predicate;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Shards whose leaders said that they have too much to do. Publishes to them are refused here for a while: to read and refuse each at the leader would take
@@ -56,7 +56,7 @@ final class SparedShards {
         }
     }
 
-void forget(Predicate<String> deleted) {
-until.keySet().removeIf(leader -> deleted.test(leader.shard().namespace()));
-}
+    void forget(Predicate<String> deleted) {
+        until.keySet().removeIf(leader -> deleted.test(leader.shard().namespace()));
+    }
 }
