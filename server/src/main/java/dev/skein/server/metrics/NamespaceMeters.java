@@ -3,6 +3,7 @@ package dev.skein.server.metrics;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.ShardId;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -33,7 +34,7 @@ public final class NamespaceMeters {
 
     /** Removes the series of deleted namespaces. */
     public void forget(Predicate<String> deleted) {
-        for (String namespace : meters.keySet()) {
+        for (String namespace : List.copyOf(meters.keySet())) {
             if (deleted.test(namespace)) {
                 registry.remove(series(namespace));
                 meters.remove(namespace);
