@@ -17,7 +17,7 @@
     <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-cli</artifactId></dependency>
-    <!-- The deliberate defects of `skein drill --mutation`. -->
+    <!-- The deliberate defects that the drill can switch on. -->
     <dependency>
       <groupId>dev.skein</groupId>
       <artifactId>skein-replication</artifactId>
