@@ -1,5 +1,10 @@
 package dev.skein.benchmarks;
 
+import dev.skein.benchmarks.backup.BackupBench;
+import dev.skein.local.traffic.Chat;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.nio.file.Files;
+import java.util.Map;
 import dev.skein.benchmarks.age.AgeBench;
 import dev.skein.benchmarks.age.AgePlan;
 import dev.skein.benchmarks.age.AgeReport;
@@ -146,6 +151,9 @@ public final class BenchMain implements Callable<Integer> {
     @Option(names = "--scale", paramLabel = "X", description = "Multiplies the sizes of age (1; 0.02 with --quick).")
     private @Nullable Double scale;
 
+    @Option(names = "--chat", paramLabel = "FILE", description = "Recorded chat for backup (generated chat).")
+    private @Nullable Path chat;
+
     @Option(names = "--json", paramLabel = "FILE", description = "Results for programs.")
     private @Nullable Path json;
 
@@ -182,6 +190,7 @@ public final class BenchMain implements Callable<Integer> {
         List<String> lines = new ArrayList<>(List.of("", "Workloads:"));
         Workloads.all().forEach(each -> lines.add(String.format(Locale.ROOT, "  %-15s %s", each.name(), each.about())));
         lines.add(String.format(Locale.ROOT, "  %-15s %s", AgeBench.NAME, AgeBench.ABOUT));
+        lines.add(String.format(Locale.ROOT, "  %-15s %s", BackupBench.NAME, BackupBench.ABOUT));
         return lines.toArray(String[]::new);
     }
 
@@ -191,6 +200,9 @@ public final class BenchMain implements Callable<Integer> {
     public Integer call() throws IOException {
         if (workloads.contains(AgeBench.NAME)) {
             return age();
+        }
+        if (workloads.contains(BackupBench.NAME)) {
+            return backup();
         }
         BenchPlan plan = plan();
         Runs.logOnlyErrors(Logger.ROOT_LOGGER_NAME);
@@ -235,6 +247,27 @@ public final class BenchMain implements Callable<Integer> {
             System.out.println("json: " + json);
         }
         return report.anyFailed() ? FAILED : 0;
+    }
+
+    private int backup() throws IOException {
+        Checks.check(workloads.size() == 1, "workload", String.join(",", workloads), "backup alone");
+        Checks.check(peers.isEmpty(), "peers", String.join(",", peers), "none with the workload backup");
+        Checks.check(chart == null, "chart", String.valueOf(chart), "none with the workload backup");
+        Checks.check(repeat >= 1 && repeat <= 100, "repeat", repeat, "1 to 100");
+        Runs.logOnlyErrors(Logger.ROOT_LOGGER_NAME);
+        Progress progress = Progress.timed();
+        progress.say(Machine.describe());
+        Chat lines = chat == null ? Chat.generate(1) : Chat.read(chat, 0, progress);
+        Path directory = data == null ? Runs.newDirectory("bench") : data;
+        List<Map<String, Object>> rounds =
+                BackupBench.run(new BackupBench.Plan(lines, repeat, directory, keep, skeinJavaOptions), progress);
+        System.out.print(BackupBench.table(rounds));
+        if (json != null) {
+            Files.createDirectories(json.toAbsolutePath().getParent());
+            new JsonMapper().writeValue(json.toFile(), Map.of("machine", Machine.describe(), "command", command, "rows", rounds));
+            System.out.println("json: " + json);
+        }
+        return 0;
     }
 
     private BenchPlan plan() {

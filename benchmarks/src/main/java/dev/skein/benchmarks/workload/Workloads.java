@@ -36,7 +36,7 @@ public final class Workloads {
     public static Workload named(String name) {
         List<Workload> found =
                 ALL.stream().filter(each -> each.name().equals(name)).toList();
-        Checks.check(!found.isEmpty(), "workload", name, "one of " + names() + ", age");
+        Checks.check(!found.isEmpty(), "workload", name, "one of " + names() + ", age, backup");
         return found.get(0);
     }
 
