@@ -1,5 +1,8 @@
 package dev.skein.benchmarks.backup;
 
+import java.util.Objects;
+import java.lang.management.MemoryUsage;
+import java.lang.management.MemoryPoolMXBean;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.measure.Memory;
 import dev.skein.client.backup.BackupProgress;
@@ -51,6 +54,7 @@ final class HeapProbe implements Consumer<BackupProgress> {
 
     private static long liveBytes() {
         System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+// As of the end of the collection: the present usage counts every thread's new allocation buffer.
+return ManagementFactory.getMemoryPoolMXBeans().stream().map(MemoryPoolMXBean::getCollectionUsage).filter(Objects::nonNull).mapToLong(MemoryUsage::getUsed).sum();
     }
 }

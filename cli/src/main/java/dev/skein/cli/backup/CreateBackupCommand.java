@@ -2,7 +2,7 @@ package dev.skein.cli.backup;
 
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Output;
-import dev.skein.client.BlockingClient;
+
 import dev.skein.client.SkeinClient;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.BackupReport;
@@ -48,16 +48,17 @@ final class CreateBackupCommand implements Runnable {
     @Override
     public void run() {
         Output output = cluster.output();
-        BackupOptions options = BackupOptions.defaults()
+        ProgressLines progress = new ProgressLines(output);
+ BackupOptions options = BackupOptions.defaults()
                 .withKeys(keys)
                 .withAllowStale(allowStale)
                 .withBytesPerSecond(rate.bytesPerSecond())
-                .withProgress(new ProgressLines(output));
+                .withProgress(progress);
         for (String namespace : namespaces) {
             options = options.withNamespace(namespace);
         }
         try (SkeinClient client = cluster.connect()) {
-            BackupReport increment = BlockingClient.await(client.backups().create(directory, options));
+            BackupReport increment = progress.await(client.backups().create(directory, options), "This increment is unfinished; earlier ones are not affected. Run the command again to resume.");
             output.print(Increments.json(increment), Increments.table(List.of(increment)));
         }
     }

@@ -1,5 +1,7 @@
 package dev.skein.cli.backup;
 
+import java.util.concurrent.CompletableFuture;
+import dev.skein.client.BlockingClient;
 import dev.skein.cli.output.Output;
 import dev.skein.client.backup.BackupProgress;
 import java.util.List;
@@ -17,9 +19,22 @@ final class ProgressLines implements Consumer<BackupProgress> {
     private final long startNanos = System.nanoTime();
     private long printedNanos = startNanos;
     private long printedBytes;
+ private volatile boolean begun;
 
     ProgressLines(Output output) {
         this.output = output;
+    }
+
+    /** Waits for the operation. If it fails part of the way, also prints how to go on. */
+    <T> T await(CompletableFuture<T> operation, String advice) {
+        try {
+            return BlockingClient.await(operation);
+        } catch (RuntimeException failed) {
+            if (begun) {
+                output.note(advice);
+            }
+            throw failed;
+        }
     }
 
     /** A size for people, with one decimal. */
@@ -35,7 +50,8 @@ final class ProgressLines implements Consumer<BackupProgress> {
 
     @Override
     public void accept(BackupProgress progress) {
-        long now = System.nanoTime();
+        begun = progress.bytes() > 0;
+ long now = System.nanoTime();
         long interval = Math.max(INTERVAL_NANOS_MIN, Math.min(INTERVAL_NANOS_MAX, (now - startNanos) / 10));
         if (now - printedNanos < interval) {
             return;

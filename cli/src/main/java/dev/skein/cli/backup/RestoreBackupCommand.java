@@ -4,7 +4,7 @@ import dev.skein.cli.messages.Times;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
-import dev.skein.client.BlockingClient;
+
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.SurvivalGoal;
 import dev.skein.client.backup.RestoreOptions;
@@ -81,9 +81,11 @@ final class RestoreBackupCommand implements Runnable {
     @Override
     public void run() {
         Output output = cluster.output();
-        RestoreOptions options = options().withProgress(new ProgressLines(output));
+        ProgressLines progress = new ProgressLines(output);
+ RestoreOptions options = options().withProgress(progress);
         try (SkeinClient client = cluster.connect()) {
-            print(output, BlockingClient.await(client.backups().restore(directory, options)));
+            String advice = "The restore is unfinished. Run the command again to resume, or delete its namespaces.";
+print(output, progress.await(client.backups().restore(directory, options), advice));
         }
     }
 

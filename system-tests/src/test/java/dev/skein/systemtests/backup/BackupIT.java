@@ -12,6 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.recovery.RecoveryRequest;
+import dev.skein.wire.ChannelHash;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Order;
 import java.util.concurrent.CompletionException;
 import dev.skein.client.PublishOptions;
 import dev.skein.cli.SkeinCli;
@@ -69,6 +74,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Backs up a cluster of four nodes, in which each node lacks some shards, and restores into a single node of another
  * region. Each test has namespaces of its own.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BackupIT {
 
     private static final RestoreOptions RESTORE = RestoreOptions.defaults();
@@ -307,7 +313,37 @@ class BackupIT {
         assertEquals("hello", texts(target, "copy:a"));
     }
 
-    private static SkeinClient connect(String... endpoints) {
+    /** Runs last, because it destroys half of the cluster. */
+@Test
+@Order(Integer.MAX_VALUE)
+void aRecoveredShardIsCopiedInFullAndKeepsThePositionsOfBothEpochs() {
+ createNamespace("saved");
+ Position before = publish(source, "saved:a", "one").position();
+ create("saved");
+ publish(source, "saved:a", "two");
+ List<String> voters = namespace(source, "saved").orElseThrow().placements().get(ChannelHash.shardOf("saved:a", 2)).voters();
+ List<String> lost = voters.subList(1, 3);
+ try (SkeinClient survivor = SkeinClient.builder().endpoints(large.server(voters.get(0)).clientAddress()).followRoutes(false).requestTimeout(Duration.ofSeconds(60)).publishTimeout(Duration.ofSeconds(60)).build()) {
+  assertEquals("one two", texts(survivor, "saved:a"));
+  large.crash(lost);
+  BackupReport stale = await(survivor.backups().create(backup, only("saved").withAllowStale(true)));
+  assertEquals(1, stale.namespaces().get(0).messages());
+
+  eventually(Duration.ofMinutes(2), () -> await(survivor.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+  Position after = publish(survivor, "saved:a", "three").position();
+  publish(survivor, "saved:a", "four");
+  assertEquals(4, await(survivor.backups().create(backup, only("saved"))).namespaces().get(0).messages());
+  restore(RESTORE);
+
+  assertNotEquals(before.epoch(), after.epoch());
+  assertEquals("one two three four", texts(target, "saved:a"));
+  assertEquals("two", firstEvent(target, "saved:a", SubscribeOptions.fromPosition(before)));
+  assertEquals("four", firstEvent(target, "saved:a", SubscribeOptions.fromPosition(after)));
+  assertEquals("POSITION_LOST", firstEvent(target, "saved:a", SubscribeOptions.fromPosition(new Position(before.epoch(), 3))));
+ }
+}
+
+private static SkeinClient connect(String... endpoints) {
         return SkeinClient.builder().endpoints(endpoints).requestTimeout(Duration.ofSeconds(30)).publishTimeout(Duration.ofSeconds(30)).build();
     }
 

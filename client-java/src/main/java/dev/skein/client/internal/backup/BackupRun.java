@@ -48,7 +48,7 @@ final class BackupRun {
         this.calls = calls;
         this.directory = directory;
         this.options = options;
-        this.meter = new TransferMeter(options.bytesPerSecond(), options.progress());
+        this.meter = new TransferMeter(options.bytesPerSecond(), options.progress(), System::nanoTime);
     }
 
     BackupReport run() {

@@ -1,5 +1,6 @@
 package dev.skein.client.internal.backup;
 
+import java.util.function.Consumer;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
@@ -48,7 +49,8 @@ record RestorePlan(NamespaceSpec spec, List<Shard> shards, boolean deleted, long
     /** A namespace in one increment. */
     private record Version(long timeMillis, NamespaceRecord record, List<ShardFile> files) {}
 
-    static List<RestorePlan> of(BackupDirectory backup, RestoreOptions options) {
+    /** @param skipped told of each namespace that is left out because it did not exist */
+    static List<RestorePlan> of(BackupDirectory backup, RestoreOptions options, Consumer<String> skipped) {
         long until = untilMillis(options);
         List<String> wanted = options.namespaces();
         Set<String> names = new TreeSet<>();
@@ -78,7 +80,9 @@ record RestorePlan(NamespaceSpec spec, List<Shard> shards, boolean deleted, long
             Version version = firstOrLast(history, each -> each.timeMillis <= removalsUntil);
             if (!wanted.isEmpty() || exists(then, version.record)) {
                 plans.add(plan(history, version, manifests.get(0), options));
-            }
+} else {
+ skipped.accept(name);
+}
         });
         if (plans.isEmpty() && !options.keys()) {
             throw notFound(Checks.text("namespace", "none", "one of the deleted ones: " + String.join(", ", names)));

@@ -41,12 +41,12 @@ final class RestoreRun {
         this.calls = calls;
         this.directory = directory;
         this.options = options;
-        this.meter = new TransferMeter(options.bytesPerSecond(), options.progress());
+        this.meter = new TransferMeter(options.bytesPerSecond(), options.progress(), System::nanoTime);
     }
 
     RestoreReport run() {
         BackupDirectory backup = BackupDirectory.open(directory);
-        List<RestorePlan> plans = RestorePlan.of(backup, options);
+        List<RestorePlan> plans = RestorePlan.of(backup, options, name -> notes.add(name + " is left out, because it did not exist at the restored time; name it to restore it"));
         if (options.newName().isPresent() && plans.size() != 1) {
             List<String> names = plans.stream().map(RestorePlan::name).toList();
             String text = Checks.text("namespaces", names, "exactly one, to restore under a new name");
@@ -56,7 +56,10 @@ final class RestoreRun {
         List<BeginRestoreRequest> requests =
                 plans.stream().map(plan -> request(backup, plan)).toList();
         checkNames(requests);
-        plans.stream().flatMap(RestorePlan::files).forEach(ShardFile::checkBlocks);
+        plans.stream().flatMap(RestorePlan::files).forEach(file -> {
+ file.checkBlocks();
+ meter.add(0, 0, 0);
+});
 
         int keysAdded = importKeys(keys);
         long fileBytes = plans.stream()

@@ -1,5 +1,6 @@
 package dev.skein.client.internal.backup;
 
+import java.util.function.LongSupplier;
 import dev.skein.client.backup.BackupProgress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -12,14 +13,17 @@ final class TransferMeter {
 
     private final long bytesPerSecond;
     private final Consumer<BackupProgress> listener;
-    private long paidUntilNanos = System.nanoTime();
+    private final LongSupplier nanoTime;
+ private long paidUntilNanos;
     private double fraction;
     private long messages;
     private long bytes;
 
     /** @param bytesPerSecond 0: no limit */
-    TransferMeter(long bytesPerSecond, Consumer<BackupProgress> listener) {
-        this.bytesPerSecond = bytesPerSecond;
+    TransferMeter(long bytesPerSecond, Consumer<BackupProgress> listener, LongSupplier nanoTime) {
+ this.nanoTime = nanoTime;
+ this.paidUntilNanos = nanoTime.getAsLong();
+ this.bytesPerSecond = bytesPerSecond;
         this.listener = listener;
     }
 
@@ -32,7 +36,8 @@ final class TransferMeter {
         }
     }
 
-    private synchronized long count(double moreFraction, long moreMessages, long moreBytes) {
+    /** Returns the nanoseconds to wait. */
+    synchronized long count(double moreFraction, long moreMessages, long moreBytes) {
         fraction += moreFraction;
         messages += moreMessages;
         bytes += moreBytes;
@@ -40,7 +45,7 @@ final class TransferMeter {
         if (bytesPerSecond == 0) {
             return 0;
         }
-        long now = System.nanoTime();
+        long now = nanoTime.getAsLong();
         long aheadNanos = Math.max(paidUntilNanos - now, -BURST_NANOS) + (long) (moreBytes * 1e9 / bytesPerSecond);
         paidUntilNanos = now + aheadNanos;
         return aheadNanos;

@@ -1,0 +1,128 @@
+package dev.skein.systemtests.backup;
+
+import static dev.skein.client.BlockingClient.await;
+import static dev.skein.client.admin.Permission.ADMIN;
+import static dev.skein.client.admin.Permission.BACKUP;
+import static dev.skein.client.admin.Permission.PUBLISH;
+import static dev.skein.client.admin.Permission.RESTORE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.skein.client.Credential;
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Reason;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
+import dev.skein.client.admin.Capability;
+import dev.skein.client.admin.CreatedKey;
+import dev.skein.client.admin.KeySpec;
+import dev.skein.client.admin.Permission;
+import dev.skein.client.admin.Quota;
+import dev.skein.client.backup.BackupOptions;
+import dev.skein.client.backup.Backups;
+import dev.skein.client.backup.RestoreOptions;
+import dev.skein.local.process.Ports;
+import dev.skein.server.SkeinServer;
+import dev.skein.server.config.SkeinConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who may back up and restore, and API keys in backups. */
+class BackupAccessIT {
+
+    private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
+    private static final BackupOptions DEFAULT = BackupOptions.defaults().withNamespace("default");
+
+    private static final List<SkeinClient> clients = new ArrayList<>();
+    private static SkeinServer node;
+    private static SkeinClient root;
+
+    @TempDir
+    Path backup;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        List<Integer> ports = Ports.free(2);
+        String config = """
+                cluster:
+                  name: test
+                  timing: lan
+                  regions: [us]
+                  nodes: [{id: a, region: us, zone: a, peer: "127.0.0.1:%d", client: "127.0.0.1:%d"}]
+                  namespaces: [{name: default, shards: 1}]
+                node: {id: a, transport: plaintext, logSegmentBytes: 4MiB, dataDirectory: "%s", access: {rootKey: "%s"}}
+                """.formatted(ports.get(0), ports.get(1), directory.resolve("data"), Files.writeString(directory.resolve("root"), ROOT));
+        node = SkeinServer.start(SkeinConfig.parse(config, "test.yaml"));
+        root = connect(ROOT);
+    }
+
+    @AfterAll
+    static void stop() {
+        clients.forEach(SkeinClient::close);
+        node.closeAtOnce();
+    }
+
+    @Test
+    void backupAndRestoreEachNeedTheirOwnPermissionAndKeysAlsoNeedAdmin() {
+        Backups backer = connect(key(BACKUP).text()).backups();
+        Backups restorer = connect(key(RESTORE).text()).backups();
+        RestoreOptions copy = RestoreOptions.defaults().withNewName("copy");
+
+        assertFails(Reason.PERMISSION_DENIED, connect(key(ADMIN).text()).backups().create(backup, DEFAULT));
+        assertFails(Reason.PERMISSION_DENIED, restorer.create(backup, DEFAULT));
+        assertFails(Reason.PERMISSION_DENIED, backer.create(backup, DEFAULT.withKeys(true)));
+        await(backer.create(backup, DEFAULT));
+        await(root.backups().create(backup, DEFAULT.withKeys(true)));
+
+        assertFails(Reason.PERMISSION_DENIED, backer.restore(backup, copy));
+        assertFails(Reason.PERMISSION_DENIED, restorer.restore(backup, copy.withKeys(true)));
+        // The backup holds a key with BACKUP, which this caller could not create.
+        assertFails(Reason.PERMISSION_DENIED, connect(key(RESTORE, ADMIN).text()).backups().restore(backup, copy.withKeys(true)));
+        await(restorer.restore(backup, copy));
+    }
+
+    @Test
+    void keysAreRestoredOnRequestAndOnlyFromTheLastIncrement() {
+        CreatedKey key = key(PUBLISH);
+        await(root.backups().create(backup, DEFAULT.withKeys(true)));
+        await(root.admin().revokeKey(key.key().id()));
+
+        assertEquals(0, await(root.backups().restore(backup, RestoreOptions.defaults().withNewName("plain"))).keysAdded());
+        RestoreOptions withKeys = RestoreOptions.defaults().withKeys(true);
+        assertEquals(1, await(root.backups().restore(backup, withKeys.withNewName("keyed"))).keysAdded());
+        assertEquals(1, connect(key.text()).blocking().publish("keyed:a", OutgoingMessage.of("x")).serial());
+
+        await(root.backups().create(backup, DEFAULT));
+        assertFails(Reason.NOT_FOUND, root.backups().restore(backup, withKeys.withNewName("later")));
+    }
+
+    private static CreatedKey key(Permission... permissions) {
+        List<Capability> capabilities = List.of(new Capability("*", List.of(permissions)));
+        return await(root.admin().createKey(new KeySpec("test", capabilities, Quota.unlimited(), Optional.empty())));
+    }
+
+    private static SkeinClient connect(String key) {
+        SkeinClient client = SkeinClient.builder()
+                .endpoints(node.clientAddress())
+                .credential(Credential.apiKey(key))
+                .requestTimeout(Duration.ofSeconds(30))
+                .publishTimeout(Duration.ofSeconds(30))
+                .build();
+        clients.add(client);
+        return client;
+    }
+
+    private static void assertFails(Reason reason, CompletableFuture<?> operation) {
+        SkeinException refused = assertThrows(SkeinException.class, () -> await(operation));
+        assertEquals(reason, refused.reason(), refused::getMessage);
+    }
+}
