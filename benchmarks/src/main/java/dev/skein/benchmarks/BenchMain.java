@@ -1,14 +1,11 @@
 package dev.skein.benchmarks;
 
-import dev.skein.benchmarks.backup.BackupBench;
-import dev.skein.local.traffic.Chat;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.nio.file.Files;
-import java.util.Map;
 import dev.skein.benchmarks.age.AgeBench;
 import dev.skein.benchmarks.age.AgePlan;
 import dev.skein.benchmarks.age.AgeReport;
 import dev.skein.benchmarks.age.Part;
+import dev.skein.benchmarks.backup.BackupBench;
 import dev.skein.benchmarks.harness.Durability;
 import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.report.BarChart;
@@ -23,12 +20,15 @@ import dev.skein.benchmarks.workload.Workloads;
 import dev.skein.core.Checks;
 import dev.skein.local.process.Progress;
 import dev.skein.local.run.Runs;
+import dev.skein.local.traffic.Chat;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -264,7 +264,9 @@ public final class BenchMain implements Callable<Integer> {
         System.out.print(BackupBench.table(rounds));
         if (json != null) {
             Files.createDirectories(json.toAbsolutePath().getParent());
-            new JsonMapper().writeValue(json.toFile(), Map.of("machine", Machine.describe(), "command", command, "rows", rounds));
+            new JsonMapper()
+                    .writeValue(
+                            json.toFile(), Map.of("machine", Machine.describe(), "command", command, "rows", rounds));
             System.out.println("json: " + json);
         }
         return 0;

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Runs the workload with the chat once and ten times over, on fresh clusters each time. */
 public final class BackupBench {
@@ -33,7 +32,8 @@ public final class BackupBench {
         List<Map<String, Object>> rounds = new ArrayList<>();
         for (int replays : List.of(1, 10)) {
             progress.say(NAME + ": the chat " + replays + " times");
-            Path directory = Files.createDirectories(plan.data().resolve(NAME + "-" + replays)).toAbsolutePath();
+            Path directory = Files.createDirectories(plan.data().resolve(NAME + "-" + replays))
+                    .toAbsolutePath();
             try {
                 rounds.add(new BackupRound(plan, directory, progress).run(replays));
             } finally {
@@ -50,13 +50,16 @@ public final class BackupBench {
         StringBuilder table = new StringBuilder();
         for (String name : rounds.get(0).keySet()) {
             table.append(String.format(Locale.ROOT, "%-28s", name));
-            rounds.forEach(round -> table.append(String.format(Locale.ROOT, "%14s", format(round.get(name)))));
+            rounds.forEach(
+                    round -> table.append(String.format(Locale.ROOT, "%14s", format(round.getOrDefault(name, 0)))));
             table.append('\n');
         }
         return table.toString();
     }
 
-    static String format(@Nullable Object value) {
-        return String.format(Locale.ROOT, value instanceof Double ? "%,.1f" : "%,d", value);
+    static String format(Object value) {
+        return value instanceof Double fraction
+                ? String.format(Locale.ROOT, "%,.1f", fraction)
+                : String.format(Locale.ROOT, "%,d", ((Number) value).longValue());
     }
 }

@@ -29,8 +29,10 @@ final class BackupRound {
 
     private static final int SHARDS_BEFORE = 12;
     private static final int SHARDS_AFTER = 5;
-    private static final BackupOptions BACKUP = BackupOptions.defaults().withNamespace(NAMESPACE).withBytesPerSecond(0);
-    private static final RestoreOptions RESTORE = RestoreOptions.defaults().withShards(SHARDS_AFTER).withBytesPerSecond(0);
+    private static final BackupOptions BACKUP =
+            BackupOptions.defaults().withNamespace(NAMESPACE).withBytesPerSecond(0);
+    private static final RestoreOptions RESTORE =
+            RestoreOptions.defaults().withShards(SHARDS_AFTER).withBytesPerSecond(0);
 
     private final BackupBench.Plan plan;
     private final Path directory;
@@ -50,7 +52,8 @@ final class BackupRound {
         Map<String, Long> before;
         try (RestartableSkein cluster = configure("source")) {
             try (SkeinClient client = start(cluster)) {
-                await(client.admin().createNamespace(NamespaceSpec.named(NAMESPACE).withShards(SHARDS_BEFORE)));
+                await(client.admin()
+                        .createNamespace(NamespaceSpec.named(NAMESPACE).withShards(SHARDS_BEFORE)));
                 traffic.replay(client, replays);
                 record("messages", traffic.published());
                 backUp(cluster, client);
@@ -68,7 +71,9 @@ final class BackupRound {
 
     private void backUp(RestartableSkein cluster, SkeinClient client) throws IOException {
         record("catch-up messages/s", rate(run -> traffic.catchUp(client, message -> {})));
-        record("backup messages/s", rate(run -> await(client.backups().create(directory.resolve("quiet-" + run), BACKUP))));
+        record(
+                "backup messages/s",
+                rate(run -> await(client.backups().create(directory.resolve("quiet-" + run), BACKUP))));
 
         HeapProbe heap = new HeapProbe(cluster.servers());
         CompletableFuture<BackupReport> full = client.backups().create(backup(), BACKUP.withProgress(heap));
@@ -93,7 +98,9 @@ final class BackupRound {
             throw new IOException("the restored channels differ from the original ones");
         }
         record("identical channels", after.size());
-        record("restore messages/s", rate(run -> await(client.backups().restore(backup(), RESTORE.withNewName("copy-" + run)))));
+        record(
+                "restore messages/s",
+                rate(run -> await(client.backups().restore(backup(), RESTORE.withNewName("copy-" + run)))));
     }
 
     /** The median of the runs, each of which handles all messages. */
@@ -119,7 +126,8 @@ final class BackupRound {
 
     private RestartableSkein configure(String name) throws IOException {
         var namespace = new NamespacePlan(RestartableSkein.NAMESPACE, 1, "REGION", "us", Map.of());
-        ClusterPlan cluster = ClusterPlan.of(List.of("us", "eu", "ap"), 1, "none", 1).withNamespaces(List.of(namespace));
+        ClusterPlan cluster =
+                ClusterPlan.of(List.of("us", "eu", "ap"), 1, "none", 1).withNamespaces(List.of(namespace));
         return new RestartableSkein(cluster, directory.resolve(name));
     }
 

@@ -1,15 +1,15 @@
 package dev.skein.benchmarks.backup;
 
-import java.util.Objects;
-import java.lang.management.MemoryUsage;
-import java.lang.management.MemoryPoolMXBean;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.measure.Memory;
 import dev.skein.client.backup.BackupProgress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Measures live heap twice during an operation, which waits meanwhile, and keeps the largest values. */
@@ -54,7 +54,11 @@ final class HeapProbe implements Consumer<BackupProgress> {
 
     private static long liveBytes() {
         System.gc();
-// As of the end of the collection: the present usage counts every thread's new allocation buffer.
-return ManagementFactory.getMemoryPoolMXBeans().stream().map(MemoryPoolMXBean::getCollectionUsage).filter(Objects::nonNull).mapToLong(MemoryUsage::getUsed).sum();
+        // As of the end of the collection: the present usage counts every thread's new allocation buffer.
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .map(MemoryPoolMXBean::getCollectionUsage)
+                .filter(Objects::nonNull)
+                .mapToLong(MemoryUsage::getUsed)
+                .sum();
     }
 }

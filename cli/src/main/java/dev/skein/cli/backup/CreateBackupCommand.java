@@ -2,7 +2,6 @@ package dev.skein.cli.backup;
 
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Output;
-
 import dev.skein.client.SkeinClient;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.BackupReport;
@@ -49,7 +48,7 @@ final class CreateBackupCommand implements Runnable {
     public void run() {
         Output output = cluster.output();
         ProgressLines progress = new ProgressLines(output);
- BackupOptions options = BackupOptions.defaults()
+        BackupOptions options = BackupOptions.defaults()
                 .withKeys(keys)
                 .withAllowStale(allowStale)
                 .withBytesPerSecond(rate.bytesPerSecond())
@@ -58,7 +57,9 @@ final class CreateBackupCommand implements Runnable {
             options = options.withNamespace(namespace);
         }
         try (SkeinClient client = cluster.connect()) {
-            BackupReport increment = progress.await(client.backups().create(directory, options), "This increment is unfinished; earlier ones are not affected. Run the command again to resume.");
+            BackupReport increment = progress.await(
+                    client.backups().create(directory, options),
+                    "This increment is unfinished; earlier ones are not affected. Run the command again to resume.");
             output.print(Increments.json(increment), Increments.table(List.of(increment)));
         }
     }

@@ -1,11 +1,11 @@
 package dev.skein.cli.backup;
 
-import java.util.concurrent.CompletableFuture;
-import dev.skein.client.BlockingClient;
 import dev.skein.cli.output.Output;
+import dev.skein.client.BlockingClient;
 import dev.skein.client.backup.BackupProgress;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -19,7 +19,7 @@ final class ProgressLines implements Consumer<BackupProgress> {
     private final long startNanos = System.nanoTime();
     private long printedNanos = startNanos;
     private long printedBytes;
- private volatile boolean begun;
+    private volatile boolean begun;
 
     ProgressLines(Output output) {
         this.output = output;
@@ -51,7 +51,7 @@ final class ProgressLines implements Consumer<BackupProgress> {
     @Override
     public void accept(BackupProgress progress) {
         begun = progress.bytes() > 0;
- long now = System.nanoTime();
+        long now = System.nanoTime();
         long interval = Math.max(INTERVAL_NANOS_MIN, Math.min(INTERVAL_NANOS_MAX, (now - startNanos) / 10));
         if (now - printedNanos < interval) {
             return;

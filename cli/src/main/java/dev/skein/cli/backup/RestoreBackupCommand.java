@@ -4,7 +4,6 @@ import dev.skein.cli.messages.Times;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
-
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.SurvivalGoal;
 import dev.skein.client.backup.RestoreOptions;
@@ -82,10 +81,10 @@ final class RestoreBackupCommand implements Runnable {
     public void run() {
         Output output = cluster.output();
         ProgressLines progress = new ProgressLines(output);
- RestoreOptions options = options().withProgress(progress);
+        RestoreOptions options = options().withProgress(progress);
         try (SkeinClient client = cluster.connect()) {
             String advice = "The restore is unfinished. Run the command again to resume, or delete its namespaces.";
-print(output, progress.await(client.backups().restore(directory, options), advice));
+            print(output, progress.await(client.backups().restore(directory, options), advice));
         }
     }
 

@@ -25,6 +25,7 @@ import dev.skein.local.process.Ports;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +53,8 @@ class BackupAccessIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         List<Integer> ports = Ports.free(2);
-        String config = """
+        String config =
+                """
                 cluster:
                   name: test
                   timing: lan
@@ -60,7 +62,12 @@ class BackupAccessIT {
                   nodes: [{id: a, region: us, zone: a, peer: "127.0.0.1:%d", client: "127.0.0.1:%d"}]
                   namespaces: [{name: default, shards: 1}]
                 node: {id: a, transport: plaintext, logSegmentBytes: 4MiB, dataDirectory: "%s", access: {rootKey: "%s"}}
-                """.formatted(ports.get(0), ports.get(1), directory.resolve("data"), Files.writeString(directory.resolve("root"), ROOT));
+                """
+                        .formatted(
+                                ports.get(0),
+                                ports.get(1),
+                                directory.resolve("data"),
+                                Files.writeString(directory.resolve("root"), ROOT));
         node = SkeinServer.start(SkeinConfig.parse(config, "test.yaml"));
         root = connect(ROOT);
     }
@@ -77,7 +84,8 @@ class BackupAccessIT {
         Backups restorer = connect(key(RESTORE).text()).backups();
         RestoreOptions copy = RestoreOptions.defaults().withNewName("copy");
 
-        assertFails(Reason.PERMISSION_DENIED, connect(key(ADMIN).text()).backups().create(backup, DEFAULT));
+        assertFails(
+                Reason.PERMISSION_DENIED, connect(key(ADMIN).text()).backups().create(backup, DEFAULT));
         assertFails(Reason.PERMISSION_DENIED, restorer.create(backup, DEFAULT));
         assertFails(Reason.PERMISSION_DENIED, backer.create(backup, DEFAULT.withKeys(true)));
         await(backer.create(backup, DEFAULT));
@@ -86,7 +94,9 @@ class BackupAccessIT {
         assertFails(Reason.PERMISSION_DENIED, backer.restore(backup, copy));
         assertFails(Reason.PERMISSION_DENIED, restorer.restore(backup, copy.withKeys(true)));
         // The backup holds a key with BACKUP, which this caller could not create.
-        assertFails(Reason.PERMISSION_DENIED, connect(key(RESTORE, ADMIN).text()).backups().restore(backup, copy.withKeys(true)));
+        assertFails(
+                Reason.PERMISSION_DENIED,
+                connect(key(RESTORE, ADMIN).text()).backups().restore(backup, copy.withKeys(true)));
         await(restorer.restore(backup, copy));
     }
 
@@ -96,10 +106,21 @@ class BackupAccessIT {
         await(root.backups().create(backup, DEFAULT.withKeys(true)));
         await(root.admin().revokeKey(key.key().id()));
 
-        assertEquals(0, await(root.backups().restore(backup, RestoreOptions.defaults().withNewName("plain"))).keysAdded());
+        assertEquals(
+                0,
+                await(root.backups().restore(backup, RestoreOptions.defaults().withNewName("plain")))
+                        .keysAdded());
         RestoreOptions withKeys = RestoreOptions.defaults().withKeys(true);
-        assertEquals(1, await(root.backups().restore(backup, withKeys.withNewName("keyed"))).keysAdded());
-        assertEquals(1, connect(key.text()).blocking().publish("keyed:a", OutgoingMessage.of("x")).serial());
+        assertEquals(
+                1,
+                await(root.backups().restore(backup, withKeys.withNewName("keyed")))
+                        .keysAdded());
+        assertEquals(
+                1,
+                connect(key.text())
+                        .blocking()
+                        .publish("keyed:a", OutgoingMessage.of("x"))
+                        .serial());
 
         await(root.backups().create(backup, DEFAULT));
         assertFails(Reason.NOT_FOUND, root.backups().restore(backup, withKeys.withNewName("later")));

@@ -5,20 +5,12 @@ import static dev.skein.systemtests.backup.Histories.exact;
 import static dev.skein.systemtests.backup.Histories.texts;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static dev.skein.systemtests.cluster.Eventually.eventually;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.skein.client.recovery.RecoveryRequest;
-import dev.skein.wire.ChannelHash;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Order;
-import java.util.concurrent.CompletionException;
-import dev.skein.client.PublishOptions;
 import dev.skein.cli.SkeinCli;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.Closed;
@@ -26,6 +18,7 @@ import dev.skein.client.Deletion;
 import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Position;
+import dev.skein.client.PublishOptions;
 import dev.skein.client.Reason;
 import dev.skein.client.Receipt;
 import dev.skein.client.ResumeToken;
@@ -44,7 +37,9 @@ import dev.skein.client.backup.BackupReport;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
 import dev.skein.client.backup.offline.BackupVerifier;
+import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.systemtests.cluster.RunningCluster;
+import dev.skein.wire.ChannelHash;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -59,6 +54,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -66,7 +62,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,7 +91,7 @@ class BackupIT {
     static void start(@TempDir Path data) throws IOException {
         large = aCluster().withRegions("eu").withZones(4).withShards(1).start(data.resolve("large"));
         smallData = data.resolve("small");
- small = aCluster().withRegions("us").withShards(1).start(smallData);
+        small = aCluster().withRegions("us").withShards(1).start(smallData);
         source = connect(large.endpoints());
         target = connect(small.endpoints());
     }
@@ -108,7 +107,8 @@ class BackupIT {
     @Test
     void everyChannelIsIdenticalAfterAResharding() {
         Retention retention = new Retention(Duration.ofDays(9), 0, 0);
-        await(source.admin().createNamespace(NamespaceSpec.named("chat").withShards(4).withRetention(retention)));
+        await(source.admin()
+                .createNamespace(NamespaceSpec.named("chat").withShards(4).withRetention(retention)));
         fill("chat", 0, 600);
         assertEquals(4, create("chat").fullShards());
         fill("chat", 600, 900);
@@ -124,13 +124,16 @@ class BackupIT {
         assertEquals(retention, namespace(target, "chat").orElseThrow().spec().retention());
         Receipt again = target.blocking().publish("chat:0", message(0));
         assertTrue(again.duplicate());
-        assertEquals(source.blocking().describeChannel("chat:0").lastSerial() + 1, publish(target, "chat:0", "next").serial());
+        assertEquals(
+                source.blocking().describeChannel("chat:0").lastSerial() + 1,
+                publish(target, "chat:0", "next").serial());
     }
 
     @Test
     void removedMessagesStayRemovedAndNeverReachTheCluster() throws IOException {
         Retention retention = new Retention(Duration.ZERO, 0, 5).withLatestPerKey();
-        await(source.admin().createNamespace(NamespaceSpec.named("gone").withShards(2).withRetention(retention)));
+        await(source.admin()
+                .createNamespace(NamespaceSpec.named("gone").withShards(2).withRetention(retention)));
         publish(source, "gone:deleted", "a", "secret-1", "c");
         publish(source, "gone:purged", "secret-2");
         publish(source, "gone:trimmed", "secret-3");
@@ -140,7 +143,8 @@ class BackupIT {
         await(source.deletions().delete(Deletion.purge("gone:purged")));
         publish(source, "gone:trimmed", "b", "c", "d", "e", "f");
         source.blocking().publish("gone:edited", OutgoingMessage.of("new").withKey("k"));
-        source.blocking().publish("gone:expiring", OutgoingMessage.of("secret-5").withTimeToLive(Duration.ofSeconds(1)));
+        source.blocking()
+                .publish("gone:expiring", OutgoingMessage.of("secret-5").withTimeToLive(Duration.ofSeconds(1)));
         create("gone");
         eventually(() -> assertEquals("EXPIRED", texts(source, "gone:expiring")));
         create("gone");
@@ -180,20 +184,30 @@ class BackupIT {
             String channel = restored.getKey() + ":a";
             assertEquals("three", firstEvent(client, channel, SubscribeOptions.fromPosition(within)));
             assertEquals("three", firstEvent(client, channel, SubscribeOptions.resume(token)));
-            assertEquals("five", firstEvent(client, channel, SubscribeOptions.fromPosition(new Position(inTarget.epoch(), 4))));
+            assertEquals(
+                    "five",
+                    firstEvent(client, channel, SubscribeOptions.fromPosition(new Position(inTarget.epoch(), 4))));
             assertEquals("POSITION_LOST", firstEvent(client, channel, SubscribeOptions.fromPosition(beyond)));
-            assertEquals("POSITION_LOST", firstEvent(client, restored.getKey() + ":b", SubscribeOptions.fromPosition(unknownChannel)));
+            assertEquals(
+                    "POSITION_LOST",
+                    firstEvent(client, restored.getKey() + ":b", SubscribeOptions.fromPosition(unknownChannel)));
         }
     }
 
     @Test
     void untilLeavesOutLaterMessagesAndUndoesLaterRemovalsOnlyOnRequest() {
-        createNamespace("past");
+        Retention byKey = Retention.unlimited().withLatestPerKey();
+        await(source.admin()
+                .createNamespace(NamespaceSpec.named("past").withShards(2).withRetention(byKey)));
+        source.blocking().publish("past:edited", OutgoingMessage.of("v1").withKey("k"));
         publish(source, "past:a", "one", "two", "three");
         publish(source, "past:tail", "x", "y");
         await(source.deletions().delete(Deletion.of("past:a", 1)));
         await(source.deletions().delete(Deletion.of("past:tail", 2)));
         create("past");
+        Receipt edit = source.blocking()
+                .publish("past:edited", OutgoingMessage.of("v2").withKey("k"));
+        eventually(() -> assertTrue(Instant.now().isAfter(edit.time().plusMillis(1))));
         Receipt last = publish(source, "past:a", "four");
         eventually(() -> assertTrue(Instant.now().isAfter(last.time().plusMillis(1))));
         Position late = publish(source, "past:a", "late").position();
@@ -207,6 +221,7 @@ class BackupIT {
         assertEquals("DELETED two DELETED four", texts(target, "past:a"));
         assertEquals("DELETED two three four", texts(target, "undone:a"));
         for (String name : List.of("past", "undone")) {
+            assertEquals("SUPERSEDED v2", texts(target, name + ":edited"));
             assertEquals("x DELETED", texts(target, name + ":tail"));
             assertEquals("", texts(target, name + ":b"));
             assertEquals(5, publish(target, name + ":a", "other").serial());
@@ -220,11 +235,15 @@ class BackupIT {
         createNamespace("reused");
         publish(source, "reused:a", "old", "older");
         Instant before = await(source.backups().create(backup, only("reused"))).time();
-        await(source.admin().deleteNamespace("reused", namespace(source, "reused").orElseThrow().epoch()));
+        await(source.admin()
+                .deleteNamespace(
+                        "reused", namespace(source, "reused").orElseThrow().epoch()));
         create("default");
 
         assertReason(Reason.NOT_FOUND, () -> restore(RESTORE.withNamespace("never")));
-        assertEquals("default", restore(RESTORE.withNewName("all")).namespaces().get(0).source());
+        assertEquals(
+                "default",
+                restore(RESTORE.withNewName("all")).namespaces().get(0).source());
         RestoreReport byName = restore(RESTORE.withNamespace("reused").withNewName("by-name"));
         assertTrue(byName.notes().contains("reused was deleted after its last increment"), byName::toString);
         assertEquals("old older", texts(target, "by-name:a"));
@@ -233,7 +252,10 @@ class BackupIT {
         publish(source, "reused:a", "new");
         assertEquals(1, create("reused").fullShards());
         restore(RESTORE.withNamespace("reused"));
-        restore(RESTORE.withNamespace("reused").withNewName("earlier").withUntil(before).withUndoRemovals(true));
+        restore(RESTORE.withNamespace("reused")
+                .withNewName("earlier")
+                .withUntil(before)
+                .withUndoRemovals(true));
 
         assertEquals("new", texts(target, "reused:a"));
         assertEquals("old older", texts(target, "earlier:a"));
@@ -255,7 +277,8 @@ class BackupIT {
         assertReason(Reason.NAMESPACE_RESTORING, () -> source.blocking().describeChannel("resumed:0"));
         assertReason(Reason.ALREADY_EXISTS, () -> await(source.backups().restore(backup, options.withShards(3))));
         AtomicLong sent = new AtomicLong();
-        RestoreReport report = await(source.backups().restore(backup, options.withProgress(progress -> sent.set(progress.bytes()))));
+        RestoreReport report =
+                await(source.backups().restore(backup, options.withProgress(progress -> sent.set(progress.bytes()))));
 
         assertTrue(report.namespaces().get(0).resumed());
         assertTrue(sent.get() < 40 * 100_000, sent::toString);
@@ -278,13 +301,21 @@ class BackupIT {
             await(source.backups().create(backup, only("moving").withProgress(crashOnce)));
             large.start(crashed);
             crashed.clear();
-            await(source.backups().restore(backup, RESTORE.withNewName("moved").withShards(2).withProgress(crashOnce)));
+            await(source.backups()
+                    .restore(backup, RESTORE.withNewName("moved").withShards(2).withProgress(crashOnce)));
         } finally {
             large.start(crashed);
         }
         large.awaitAllLed();
 
-        assertEquals(150, BackupVerifier.verify(backup).increments().get(0).namespaces().get(0).messages());
+        assertEquals(
+                150,
+                BackupVerifier.verify(backup)
+                        .increments()
+                        .get(0)
+                        .namespaces()
+                        .get(0)
+                        .messages());
         assertSameChannels("moving", source, "moved");
     }
 
@@ -292,10 +323,12 @@ class BackupIT {
     void theCommandsReportATakenNameAndACorruptFileAndChangeNothing() throws IOException {
         createNamespace("cli");
         publish(source, "cli:a", "hello");
-        assertTrue(skein(large, 0, "backup create " + backup + " --namespace cli,default --rate 1MiB").contains("full"));
+        assertTrue(skein(large, 0, "backup create " + backup + " --namespace cli,default --rate 1MiB")
+                .contains("full"));
         assertTrue(skein(large, 0, "backup verify " + backup + " --json").contains("\"unfinished\":false"));
         assertTrue(skein(small, 1, "backup create " + backup).contains("use another directory"));
-        assertTrue(skein(small, 1, "backup restore " + backup).contains("namespace: default (expected: an unused name)"));
+        assertTrue(
+                skein(small, 1, "backup restore " + backup).contains("namespace: default (expected: an unused name)"));
         assertTrue(skein(small, 1, "backup restore " + backup + " --as x").contains("exactly one"));
         skein(small, 2, "backup restore " + backup + " --undo-removals");
 
@@ -305,7 +338,8 @@ class BackupIT {
         corrupt[corrupt.length - 1]++;
         Files.write(file, corrupt);
         assertTrue(skein(small, 1, "backup verify " + backup).contains(file + ": checksum mismatch"));
-        assertTrue(skein(small, 1, "backup restore " + backup + " --namespace cli").contains(file + ": checksum mismatch"));
+        assertTrue(skein(small, 1, "backup restore " + backup + " --namespace cli")
+                .contains(file + ": checksum mismatch"));
         assertEquals(Optional.empty(), namespace(target, "cli"));
 
         Files.write(file, intact);
@@ -314,37 +348,60 @@ class BackupIT {
     }
 
     /** Runs last, because it destroys half of the cluster. */
-@Test
-@Order(Integer.MAX_VALUE)
-void aRecoveredShardIsCopiedInFullAndKeepsThePositionsOfBothEpochs() {
- createNamespace("saved");
- Position before = publish(source, "saved:a", "one").position();
- create("saved");
- publish(source, "saved:a", "two");
- List<String> voters = namespace(source, "saved").orElseThrow().placements().get(ChannelHash.shardOf("saved:a", 2)).voters();
- List<String> lost = voters.subList(1, 3);
- try (SkeinClient survivor = SkeinClient.builder().endpoints(large.server(voters.get(0)).clientAddress()).followRoutes(false).requestTimeout(Duration.ofSeconds(60)).publishTimeout(Duration.ofSeconds(60)).build()) {
-  assertEquals("one two", texts(survivor, "saved:a"));
-  large.crash(lost);
-  BackupReport stale = await(survivor.backups().create(backup, only("saved").withAllowStale(true)));
-  assertEquals(1, stale.namespaces().get(0).messages());
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aRecoveredShardIsCopiedInFullAndKeepsThePositionsOfBothEpochs() {
+        createNamespace("saved");
+        Position before = publish(source, "saved:a", "one").position();
+        create("saved");
+        publish(source, "saved:a", "two");
+        List<String> voters = namespace(source, "saved")
+                .orElseThrow()
+                .placements()
+                .get(ChannelHash.shardOf("saved:a", 2))
+                .voters();
+        List<String> lost = voters.subList(1, 3);
+        try (SkeinClient survivor = SkeinClient.builder()
+                .endpoints(large.server(voters.get(0)).clientAddress())
+                .followRoutes(false)
+                .requestTimeout(Duration.ofSeconds(60))
+                .publishTimeout(Duration.ofSeconds(60))
+                .build()) {
+            assertEquals("one two", texts(survivor, "saved:a"));
+            large.crash(lost);
+            BackupReport stale =
+                    await(survivor.backups().create(backup, only("saved").withAllowStale(true)));
+            assertEquals(1, stale.namespaces().get(0).messages());
 
-  eventually(Duration.ofMinutes(2), () -> await(survivor.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
-  Position after = publish(survivor, "saved:a", "three").position();
-  publish(survivor, "saved:a", "four");
-  assertEquals(4, await(survivor.backups().create(backup, only("saved"))).namespaces().get(0).messages());
-  restore(RESTORE);
+            eventually(
+                    Duration.ofMinutes(2),
+                    () -> await(survivor.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+            Position after = publish(survivor, "saved:a", "three").position();
+            publish(survivor, "saved:a", "four");
+            assertEquals(
+                    4,
+                    await(survivor.backups().create(backup, only("saved")))
+                            .namespaces()
+                            .get(0)
+                            .messages());
+            restore(RESTORE);
 
-  assertNotEquals(before.epoch(), after.epoch());
-  assertEquals("one two three four", texts(target, "saved:a"));
-  assertEquals("two", firstEvent(target, "saved:a", SubscribeOptions.fromPosition(before)));
-  assertEquals("four", firstEvent(target, "saved:a", SubscribeOptions.fromPosition(after)));
-  assertEquals("POSITION_LOST", firstEvent(target, "saved:a", SubscribeOptions.fromPosition(new Position(before.epoch(), 3))));
- }
-}
+            assertNotEquals(before.epoch(), after.epoch());
+            assertEquals("one two three four", texts(target, "saved:a"));
+            assertEquals("two", firstEvent(target, "saved:a", SubscribeOptions.fromPosition(before)));
+            assertEquals("four", firstEvent(target, "saved:a", SubscribeOptions.fromPosition(after)));
+            assertEquals(
+                    "POSITION_LOST",
+                    firstEvent(target, "saved:a", SubscribeOptions.fromPosition(new Position(before.epoch(), 3))));
+        }
+    }
 
-private static SkeinClient connect(String... endpoints) {
-        return SkeinClient.builder().endpoints(endpoints).requestTimeout(Duration.ofSeconds(30)).publishTimeout(Duration.ofSeconds(30)).build();
+    private static SkeinClient connect(String... endpoints) {
+        return SkeinClient.builder()
+                .endpoints(endpoints)
+                .requestTimeout(Duration.ofSeconds(30))
+                .publishTimeout(Duration.ofSeconds(30))
+                .build();
     }
 
     private static void createNamespace(String name) {
@@ -352,7 +409,9 @@ private static SkeinClient connect(String... endpoints) {
     }
 
     private static Optional<Namespace> namespace(SkeinClient client, String name) {
-        return await(client.admin().namespaces()).stream().filter(each -> each.spec().name().equals(name)).findFirst();
+        return await(client.admin().namespaces()).stream()
+                .filter(each -> each.spec().name().equals(name))
+                .findFirst();
     }
 
     private static BackupOptions only(String namespace) {
@@ -360,7 +419,9 @@ private static SkeinClient connect(String... endpoints) {
     }
 
     private BackupReport.Namespace create(String namespace) {
-        return await(source.backups().create(backup, only(namespace))).namespaces().get(0);
+        return await(source.backups().create(backup, only(namespace)))
+                .namespaces()
+                .get(0);
     }
 
     private RestoreReport restore(RestoreOptions options) {
@@ -368,17 +429,23 @@ private static SkeinClient connect(String... endpoints) {
     }
 
     private static Receipt publish(SkeinClient client, String channel, String... texts) {
-        List<Receipt> receipts = client.blocking().publish(channel, Stream.of(texts).map(OutgoingMessage::of).toList(), PublishOptions.defaults());
+        List<Receipt> receipts = client.blocking()
+                .publish(channel, Stream.of(texts).map(OutgoingMessage::of).toList(), PublishOptions.defaults());
         return receipts.get(receipts.size() - 1);
     }
 
     private static OutgoingMessage message(int number) {
         OutgoingMessage plain = OutgoingMessage.of("message " + number).withMessageId("id-" + number);
-        return number % 3 == 0 ? plain : plain.withHeader("n", "" + number).withKey("k" + number % 5).withTimeToLive(Duration.ofDays(1));
+        return number % 3 == 0
+                ? plain
+                : plain.withHeader("n", "" + number).withKey("k" + number % 5).withTimeToLive(Duration.ofDays(1));
     }
 
     private static void fill(String namespace, int from, int to) {
-        IntStream.range(from, to).mapToObj(i -> source.publish(namespace + ":" + i % 10, message(i))).toList().forEach(BlockingClient::await);
+        IntStream.range(from, to)
+                .mapToObj(i -> source.publish(namespace + ":" + i % 10, message(i)))
+                .toList()
+                .forEach(BlockingClient::await);
     }
 
     /** Messages of 100 KB, each in an entry of its own. */
@@ -425,7 +492,9 @@ private static SkeinClient connect(String... endpoints) {
 
     private static boolean smallLogContains(String text) throws IOException {
         try (Stream<Path> files = Files.walk(smallData)) {
-            for (Path file : files.filter(each -> each.getParent().endsWith("log") && each.toString().endsWith(".log")).toList()) {
+            for (Path file : files.filter(each ->
+                            each.getParent().endsWith("log") && each.toString().endsWith(".log"))
+                    .toList()) {
                 if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
                     return true;
                 }
@@ -459,10 +528,14 @@ private static SkeinClient connect(String... endpoints) {
     }
 
     private static void assertInterrupted(CompletableFuture<?> operation) {
- assertEquals(Interruption.class, assertThrows(CompletionException.class, operation::join).getCause().getClass());
-}
+        assertEquals(
+                Interruption.class,
+                assertThrows(CompletionException.class, operation::join)
+                        .getCause()
+                        .getClass());
+    }
 
-private static final class Interruption extends RuntimeException {
+    private static final class Interruption extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 }

@@ -38,12 +38,14 @@ final class Histories {
 
     private static Map<Long, String> read(SkeinClient client, String channel, Function<Message, String> format) {
         Map<Long, String> serials = new TreeMap<>();
-        Optional<HistoryQuery> query = Optional.of(HistoryQuery.oldestFirst(channel).withFrom(1).withLimit(1_000));
+        Optional<HistoryQuery> query =
+                Optional.of(HistoryQuery.oldestFirst(channel).withFrom(1).withLimit(1_000));
         while (query.isPresent()) {
             HistoryPage page = client.blocking().history(query.get());
             page.messages().forEach(message -> serials.put(message.serial(), format.apply(message)));
             for (Gap gap : page.gaps()) {
-                LongStream.rangeClosed(gap.firstSerial(), gap.lastSerial()).forEach(serial -> serials.put(serial, gap.cause().name()));
+                LongStream.rangeClosed(gap.firstSerial(), gap.lastSerial())
+                        .forEach(serial -> serials.put(serial, gap.cause().name()));
             }
             query = page.next();
         }

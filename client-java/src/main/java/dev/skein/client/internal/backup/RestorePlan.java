@@ -1,6 +1,5 @@
 package dev.skein.client.internal.backup;
 
-import java.util.function.Consumer;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -80,9 +80,9 @@ record RestorePlan(NamespaceSpec spec, List<Shard> shards, boolean deleted, long
             Version version = firstOrLast(history, each -> each.timeMillis <= removalsUntil);
             if (!wanted.isEmpty() || exists(then, version.record)) {
                 plans.add(plan(history, version, manifests.get(0), options));
-} else {
- skipped.accept(name);
-}
+            } else {
+                skipped.accept(name);
+            }
         });
         if (plans.isEmpty() && !options.keys()) {
             throw notFound(Checks.text("namespace", "none", "one of the deleted ones: " + String.join(", ", names)));

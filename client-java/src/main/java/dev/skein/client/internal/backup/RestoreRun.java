@@ -6,7 +6,6 @@ import dev.skein.client.SkeinException;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
 import dev.skein.client.internal.backup.format.BackupDirectory;
-import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -46,7 +45,11 @@ final class RestoreRun {
 
     RestoreReport run() {
         BackupDirectory backup = BackupDirectory.open(directory);
-        List<RestorePlan> plans = RestorePlan.of(backup, options, name -> notes.add(name + " is left out, because it did not exist at the restored time; name it to restore it"));
+        List<RestorePlan> plans = RestorePlan.of(
+                backup,
+                options,
+                name -> notes.add(
+                        name + " is left out, because it did not exist at the restored time; name it to restore it"));
         if (options.newName().isPresent() && plans.size() != 1) {
             List<String> names = plans.stream().map(RestorePlan::name).toList();
             String text = Checks.text("namespaces", names, "exactly one, to restore under a new name");
@@ -57,9 +60,9 @@ final class RestoreRun {
                 plans.stream().map(plan -> request(backup, plan)).toList();
         checkNames(requests);
         plans.stream().flatMap(RestorePlan::files).forEach(file -> {
- file.checkBlocks();
- meter.add(0, 0, 0);
-});
+            file.checkBlocks();
+            meter.add(0, 0, 0);
+        });
 
         int keysAdded = importKeys(keys);
         long fileBytes = plans.stream()
@@ -142,7 +145,8 @@ final class RestoreRun {
         BeginRestoreResponse begun = calls.beginRestore(request);
         Namespace namespace = begun.getNamespace();
         long messages = namespace.getRestoring()
-                ? new NamespaceImport(plan, new TargetShards(calls, namespace), meter, fileBytes)
+                ? new NamespaceImport(
+                                plan, new TargetShards(calls, namespace, options.undoRemovals()), meter, fileBytes)
                         .run(RestorePlan.untilMillis(options))
                 : 0;
         NamespaceSpec spec = namespace.getSpec();

@@ -35,13 +35,19 @@ final class TargetShards {
     private final Namespace namespace;
     private final String prefix;
     private final int batchBytes;
+    private final boolean supersede;
     private final List<Shard> shards = new ArrayList<>();
     private final Deque<Future<ImportResponse>> inFlight = new ArrayDeque<>();
     private long position;
     private long bytesAdded;
 
-    /** Asks each shard how far it is. */
-    TargetShards(BackupCalls calls, Namespace namespace) {
+    /**
+     * Asks each shard how far it is.
+     *
+     * @param supersede whether the shards apply retention by key, because the gaps are older than some messages
+     */
+    TargetShards(BackupCalls calls, Namespace namespace, boolean supersede) {
+        this.supersede = supersede;
         this.calls = calls;
         this.namespace = namespace;
         this.prefix = namespace.getSpec().getName() + ":";
@@ -116,7 +122,11 @@ final class TargetShards {
         BackupCalls.await(shard.answer);
         shard.answer = send(
                 shard.number,
-                shard.batch.setAfter(shard.sent).setThrough(position).build());
+                shard.batch
+                        .setAfter(shard.sent)
+                        .setThrough(position)
+                        .setSupersede(supersede)
+                        .build());
         shard.sent = position;
         shard.batch.clear();
         shard.bytes = 0;

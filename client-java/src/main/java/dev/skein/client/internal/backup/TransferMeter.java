@@ -1,9 +1,9 @@
 package dev.skein.client.internal.backup;
 
-import java.util.function.LongSupplier;
 import dev.skein.client.backup.BackupProgress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Counts what an operation transfers, reports progress, and enforces the rate limit. Thread-safe. */
 final class TransferMeter {
@@ -14,16 +14,16 @@ final class TransferMeter {
     private final long bytesPerSecond;
     private final Consumer<BackupProgress> listener;
     private final LongSupplier nanoTime;
- private long paidUntilNanos;
+    private long paidUntilNanos;
     private double fraction;
     private long messages;
     private long bytes;
 
     /** @param bytesPerSecond 0: no limit */
     TransferMeter(long bytesPerSecond, Consumer<BackupProgress> listener, LongSupplier nanoTime) {
- this.nanoTime = nanoTime;
- this.paidUntilNanos = nanoTime.getAsLong();
- this.bytesPerSecond = bytesPerSecond;
+        this.nanoTime = nanoTime;
+        this.paidUntilNanos = nanoTime.getAsLong();
+        this.bytesPerSecond = bytesPerSecond;
         this.listener = listener;
     }
 

@@ -19,7 +19,7 @@ class TransferMeterTest {
         TransferMeter meter = new TransferMeter(1_000, reports::add, nanos::get);
 
         assertEquals(Duration.ofMillis(500).toNanos(), meter.count(0.25, 1, 500));
-        assertEquals(Duration.ofMillis(2_000).toNanos(), meter.count(0.25, 2, 1_500));
+        assertEquals(Duration.ofSeconds(2).toNanos(), meter.count(0.25, 2, 1_500));
         assertEquals(new BackupProgress(0.5, 3, 2_000), reports.get(1));
     }
 
