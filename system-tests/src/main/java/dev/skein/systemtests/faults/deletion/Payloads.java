@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -19,7 +20,8 @@ final class Payloads {
 
     private static final String PREFIX = "erasable-";
     private static final int LENGTH = PREFIX.length() + 8;
-    private static final int BLOCK_BYTES = 1 << 20;
+    private static final int BLOCK_BYTES = 64 << 10;
+    private static final byte[] ZEROS = new byte[BLOCK_BYTES];
 
     private final AtomicInteger made = new AtomicInteger();
 
@@ -54,8 +56,14 @@ final class Payloads {
 
     private static void search(InputStream in, Set<String> found) throws IOException {
         String overlap = "";
-        for (byte[] block = in.readNBytes(BLOCK_BYTES); block.length > 0; block = in.readNBytes(BLOCK_BYTES)) {
-            String text = overlap + new String(block, StandardCharsets.ISO_8859_1);
+        byte[] block = new byte[BLOCK_BYTES];
+        for (int read = in.readNBytes(block, 0, BLOCK_BYTES); read > 0; read = in.readNBytes(block, 0, BLOCK_BYTES)) {
+            // Most of a data directory is preallocated and empty.
+            if (Arrays.equals(block, ZEROS)) {
+                overlap = "";
+                continue;
+            }
+            String text = overlap + new String(block, 0, read, StandardCharsets.ISO_8859_1);
             for (int at = text.indexOf(PREFIX);
                     at >= 0 && at + LENGTH <= text.length();
                     at = text.indexOf(PREFIX, at + 1)) {
