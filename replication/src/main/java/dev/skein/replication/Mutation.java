@@ -54,8 +54,8 @@ public enum Mutation {
     OWNER_UNCHECKED,
     /** After a restart, the time of the last replayed entry is taken for the present. */
     REPLAY_AS_PRESENT,
-    /** Snapshots leave out which messages were deleted. */
-    SNAPSHOT_WITHOUT_DELETIONS,
+    /** A node keeps delivering deleted messages from its fan-out ring. */
+    DELETED_STAYS_CACHED,
     /** An erasure is reported as done although no file was rewritten. */
     ERASURE_SKIPPED,
     /** A forced recovery keeps the shard's epoch, so that lost serials are given out again unnoticed. */

@@ -27,11 +27,6 @@ final class LiveRows {
             case Keys.SEQUENCES -> forEach(view, Keys.PRODUCERS, (key, row) -> sequences(view, key, row, rows));
             case Keys.MESSAGE_IDS ->
                 forEach(view, Keys.ID_EXPIRY, (key, row) -> ids(view, Keys.number(key), row, rows));
-            case Keys.GAPS -> {
-                if (!Mutation.SNAPSHOT_WITHOUT_DELETIONS.isOn()) {
-                    scan(view, Keys.start(table), Keys.end(table), rows);
-                }
-            }
             case Keys.KEYED ->
                 forEach(view, Keys.LATEST, (key, row) -> rows.row(KeyTable.keyedKey(key, row), KeyTable.keyedRow(key)));
             case Keys.ID_EXPIRY -> {

@@ -5,6 +5,7 @@ import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.replication.ChannelExtent;
+import dev.skein.replication.Mutation;
 import dev.skein.replication.TailBatch;
 import dev.skein.replication.TailMessage;
 import java.util.ArrayList;
@@ -88,7 +89,7 @@ final class TailRing {
     synchronized void removed(HistoryGap gap) {
         if (gap.getCause() == GapCause.GAP_CAUSE_SUPERSEDED) {
             supersededThrough = Math.max(supersededThrough, gap.getLastSerial());
-        } else {
+        } else if (!Mutation.DELETED_STAYS_CACHED.isOn()) {
             dropThrough(gap.getLastSerial());
         }
     }

@@ -54,8 +54,7 @@ public record Mutant(
             inServers("M-q", Mutation.SAME_INCARNATION, "amnesia", 1, ACKED_NOT_LOST),
             inServers("M-r", Mutation.OWNER_UNCHECKED, "swapped", 1, DAMAGE_REFUSED),
             inServers("M-s", Mutation.REPLAY_AS_PRESENT, "quiet", 1, Promise.MESSAGE_TIMES),
-            inServers(
-                    "M-t", Mutation.SNAPSHOT_WITHOUT_DELETIONS, "snapshots,wiped,deletion", 2, Promise.DELETED_IS_GONE),
+            inServers("M-t", Mutation.DELETED_STAYS_CACHED, "snapshots,deletion", 1, Promise.DELETED_IS_GONE),
             inServers("M-u", Mutation.ERASURE_SKIPPED, "snapshots,deletion", 1, Promise.ERASED),
             inServers("M-v", Mutation.RECOVERY_KEEPS_EPOCH, "recovery", 1, Promise.POSITIONS_HOLD),
             inServers("M-w", Mutation.OLD_VOTERS_UNFENCED, "recovery", 1, Promise.OLD_VOTERS_FENCED));
