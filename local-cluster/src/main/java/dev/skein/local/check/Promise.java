@@ -46,12 +46,12 @@ public enum Promise {
         this.text = text;
     }
 
-    /** G1 to G10. */
+    /** G1 to G12. */
     public String guarantee() {
         return guarantee;
     }
 
-    /** The checker's number, C1 to C18; T for damaged files. */
+    /** The checker's number, C1 to C24; T for damaged files. */
     public String rule() {
         return rule;
     }
