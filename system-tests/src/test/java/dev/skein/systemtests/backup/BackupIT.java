@@ -195,6 +195,22 @@ class BackupIT {
     }
 
     @Test
+    void aClientThatOutlivesItsNamespacePublishesIntoTheRestoredOne() {
+        createNamespace("live");
+        Position kept = publish(source, "live:a", "one", "two").position();
+        create("live");
+        Position lost = publish(source, "live:a", "lost").position();
+        await(source.admin().deleteNamespace("live", kept.epoch()));
+
+        await(source.backups().restore(backup, RESTORE.withNamespace("live").withShards(3)));
+
+        assertEquals(3, publish(source, "live:a", "three").serial());
+        assertEquals("one two three", texts(source, "live:a"));
+        assertEquals("three", firstEvent(source, "live:a", SubscribeOptions.fromPosition(kept)));
+        assertEquals("POSITION_LOST", firstEvent(source, "live:a", SubscribeOptions.fromPosition(lost)));
+    }
+
+    @Test
     void untilLeavesOutLaterMessagesAndUndoesLaterRemovalsOnlyOnRequest() {
         Retention byKey = Retention.unlimited().withLatestPerKey();
         await(source.admin()
