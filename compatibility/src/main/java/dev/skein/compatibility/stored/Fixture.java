@@ -64,6 +64,11 @@ record Fixture(Path directory) {
         return directory.resolve("node.yaml");
     }
 
+    /** A backup of the namespace {@link FixtureRemovals#EDITED}, from format 4 on. */
+    Path backup() {
+        return directory.resolve("backup");
+    }
+
     Path rootKey() {
         return directory.resolve("root.key");
     }

@@ -4,6 +4,8 @@ import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.skein.client.Credential;
+import dev.skein.client.SkeinClient;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.NamespaceStatus;
 import dev.skein.proto.admin.v1.SnapshotRequest;
@@ -15,6 +17,7 @@ import java.lang.reflect.Method;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +65,15 @@ final class FixtureCluster implements AutoCloseable {
 
     FixtureNode first() {
         return nodes.get(0);
+    }
+
+    /** A Java client with the root key, which the caller closes. */
+    SkeinClient connect() throws IOException {
+        return SkeinClient.builder()
+                .endpoints(servers.get(0).clientAddress())
+                .credential(Credential.apiKey(Files.readString(fixture.rootKey())))
+                .requestTimeout(Duration.ofSeconds(30))
+                .build();
     }
 
     void awaitLeaders() {

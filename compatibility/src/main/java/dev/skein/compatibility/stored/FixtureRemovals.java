@@ -8,7 +8,6 @@ import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.RestoreOptions;
-import dev.skein.core.FileTree;
 import dev.skein.proto.admin.v1.CreateNamespaceRequest;
 import dev.skein.proto.admin.v1.DeleteNamespaceRequest;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -84,7 +83,6 @@ final class FixtureRemovals {
         client.backups()
                 .restore(backup, RestoreOptions.defaults().withNamespace(EDITED).withNewName(name))
                 .join();
-        FileTree.delete(backup);
         awaitNamespace(name);
         publish(name + ":first", "author", "bo");
     }

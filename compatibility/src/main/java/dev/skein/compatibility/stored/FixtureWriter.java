@@ -3,7 +3,6 @@ package dev.skein.compatibility.stored;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.skein.systemtests.cluster.Eventually.eventually;
 
-import dev.skein.client.Credential;
 import dev.skein.client.SkeinClient;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.ApiKey;
@@ -86,11 +85,8 @@ public final class FixtureWriter {
         Files.writeString(fixture.rootKey(), "root.this-secret-opens-only-the-test-fixture");
         Files.writeString(fixture.clock(), Long.toString(START.toEpochMilli()));
         try (FixtureCluster cluster = FixtureCluster.start(fixture);
-                SkeinClient client = SkeinClient.builder()
-                        .endpoints("127.0.0.1:10872")
-                        .credential(Credential.apiKey(Files.readString(fixture.rootKey())))
-                        .build()) {
-            new FixtureWriter(fixture, cluster).write(new FixtureRemovals(cluster, client, work.resolve("backup")));
+                SkeinClient client = cluster.connect()) {
+            new FixtureWriter(fixture, cluster).write(new FixtureRemovals(cluster, client, fixture.backup()));
             // A node that stops removes its clients' members, so the fixture continues from a copy of running nodes.
             cluster.saveClock();
             fixture.pack(image);

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.SkeinClient;
+import dev.skein.client.backup.RestoreOptions;
 import dev.skein.compatibility.stored.Fixture.Published;
 import dev.skein.core.FileTree;
 import dev.skein.proto.admin.v1.NamespaceStatus;
@@ -17,6 +19,7 @@ import dev.skein.proto.admin.v1.StatusRequest;
 import dev.skein.proto.admin.v1.StatusResponse;
 import dev.skein.proto.client.v1.ChannelMessages;
 import dev.skein.proto.client.v1.HistoryRequest;
+import dev.skein.proto.client.v1.HistoryResponse;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.client.v1.Section;
@@ -66,6 +69,9 @@ class StoredDataIT {
         try (FixtureCluster cluster = FixtureCluster.start(fixture)) {
             check("rebuild from new snapshots", fixture, cluster);
             checkSerialsAndSequencesContinue(fixture, cluster.first());
+            if (Files.isDirectory(fixture.backup())) {
+                checkBackup(fixture, cluster);
+            }
         }
     }
 
@@ -79,6 +85,35 @@ class StoredDataIT {
                 check(step, fixture, cluster);
             }
         }
+    }
+
+    private static void checkBackup(Fixture fixture, FixtureCluster cluster) throws IOException {
+        try (SkeinClient client = cluster.connect()) {
+            client.backups()
+                    .restore(fixture.backup(), RestoreOptions.defaults().withNewName("copy"))
+                    .join();
+        }
+        eventually(() -> {
+            for (String channel : List.of(":first", ":second")) {
+                assertEquals(
+                        content(cluster.first(), FixtureRemovals.EDITED + channel),
+                        content(cluster.first(), "copy" + channel));
+            }
+        });
+    }
+
+    /** What a restore keeps of a channel. */
+    private static List<?> content(FixtureNode node, String channel) {
+        HistoryResponse page = node.messaging()
+                .history(HistoryRequest.newBuilder()
+                        .setChannel(channel)
+                        .setFromSerial(1)
+                        .build());
+        return List.of(
+                page.getGapsList(),
+                page.getMessagesList().stream()
+                        .map(message -> List.of(message.getSerial(), message.getTimeMs(), message.getBody()))
+                        .toList());
     }
 
     private static void deleteStore(Fixture fixture) throws IOException {
