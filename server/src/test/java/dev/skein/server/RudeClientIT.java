@@ -32,6 +32,9 @@ class RudeClientIT {
     /** Who floods says so much before he takes a breath: the server shares the test's cores. */
     private static final int AT_ONCE = 100;
 
+    /** Of 64 bytes, so that the size limit is reached long before the deadline for connecting. */
+    private static final String FRAGMENT = "00c000000000" + "20".repeat(64);
+
     private static final String POST = "POST /emulation HTTP/1.1\r\nHost: x\r\nContent-Length: ";
 
     private record Rudeness(String name, String end, RudeClient client) {}
@@ -51,7 +54,7 @@ class RudeClientIT {
             new Rudeness(
                     "fragments without end",
                     "1009",
-                    RudeClient.webSocket("018000000000", "00810000000020".repeat(AT_ONCE), 1)),
+                    RudeClient.webSocket("018000000000", FRAGMENT.repeat(AT_ONCE), 1)),
             new Rudeness("masks nothing", "1002", RudeClient.webSocket("81027b7d", "", 0)),
             new Rudeness("sets a bit without a meaning", "1002", RudeClient.webSocket("c182000000007b7d", "", 0)),
             new Rudeness("pings without end", "3013", RudeClient.webSocket("", "898000000000".repeat(AT_ONCE), 1)));
