@@ -1,6 +1,6 @@
 package dev.skein.server.audit.log;
 
-import com.codahale.metrics.Counter;
+import com.codahale.metrics.Meter;
 import com.google.protobuf.Message;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
@@ -58,8 +58,8 @@ public final class AuditLog implements Audit, AutoCloseable {
     private final Replication replication;
     private final LocalCopy local;
     private final PeerCopies copies;
-    private final Counter recorded;
-    private final Counter unrecorded;
+    private final Meter recorded;
+    private final Meter unrecorded;
     private final long origin = new SecureRandom().nextLong();
     private final AtomicLong sequence = new AtomicLong();
     private long denialHour;
@@ -71,8 +71,8 @@ public final class AuditLog implements Audit, AutoCloseable {
         this.replication = replication;
         this.local = new LocalCopy(context.config().node().dataDirectory().resolve("audit"), self, time);
         this.copies = new PeerCopies(local, peers, this::otherNodes);
-        this.recorded = context.metrics().counter("audit.actions");
-        this.unrecorded = context.metrics().counter("audit.entries_unconfirmed");
+        this.recorded = context.metrics().meter("audit.actions");
+        this.unrecorded = context.metrics().meter("audit.entries_unconfirmed");
     }
 
     /** Call it once the data directory is open. Files are written from {@link FeatureLevel#DELETION} on. */
@@ -192,7 +192,7 @@ public final class AuditLog implements Audit, AutoCloseable {
 
     private CompletableFuture<Void> finish(long number, AuditRecord.Builder record, String result) {
         record.setResult(cut(result, TEXT_CHARS_MAX));
-        recorded.inc();
+        recorded.mark();
         log.info(
                 "{} {} [{}] by {} from {}: {}",
                 record.getAction(),
@@ -218,7 +218,7 @@ public final class AuditLog implements Audit, AutoCloseable {
                 .completeOnTimeout(false, WRITE_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .thenAccept(stored -> {
                     if (!stored) {
-                        unrecorded.inc();
+                        unrecorded.mark();
                     }
                 });
     }
