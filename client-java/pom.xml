@@ -112,6 +112,7 @@
                   <artifact>dev.skein:skein-proto</artifact>
                   <includes>
                     <include>dev/skein/proto/admin/**</include>
+                    <include>dev/skein/proto/backup/**</include>
                     <include>dev/skein/proto/client/**</include>
                     <include>dev/skein/proto/error/**</include>
                     <include>dev/skein/proto/replication/**</include>
