@@ -52,9 +52,7 @@ class RudeClientIT {
             new Rudeness("upgrades and doesn't connect", "3502", RudeClient.webSocket("", "", 0)),
             new Rudeness("drips a frame", "3502", RudeClient.webSocket("81fe03e800000000", "20", 200)),
             new Rudeness(
-                    "fragments without end",
-                    "1009",
-                    RudeClient.webSocket("018000000000", FRAGMENT.repeat(AT_ONCE), 1)),
+                    "fragments without end", "1009", RudeClient.webSocket("018000000000", FRAGMENT.repeat(AT_ONCE), 1)),
             new Rudeness("masks nothing", "1002", RudeClient.webSocket("81027b7d", "", 0)),
             new Rudeness("sets a bit without a meaning", "1002", RudeClient.webSocket("c182000000007b7d", "", 0)),
             new Rudeness("pings without end", "3013", RudeClient.webSocket("", "898000000000".repeat(AT_ONCE), 1)));
