@@ -83,7 +83,10 @@
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.12.10</nullaway.version>
     <lint.skip>false</lint.skip>
-    <test.jvmArgs>-Xmx512m -XX:+UseSerialGC -Djava.awt.headless=true -Dskein.test.fork=${surefire.forkNumber}</test.jvmArgs>
+    <test.commonJvmArgs>
+      -Xmx512m -XX:+UseSerialGC -Djava.awt.headless=true -Dskein.test.fork=${surefire.forkNumber}
+    </test.commonJvmArgs>
+    <test.jvmArgs>${test.commonJvmArgs}</test.jvmArgs>
     <!-- Test classes at a time; two where they wait more than they work. -->
     <test.forks>1</test.forks>
     <!-- Integration tests run much code a few times each, so the optimizing compiler costs more than it saves. -->
@@ -410,4 +413,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- For the unit tests during development: a twentieth of the simulated schedules, and no optimizing compiler. -->
+      <id>quick</id>
+      <properties>
+        <test.jvmArgs>${test.commonJvmArgs} -XX:TieredStopAtLevel=1 -Dskein.sim.times=0.05</test.jvmArgs>
+      </properties>
+    </profile>
+  </profiles>
 </project>
