@@ -106,5 +106,7 @@ public enum Reason {
      * The position lies beyond the history that a restore or a forced recovery kept. Metadata {@code epoch} and
      * {@code serial} give the last position that both histories share.
      */
-    POSITION_LOST
+    POSITION_LOST,
+    /** A change of nodes or regions would endanger a quorum, a survival goal or data residency. */
+    UNSAFE_CHANGE
 }

@@ -18,8 +18,11 @@ public final class FeatureLevel {
     /** Deletion and erasure, retention by key, restore, forced recovery and the audit log. */
     public static final int DELETION = 4;
 
+    /** Topology as cluster state, the balancer, data residency, automatic home regions and gateway-only nodes. */
+    public static final int ELASTIC = 5;
+
     /** The highest level that this build supports. */
-    public static final int SUPPORTED = DELETION;
+    public static final int SUPPORTED = ELASTIC;
 
     private FeatureLevel() {}
 
