@@ -1,0 +1,26 @@
+package dev.skein.replication.balance.plan;
+
+import dev.skein.core.ShardId;
+import java.util.List;
+
+/**
+ * The planner's result.
+ *
+ * @param moves at most one per shard, the most urgent first
+ * @param obstacles what should move and cannot
+ */
+public record Plan(List<Move> moves, List<Obstacle> obstacles) {
+
+    public Plan {
+        moves = List.copyOf(moves);
+        obstacles = List.copyOf(obstacles);
+    }
+
+    /**
+     * Why a shard stays as it is although it should not.
+     *
+     * @param node the dead or leaving node that keeps a replica; empty if the obstacle concerns no single node
+     * @param reason in the form {@code field: value (expected: ...)}
+     */
+    public record Obstacle(ShardId shard, String node, String reason) {}
+}
