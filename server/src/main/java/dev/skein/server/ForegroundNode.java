@@ -26,11 +26,15 @@ public record ForegroundNode(PrintWriter err, Consumer<SkeinServer> onReady, Run
     /** The same, with the handover before it. */
     private static final long STOP_MILLIS_MAX = 30_000;
 
+    /** A gateway moves its sessions away for up to a minute. */
+    private static final long GATEWAY_STOP_MILLIS_MAX = 70_000;
+
     /** Returns only if the node cannot start or must stop by itself. A signal ends the process from its own thread. */
     public ExitCode run(SkeinConfig config) {
         try {
             NativeLibraries.load(config);
-            return waitForEnd(SkeinServer.start(config));
+            long stopMillis = config.node().isGateway() ? GATEWAY_STOP_MILLIS_MAX : STOP_MILLIS_MAX;
+            return waitForEnd(SkeinServer.start(config), stopMillis);
         } catch (StartException refused) {
             err.println(refused.getMessage());
             return refused.exitCode();
@@ -41,8 +45,8 @@ public record ForegroundNode(PrintWriter err, Consumer<SkeinServer> onReady, Run
         }
     }
 
-    private ExitCode waitForEnd(SkeinServer server) {
-        Thread onSignal = new Thread(() -> stop(server), "skein-stop");
+    private ExitCode waitForEnd(SkeinServer server, long stopMillis) {
+        Thread onSignal = new Thread(() -> stop(server, stopMillis), "skein-stop");
         Runtime.getRuntime().addShutdownHook(onSignal);
         onReady.accept(server);
         StartException why = server.failed().join();
@@ -54,9 +58,9 @@ public record ForegroundNode(PrintWriter err, Consumer<SkeinServer> onReady, Run
     }
 
     /** Being asked to stop is no failure, so the exit status is 0 and not that of a killed process. */
-    private void stop(SkeinServer server) {
+    private void stop(SkeinServer server, long millis) {
         log.info("stopping");
-        inTime(server::close, STOP_MILLIS_MAX);
+        inTime(server::close, millis);
         afterSignal.run();
         log.info("stopped");
         Runtime.getRuntime().halt(ExitCode.OK.number());

@@ -89,8 +89,10 @@ public final class SkeinServerMain implements Callable<Integer> {
                 Transports.check(read);
                 ClientAccess.check(read);
                 LayoutWarnings.of(read.cluster()).forEach(warning -> err().println("warning: " + warning));
-                out().println(config + ": good; cluster " + read.cluster().name() + " with hash "
-                        + read.cluster().hash());
+                String identity = read.cluster().nodes().isEmpty()
+                        ? ", found through its seeds"
+                        : " with hash " + read.cluster().hash();
+                out().println(config + ": good; cluster " + read.cluster().name() + identity);
                 return ExitCode.OK.number();
             }
             return new ForegroundNode(err(), server -> out().println(readyLine(server)), () -> {})

@@ -54,6 +54,7 @@ final class RecordChecks {
                 && record.getTakesPerSecond() >= 0
                 && record.getQuarantined().length() <= TEXT_LENGTH_MAX
                 && record.getDisk().length() <= TEXT_LENGTH_MAX
+                && isName(record.getVitals().getVersion())
                 && areGroups(record.getShardsLedList())
                 && areRtts(record.getRttsList())
                 && areSuspects(record.getSuspectsList())

@@ -75,6 +75,7 @@ final class SelfRecord {
                 .setPeerAddress(identity.peerAddress())
                 .setClientAddress(identity.clientAddress())
                 .setRouterOnly(identity.routerOnly())
+                .setGateway(facts.getGateway())
                 .setOverloaded(facts.getOverloaded())
                 .setDraining(facts.getDraining())
                 .setShedding(facts.getShedding())
@@ -88,8 +89,11 @@ final class SelfRecord {
     }
 
     private static MemberRecord slowFacts(MemberRecord facts, List<MeasuredRtt> rtts) {
-        return MemberRecord.newBuilder()
-                .setLoadPercent(facts.getLoadPercent())
+        MemberRecord.Builder slow = MemberRecord.newBuilder();
+        if (facts.hasVitals()) {
+            slow.setVitals(facts.getVitals());
+        }
+        return slow.setLoadPercent(facts.getLoadPercent())
                 .setSessions(facts.getSessions())
                 .setSessionsMax(facts.getSessionsMax())
                 .setTakesPerSecond(facts.getTakesPerSecond())

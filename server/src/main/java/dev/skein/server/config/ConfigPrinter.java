@@ -22,7 +22,8 @@ public final class ConfigPrinter {
 
     /** The whole file. */
     public static String print(SkeinConfig config) {
-        ConfigPrinter printer = new ConfigPrinter(config.cluster().hash());
+        ConfigPrinter printer = new ConfigPrinter(
+                config.cluster().nodes().isEmpty() ? "" : config.cluster().hash());
         printer.options("", List.of(Options.CLUSTER, Options.NODE), config.effective());
         return printer.out.toString();
     }
@@ -42,7 +43,7 @@ public final class ConfigPrinter {
         if (!option.help.isEmpty()) {
             line(indent, "# " + option.help);
         }
-        if (option.equals(Options.CLUSTER)) {
+        if (option.equals(Options.CLUSTER) && !hash.isEmpty()) {
             line(indent, "# Hash of this part: " + hash);
         }
         if (value instanceof Map<?, ?> mapping) {

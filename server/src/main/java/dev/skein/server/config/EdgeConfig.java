@@ -14,8 +14,15 @@ import java.util.Optional;
  * @param origins web pages that may connect, {@code *} standing for any characters; clients that are no browsers aren't asked
  * @param tls empty: the port isn't encrypted
  * @param proxied whether a proxy stands before the port, which may let anybody in, also to a loopback address
+ * @param advertised where browsers reach it; empty: where it listens
  */
-public record EdgeConfig(String listen, List<String> origins, Optional<Tls> tls, boolean proxied) {
+public record EdgeConfig(
+        String listen, List<String> origins, Optional<Tls> tls, boolean proxied, Optional<String> advertised) {
+
+    /** A port that is reached where it listens. */
+    public EdgeConfig(String listen, List<String> origins, Optional<Tls> tls, boolean proxied) {
+        this(listen, origins, tls, proxied, Optional.empty());
+    }
 
     /**
      * TLS 1.3.
@@ -49,7 +56,11 @@ public record EdgeConfig(String listen, List<String> origins, Optional<Tls> tls,
                 Address.EXPECTED + " on loopback; elsewhere with node.edge.tls, or with node.edge.transport:"
                         + " proxied behind a proxy that encrypts");
         return new EdgeConfig(
-                section.get(listen.required()), section.texts(Options.ORIGINS), tls, transport == Transport.PROXIED);
+                section.get(listen.required()),
+                section.texts(Options.ORIGINS),
+                tls,
+                transport == Transport.PROXIED,
+                section.find(Options.EDGE_ADVERTISED));
     }
 
     /** Whether others than processes of this machine may reach the port. */

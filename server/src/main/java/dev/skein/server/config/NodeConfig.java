@@ -9,16 +9,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * This node's own part.
  *
  * @param self who it is; a founding member's place and addresses come from the cluster part
  * @param founding whether the cluster part lists it
+ * @param role whether it stores replicas
+ * @param peerListen where the peer port is bound; {@code self} has the advertised address
+ * @param clientListen where the client port is bound
  * @param transport how its connections are protected
  * @param access who may use the client port; empty: everybody
  * @param edge the gateway for browsers and phones; empty: none
- * @param dataDirectory everything it stores; belongs to one node of one cluster
+ * @param dataDirectory everything it stores; belongs to one node of one cluster. A gateway does not use it
  * @param metrics where metrics are served, host:port; empty: nowhere
  * @param snapshotEntries entries applied after which a shard takes a snapshot
  * @param snapshotBytes bytes applied after which a shard takes a snapshot
@@ -35,6 +39,9 @@ import java.util.Optional;
 public record NodeConfig(
         NodeEntry self,
         boolean founding,
+        Role role,
+        String peerListen,
+        String clientListen,
         TransportConfig transport,
         Optional<AccessConfig> access,
         Optional<EdgeConfig> edge,
@@ -52,17 +59,42 @@ public record NodeConfig(
         int featureLevelMax,
         int replicasMax) {
 
+    private static final String GATEWAY_ZONE = "any";
+
+    /** What a node does. */
+    public enum Role {
+        /** Holds replicas and connections. */
+        STORAGE,
+        /** Holds connections only. */
+        GATEWAY
+    }
+
+    public boolean isGateway() {
+        return role == Role.GATEWAY;
+    }
+
     static NodeConfig read(Section section, ClusterConfig cluster) {
         String id = section.get(Options.ID);
         Optional<NodeEntry> founder = id.isEmpty() ? Optional.empty() : cluster.node(new NodeId(id));
-        NodeEntry self = founder.map(entry -> sameAs(section, entry)).orElseGet(() -> joining(section, id, cluster));
+        Role role = section.get(Options.ROLE);
+        if (role == Role.GATEWAY && (founder.isPresent() || cluster.founders().contains(id))) {
+            section.refuse(Options.ROLE, "gateway", "storage, because " + id + " is a founding node");
+        }
+        NodeEntry self =
+                founder.map(entry -> sameAs(section, entry)).orElseGet(() -> joining(section, id, role, cluster));
+        Section listen = section.section(Options.NODE_LISTEN);
+        String peerListen = listen.get(Options.PEER_LISTEN, self.peer());
+        String clientListen = listen.get(Options.CLIENT_LISTEN, self.client());
         return new NodeConfig(
                 self,
                 founder.isPresent(),
-                TransportConfig.read(section, self, cluster),
+                role,
+                peerListen,
+                clientListen,
+                TransportConfig.read(section, addresses(self, cluster, peerListen, clientListen)),
                 section.optionalSection(Options.ACCESS).map(AccessConfig::read),
                 section.optionalSection(Options.EDGE).map(EdgeConfig::read),
-                section.get(Options.DATA_DIRECTORY),
+                dataDirectory(section, role),
                 section.find(Options.METRICS),
                 section.get(Options.SNAPSHOT_ENTRIES),
                 section.get(Options.SNAPSHOT_BYTES),
@@ -75,6 +107,20 @@ public record NodeConfig(
                 shedding(section.section(Options.SHEDDING)),
                 section.integer(Options.FEATURE_LEVEL_MAX),
                 section.integer(Options.REPLICAS_MAX));
+    }
+
+    private static Stream<String> addresses(NodeEntry self, ClusterConfig cluster, String... listen) {
+        Stream<String> advertised = Stream.concat(Stream.of(self), cluster.nodes().stream())
+                .flatMap(entry -> Stream.of(entry.peer(), entry.client()));
+        return Stream.concat(advertised, Stream.concat(Stream.of(listen), cluster.seeds().stream()));
+    }
+
+    private static Path dataDirectory(Section section, Role role) {
+        Option<Path> option = Options.DATA_DIRECTORY;
+        if (!section.has(option) && role == Role.STORAGE) {
+            section.refuse(option, "missing", option.type.expected());
+        }
+        return section.find(option).orElse(option.fallback);
     }
 
     private static ShedRules shedding(Section section) {
@@ -108,16 +154,19 @@ public record NodeConfig(
         section.get(option.restricted(value::equals, value + ", as in cluster.nodes"), value);
     }
 
-    private static NodeEntry joining(Section section, String id, ClusterConfig cluster) {
-        String why = id.isEmpty() ? "" : ", because " + id + " is not in cluster.nodes";
+    private static NodeEntry joining(Section section, String id, Role role, ClusterConfig cluster) {
+        String why = id.isEmpty() || cluster.nodes().isEmpty() ? "" : ", because " + id + " is not in cluster.nodes";
         List<String> regions = cluster.regions();
-        String region = "one of " + String.join(", ", regions) + why;
+        // Only the cluster knows the regions that were added after its founding.
+        boolean anyRegion = !cluster.seeds().isEmpty() && !cluster.founders().contains(id);
+        Option<String> region = anyRegion
+                ? Options.REGION.restricted(NodeEntry.PLACE, NodeEntry.PLACE_EXPECTED + why)
+                : Options.REGION.restricted(regions::contains, "one of " + String.join(", ", regions) + why);
+        Option<String> zone = Options.ZONE.restricted(NodeEntry.PLACE, NodeEntry.PLACE_EXPECTED + why);
         return new NodeEntry(
                 id.isEmpty() ? NodeEntry.NO_ID : new NodeId(id),
-                section.get(Options.REGION.restricted(regions::contains, region).required()),
-                section.get(Options.ZONE
-                        .restricted(NodeEntry.PLACE, NodeEntry.PLACE_EXPECTED + why)
-                        .required()),
+                section.get(region.required()),
+                role == Role.GATEWAY ? section.get(zone, GATEWAY_ZONE) : section.get(zone.required()),
                 section.get(Options.PEER
                         .restricted(Address::isReachable, Address.REACHABLE + why)
                         .required()),

@@ -60,15 +60,27 @@ final class Options {
 
     // spotless:off
     static final Option<String> CLUSTER = Option.group("cluster").required()
-            .help("Must be the same on every node. A node with a different cluster part cannot join.");
+            .help("Names the cluster, and says how to find it or how to found it.")
+            .details("To join, a node needs only `name` and `seeds`. To found a cluster, give every founder the same")
+            .details("`regions` and `namespaces`, and either `nodes` or `founders`. Later edits of those are ignored.");
     static final Option<String> NAME = CLUSTER.text("name", CLUSTER_NAME.unquoted()).required()
             .help("Name of the cluster.");
-    static final Option<String> REGIONS = CLUSTER.text("regions", PLACE).list().required()
-            .help("In order of preference: the first is the default home region.");
+    static final Option<String> SEEDS = CLUSTER.text("seeds", ADDRESS).list().byDefault("`[]`")
+            .help("Peer addresses of some storage nodes. One that responds is enough.")
+            .details("A host name may have several addresses, or none yet. Required without `nodes`.");
+    static final Option<String> FOUNDERS = CLUSTER.text("founders", NODE_NAME).list().byDefault("`[]`")
+            .help("Instead of nodes: ids of the nodes that found the cluster, wherever they run.")
+            .details("The first must be among the seeds. It founds the cluster once all the others have called it.");
+    static final Option<String> REGIONS = CLUSTER.text("regions", PLACE).list()
+            .help("The first regions, in order of preference: the first is the default home region.")
+            .details("Required with `nodes`, `founders` or `namespaces`.");
 
-    static final Option<Preset> TIMING = CLUSTER.word("timing", Preset.LAN)
-            .help("Raft timeouts: a preset (lan, close, atlantic, global) or these values.");
-    static final Option<Preset> PRESET = TIMING.word("preset", Preset.LAN).details("Sets the defaults of the others.");
+    static final Option<Preset> TIMING = CLUSTER.word("timing", Preset.AUTO)
+            .byDefault("`auto`; without `nodes` and `founders`, what the cluster was founded with")
+            .help("Raft timeouts: auto follows measured round trips.")
+            .help("Or a preset (lan, close, atlantic, global), or these values.");
+    static final Option<Preset> PRESET = TIMING.word("preset", Preset.LAN)
+            .values("one of lan, close, atlantic, global").details("Sets the defaults of the others.");
     static final Option<Duration> ZONE_TIMEOUT = election("zoneElectionTimeout", 50)
             .help("Election timeout for voters in one region. Higher: slower failover. Lower: needless elections.");
     static final Option<Duration> ZONE_SPREAD = election("zoneElectionSpread", 10).alias("zoneElectionJitter")
@@ -81,8 +93,9 @@ final class Options {
     static final Option<Long> HEARTBEAT_DIVISOR = TIMING.number("heartbeatDivisor", 2, 2, 20).byDefault("the preset's")
             .help("Heartbeats per election timeout. Higher: more idle load. Lower: less tolerance of packet loss.");
 
-    static final Option<String> NODES = CLUSTER.mapping("nodes").list().required()
-            .help("Founding members: they form the cluster and its control group when it first starts.");
+    static final Option<String> NODES = CLUSTER.mapping("nodes").list()
+            .help("Founding members: they form the cluster and its control group when it first starts.")
+            .details("Their peer addresses also serve as seeds.");
     static final Option<String> FOUNDER_ID = NODES.text("id", NODE_NAME).required().details("Unique in the cluster.");
     static final Option<String> FOUNDER_REGION = NODES.text("region", PLACE).required()
             .details("One of `cluster.regions`.");
@@ -174,12 +187,22 @@ final class Options {
     static final Option<String> NODE = Option.group("node").required().help("Settings of this node.");
     static final Option<String> ID = NODE.text("id", NODE_NAME).required()
             .help("Unique in the cluster, stable over restarts.");
+    static final Option<NodeConfig.Role> ROLE = NODE.word("role", NodeConfig.Role.STORAGE)
+            .help("storage or gateway. A gateway holds connections and stores nothing.")
+            .details("A gateway needs no `zone` and no `dataDirectory`.");
     static final Option<String> REGION = place("region", PLACE)
             .comment("A founding member's place and addresses come from the cluster part.")
-            .details("One of `cluster.regions`.");
+            .details("One of the cluster's regions.");
     static final Option<String> ZONE = place("zone", PLACE).help("Failure domain in the region.");
     static final Option<String> PEER = place("peer", ADDRESS).help("Where other nodes reach it.");
     static final Option<String> CLIENT = place("client", ADDRESS).help("Where clients reach it.");
+
+    static final Option<String> NODE_LISTEN = NODE.mapping("listen")
+            .help("Where the ports are bound, if not at the advertised addresses: behind NAT, or in a container.");
+    static final Option<String> PEER_LISTEN = NODE_LISTEN.text("peer", ADDRESS).byDefault("`node.peer`")
+            .help("The port for other nodes. The host 0.0.0.0 stands for all interfaces.");
+    static final Option<String> CLIENT_LISTEN = NODE_LISTEN.text("client", ADDRESS).byDefault("`node.client`")
+            .help("The port for clients.");
 
     static final Option<TransportConfig.Kind> TRANSPORT = NODE.word("transport", TransportConfig.Kind.TLS)
             .help("tls or plaintext, the latter on loopback addresses only.");
@@ -279,6 +302,8 @@ final class Options {
             .help("The gateway for browsers and phones.")
             .unset("{}   The gateway for browsers and phones; unset: none.");
     static final Option<String> LISTEN = EDGE.text("listen", LISTEN_ADDRESS).required().help("Where it listens.");
+    static final Option<String> EDGE_ADVERTISED = EDGE.text("advertised", ADDRESS).byDefault("`listen`")
+            .help("Where browsers reach it, as reported by status and the console.");
     static final Option<EdgeConfig.Transport> EDGE_TRANSPORT = EDGE.word("transport", EdgeConfig.Transport.PLAINTEXT)
             .byDefault("`tls` if `node.edge.tls` is set, otherwise `plaintext`")
             .help("tls: by the port itself; proxied: by a proxy before it; plaintext: on loopback only.");
@@ -291,7 +316,8 @@ final class Options {
             .help("Allowed browser origins; other clients are not checked.")
             .details("A `*` matches any characters. Pages of other origins get 403.");
 
-    static final Option<Path> DATA_DIRECTORY = NODE.path("dataDirectory", "a directory").required()
+    static final Option<Path> DATA_DIRECTORY = NODE.path("dataDirectory", "a directory")
+            .byDefault("none; required for a storage node")
             .help("Everything it stores. Belongs to this node of this cluster only.");
     static final Option<String> METRICS = NODE.text("metrics", LISTEN_ADDRESS)
             .help("Where /metrics, /health and /ready are served.")

@@ -9,8 +9,9 @@ import java.time.Duration;
  * @param zone for shards whose voters share a region
  * @param region for shards whose voters are in several regions, and the control group
  * @param heartbeatDivisor heartbeats are sent every election timeout divided by this
+ * @param measured whether timeouts follow measured round trips; the other values are then those for a LAN
  */
-public record Timing(Election zone, Election region, int heartbeatDivisor) {
+public record Timing(Election zone, Election region, int heartbeatDivisor, boolean measured) {
 
     /**
      * When a follower stops trusting its leader.
@@ -29,12 +30,18 @@ public record Timing(Election zone, Election region, int heartbeatDivisor) {
         /** Both coasts and Europe: 65 to 135 ms. */
         ATLANTIC(650, 250, 3),
         /** America, Europe and Asia: 75 to 215 ms. The timeout is a heartbeat, 215 ms and a pause; the spread parts voters of one region. */
-        GLOBAL(650, 200, 3);
+        GLOBAL(650, 200, 3),
+        /** Follows the measured round trips. It has the values of the former default, so that hashes stay the same. */
+        AUTO(500, 200, 2);
 
         final Timing timing;
 
         Preset(int regionMillis, int regionSpreadMillis, int heartbeatDivisor) {
-            this.timing = new Timing(election(500, 150), election(regionMillis, regionSpreadMillis), heartbeatDivisor);
+            this.timing = new Timing(
+                    election(500, 150),
+                    election(regionMillis, regionSpreadMillis),
+                    heartbeatDivisor,
+                    name().equals("AUTO"));
         }
     }
 
@@ -42,8 +49,14 @@ public record Timing(Election zone, Election region, int heartbeatDivisor) {
     static Timing read(Section cluster) {
         boolean mapping = cluster.has(Options.TIMING) && !cluster.isText(Options.TIMING);
         Preset named = mapping ? Options.PRESET.fallback : cluster.get(Options.TIMING);
+        if (named == Preset.AUTO) {
+            return named.timing;
+        }
         Section section = mapping ? cluster.section(Options.TIMING) : cluster.defaults(Options.TIMING);
         Timing base = section.get(Options.PRESET, named).timing;
+        if (base.measured) {
+            section.refuse(Options.PRESET, "auto", "lan, close, atlantic or global; or timing: auto without values");
+        }
         // The values below say all that the preset does.
         section.effective().clear();
         return new Timing(
@@ -54,7 +67,8 @@ public record Timing(Election zone, Election region, int heartbeatDivisor) {
                         section.get(Options.REGION_TIMEOUT, base.region.timeout),
                         section.get(Options.REGION_SPREAD, base.region.spread)),
                 section.get(Options.HEARTBEAT_DIVISOR, (long) base.heartbeatDivisor)
-                        .intValue());
+                        .intValue(),
+                false);
     }
 
     /** Time between heartbeats of groups over several regions. */

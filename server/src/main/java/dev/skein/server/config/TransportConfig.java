@@ -45,14 +45,13 @@ public sealed interface TransportConfig {
     /**
      * Reads {@code transport} and {@code tls} of the node part.
      *
-     * @param self this node's addresses
-     * @param cluster the other nodes' addresses
+     * @param addresses all that the file names for peer and client ports
      */
-    static TransportConfig read(Section node, NodeEntry self, ClusterConfig cluster) {
+    static TransportConfig read(Section node, Stream<String> addresses) {
         boolean plaintext = node.get(Options.TRANSPORT) == Kind.PLAINTEXT;
         Optional<Section> tls = node.optionalSection(Options.TLS);
         if (plaintext) {
-            refuseOffLoopback(node, self, cluster);
+            refuseOffLoopback(node, addresses);
             tls.ifPresent(
                     present -> node.refuse(Options.TLS, "present", "missing, because node.transport is plaintext"));
             return new Plaintext();
@@ -72,9 +71,8 @@ public sealed interface TransportConfig {
                 section.get(Options.RELOAD));
     }
 
-    private static void refuseOffLoopback(Section node, NodeEntry self, ClusterConfig cluster) {
-        Stream.concat(Stream.of(self), cluster.nodes().stream())
-                .flatMap(entry -> Stream.of(entry.peer(), entry.client()))
+    private static void refuseOffLoopback(Section node, Stream<String> addresses) {
+        addresses
                 .filter(address -> !address.isEmpty() && !Loopback.isLoopback(Address.host(address)))
                 .findFirst()
                 .ifPresent(address -> node.refuse(

@@ -14,6 +14,9 @@ public final class LayoutWarnings {
     private LayoutWarnings() {}
 
     public static List<String> of(ClusterConfig cluster) {
+        if (cluster.nodes().isEmpty()) {
+            return List.of();
+        }
         List<NodeRecord> founders = cluster.nodes().stream()
                 .map(node -> NodeRecord.newBuilder()
                         .setNode(node.id().value())

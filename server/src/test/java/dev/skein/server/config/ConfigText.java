@@ -33,6 +33,8 @@ final class ConfigText {
             """
             cluster:
               name: rich
+              seeds: ["seeds.example:7101"]
+              founders: []
               regions: [eu, us, ap]
               timing:
                 preset: atlantic
@@ -66,6 +68,8 @@ final class ConfigText {
               zone: b
               peer: "us-b.example:7101"
               client: "us-b.example:7201"
+              role: storage
+              listen: {peer: "0.0.0.0:7101", client: "0.0.0.0:7201"}
               transport: tls
               tls: {certificate: /etc/n.pem, key: /etc/n.key, ca: /etc/ca.pem, clientCertificates: required, reload: 1m}
               access:
@@ -86,6 +90,7 @@ final class ConfigText {
                 guests: {allow: ["subscribe=news:*"]}
               edge:
                 listen: "0.0.0.0:7300"
+                advertised: "chat.example:443"
                 transport: tls
                 tls: {certificate: /etc/web.pem, key: /etc/web.key, reload: 2m}
                 origins: ["https://*.example.com"]

@@ -121,7 +121,7 @@ class SkeinConfigTest {
                 "name: demo | nam: demo | cluster.nam: unknown key",
                 "name: demo | name: 7 | cluster.name: 7 (expected: 1 to 32 lower-case letters",
                 "name: demo | name: Demo | cluster.name: Demo (expected: 1 to 32 lower-case letters",
-                "timing: global | timing: lunar | cluster.timing: lunar (expected: one of lan, close, atlantic, global)",
+                "timing: global | timing: lunar | cluster.timing: lunar (expected: one of lan, close, atlantic, global, auto)",
                 "timing: global | timing: {regionElectionTimeout: 5} | cluster.timing.regionElectionTimeout: 5 (expected: a duration",
                 "[us, eu, ap] | [us, eu, us] | cluster.regions[2]: us (expected: each region once)",
                 "[us, eu, ap] | us | cluster.regions: us (expected: a list of texts)",
