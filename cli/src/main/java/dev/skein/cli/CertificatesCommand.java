@@ -46,9 +46,13 @@ final class CertificatesCommand implements Callable<Integer> {
     private static final Duration BACKDATED = Duration.ofMinutes(10);
 
     private static final String LOOPBACK = "127.0.0.1,localhost";
+    /** A host may begin with a wildcard label. */
+    private static final String HOST = "(?:\\*\\.)?[A-Za-z0-9._:-]+";
+
+    private static final String HOSTS = "(?:=(" + HOST + "(?:," + HOST + ")*),?)?";
     private static final Pattern CLUSTER = Pattern.compile("[a-z][a-z0-9-]{0,31}");
-    private static final Pattern NODE =
-            Pattern.compile("([a-z0-9][a-z0-9-]{0,31})/([a-z][a-z0-9-]{0,62})(?:=([A-Za-z0-9._:,-]+))?");
+    private static final Pattern NODE = Pattern.compile("([a-z0-9][a-z0-9-]{0,31})/([a-z][a-z0-9-]{0,62})" + HOSTS);
+    private static final Pattern GATEWAY = Pattern.compile("([a-z0-9][a-z0-9-]{0,31})" + HOSTS);
     private static final Pattern CLIENT = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,126}");
 
     @Option(
@@ -67,6 +71,13 @@ final class CertificatesCommand implements Callable<Integer> {
             description = "Issue a certificate for this node and its host names or addresses. Default hosts: "
                     + LOOPBACK + ".")
     private List<String> nodes = List.of();
+
+    @Option(
+            names = "--gateway",
+            paramLabel = "REGION[=HOST,...]",
+            description = "Issue the certificate that all gateway-only nodes of this region share, as"
+                    + " gateway-REGION.pem. A host may begin with '*.'.")
+    private List<String> gateways = List.of();
 
     @Option(names = "--client", paramLabel = "NAME", description = "Issue a certificate for this client.")
     private List<String> clients = List.of();
@@ -96,6 +107,8 @@ final class CertificatesCommand implements Callable<Integer> {
                 "up to 32 lower-case letters, digits and hyphens");
         check(days >= 1 && days <= 3_650, "--days", Integer.toString(days), "1 to 3650");
         nodes.forEach(node -> check(NODE.matcher(node).matches(), "--node", node, "REGION/ID or REGION/ID=HOST,..."));
+        gateways.forEach(gateway ->
+                check(GATEWAY.matcher(gateway).matches(), "--gateway", gateway, "REGION or REGION=HOST,..."));
         clients.forEach(
                 client -> check(CLIENT.matcher(client).matches(), "--client", client, "letters, digits and ._@-"));
         Stream.concat(nodes.stream().map(CertificatesCommand::idOf), clients.stream())
@@ -106,6 +119,9 @@ final class CertificatesCommand implements Callable<Integer> {
         CertificateAuthority authority = authority(into, from);
         for (String node : nodes) {
             write(authority.issue(nodeRequest(node, from)), into, idOf(node));
+        }
+        for (String gateway : gateways) {
+            write(authority.issue(gatewayRequest(gateway, from)), into, gatewayFile(gateway));
         }
         for (String client : clients) {
             write(authority.issue(clientRequest(client, from)), into, client);
@@ -130,6 +146,18 @@ final class CertificatesCommand implements Callable<Integer> {
         String uri = "skein://" + cluster + "/node/" + parts.group(1) + "/" + parts.group(2);
         return new CertificateRequest(
                 parts.group(2), List.of(uri), Arrays.asList(hosts.split(",")), true, from, until(from));
+    }
+
+    private CertificateRequest gatewayRequest(String gateway, Instant from) {
+        String[] parts = gateway.split("=", 2);
+        String hosts = parts.length == 1 ? LOOPBACK : parts[1];
+        String uri = "skein://" + cluster + "/gateway/" + parts[0];
+        return new CertificateRequest(
+                gatewayFile(gateway), List.of(uri), Arrays.asList(hosts.split(",")), true, from, until(from));
+    }
+
+    private static String gatewayFile(String gateway) {
+        return "gateway-" + gateway.split("=", 2)[0];
     }
 
     private CertificateRequest clientRequest(String client, Instant from) {

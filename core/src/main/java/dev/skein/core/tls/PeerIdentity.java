@@ -11,12 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a certificate says of its holder, in one URI among its subject alternative names: {@code skein://CLUSTER/node/REGION/NODE}
- * or {@code skein://CLUSTER/client/NAME}. The subject is not looked at.
+ * What a certificate says of its holder, in one URI among its subject alternative names: {@code skein://CLUSTER/node/REGION/NODE},
+ * {@code skein://CLUSTER/gateway/REGION} or {@code skein://CLUSTER/client/NAME}. The subject is not looked at.
  *
  * @param cluster the cluster's configured name
  * @param region empty for a client
- * @param name the node's id, or the client's name
+ * @param name the node's id, or the client's name; empty for gateways
  */
 public record PeerIdentity(String cluster, Role role, String region, String name) {
 
@@ -24,6 +24,8 @@ public record PeerIdentity(String cluster, Role role, String region, String name
     public enum Role {
         /** A member of the cluster: may call the peer port, as itself. */
         NODE,
+        /** The gateway-only nodes of a region, which share a certificate: may call what serving clients needs. */
+        GATEWAY,
         /** Anybody else: may call the client port only. */
         CLIENT;
 
@@ -36,6 +38,8 @@ public record PeerIdentity(String cluster, Role role, String region, String name
     private static final String LABEL = "[a-z0-9][a-z0-9-]{0,62}";
     private static final Pattern NODE_URI =
             Pattern.compile(SCHEME + "(?<cluster>" + LABEL + ")/node/(?<region>" + LABEL + ")/(?<name>" + LABEL + ")");
+    private static final Pattern GATEWAY_URI =
+            Pattern.compile(SCHEME + "(?<cluster>" + LABEL + ")/gateway/(?<region>" + LABEL + ")");
     private static final Pattern CLIENT_URI =
             Pattern.compile(SCHEME + "(?<cluster>" + LABEL + ")/client/(?<name>[A-Za-z0-9][A-Za-z0-9._@-]{0,126})");
 
@@ -48,12 +52,19 @@ public record PeerIdentity(String cluster, Role role, String region, String name
                 pattern(role).matcher(uri).matches(),
                 "identity",
                 uri,
-                "skein://CLUSTER/node/REGION/NODE or skein://CLUSTER/client/NAME");
+                role == Role.GATEWAY
+                        ? "skein://CLUSTER/gateway/REGION"
+                        : "skein://CLUSTER/node/REGION/NODE or skein://CLUSTER/client/NAME");
     }
 
     /** A node's identity. */
     public static PeerIdentity node(String cluster, String region, String node) {
         return new PeerIdentity(cluster, Role.NODE, region, node);
+    }
+
+    /** The identity of all gateways of a region. */
+    public static PeerIdentity gateway(String cluster, String region) {
+        return new PeerIdentity(cluster, Role.GATEWAY, region, "");
     }
 
     /** A client's identity. */
@@ -66,6 +77,10 @@ public record PeerIdentity(String cluster, Role role, String region, String name
         Matcher node = NODE_URI.matcher(uri);
         if (node.matches()) {
             return Optional.of(node(node.group("cluster"), node.group("region"), node.group("name")));
+        }
+        Matcher gateway = GATEWAY_URI.matcher(uri);
+        if (gateway.matches()) {
+            return Optional.of(gateway(gateway.group("cluster"), gateway.group("region")));
         }
         Matcher client = CLIENT_URI.matcher(uri);
         return client.matches() ? Optional.of(client(client.group("cluster"), client.group("name"))) : Optional.empty();
@@ -99,11 +114,20 @@ public record PeerIdentity(String cluster, Role role, String region, String name
     }
 
     private static Pattern pattern(Role role) {
-        return role == Role.NODE ? NODE_URI : CLIENT_URI;
+        return switch (role) {
+            case NODE -> NODE_URI;
+            case GATEWAY -> GATEWAY_URI;
+            case CLIENT -> CLIENT_URI;
+        };
     }
 
     private static String uri(String cluster, Role role, String region, String name) {
-        String place = role == Role.NODE ? region + "/" : "";
-        return SCHEME + cluster + "/" + role.word() + "/" + place + name;
+        String path =
+                switch (role) {
+                    case NODE -> region + "/" + name;
+                    case GATEWAY -> region;
+                    case CLIENT -> name;
+                };
+        return SCHEME + cluster + "/" + role.word() + "/" + path;
     }
 }
