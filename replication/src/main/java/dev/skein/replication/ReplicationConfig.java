@@ -40,6 +40,8 @@ import java.util.function.Supplier;
  *     failed write nobody knows what is on disk. Must not block
  * @param onUnsupported told the reason when this node meets a format of a later release: the process must stop. Must
  *     not block
+ * @param seeds peer addresses to ask besides the founders': the configured seeds, and nodes known from earlier runs.
+ *     Must not block
  */
 public record ReplicationConfig(
         String clusterId,
@@ -62,7 +64,8 @@ public record ReplicationConfig(
         TimeSource time,
         Random random,
         Consumer<String> onFatal,
-        Consumer<String> onUnsupported) {
+        Consumer<String> onUnsupported,
+        Supplier<List<String>> seeds) {
 
     public ReplicationConfig {
         Checks.check(!clusterId.isEmpty(), "clusterId", clusterId, "not empty");
@@ -71,6 +74,54 @@ public record ReplicationConfig(
         Checks.check(snapshotBytes > 0, "snapshotBytes", snapshotBytes, "1 or more");
         founders = List.copyOf(founders);
         regionOrder = List.copyOf(regionOrder);
+    }
+
+    /** A configuration without seeds. */
+    public ReplicationConfig(
+            String clusterId,
+            String configHash,
+            NodeRecord self,
+            List<NodeRecord> founders,
+            List<String> regionOrder,
+            Path dataDirectory,
+            RaftTiming zoneTiming,
+            RaftTiming regionTiming,
+            int segmentBytes,
+            long snapshotEntries,
+            long snapshotBytes,
+            DiskRules disk,
+            ScrubConfig scrub,
+            long catchUpBytesPerSecond,
+            Function<String, ManagedChannel> channels,
+            Supplier<Executor> eventLoop,
+            MetricRegistry metrics,
+            TimeSource time,
+            Random random,
+            Consumer<String> onFatal,
+            Consumer<String> onUnsupported) {
+        this(
+                clusterId,
+                configHash,
+                self,
+                founders,
+                regionOrder,
+                dataDirectory,
+                zoneTiming,
+                regionTiming,
+                segmentBytes,
+                snapshotEntries,
+                snapshotBytes,
+                disk,
+                scrub,
+                catchUpBytesPerSecond,
+                channels,
+                eventLoop,
+                metrics,
+                time,
+                random,
+                onFatal,
+                onUnsupported,
+                List::of);
     }
 
     /** A new control command with its id and time. */

@@ -58,8 +58,9 @@ public final class ControlMachine {
         state = snapshot;
     }
 
+    /** The present regions, in order of preference. */
     List<String> regionOrder() {
-        return regionOrder;
+        return Topology.regions(state, regionOrder);
     }
 
     /**
@@ -108,6 +109,13 @@ public final class ControlMachine {
             case FINISH_RESTORE -> NamespaceLifecycle.finishRestore(next, command.getFinishRestore());
             case REMOVE_LOST_NODES -> LostNodes.remove(next, command);
             case CONTROL_RECOVERED -> LostNodes.controlRecovered(next);
+            case MOVE_SHARDS -> ShardMoves.apply(next, command.getMoveShards());
+            case CONFIGURE_BALANCER -> ShardMoves.configure(next, command.getConfigureBalancer());
+            case SET_NETWORK -> next.setNetwork(command.getSetNetwork());
+            case SET_LEAVING -> Topology.setLeaving(next, command.getSetLeaving());
+            case SET_CONTROL_VOTERS -> ControlVoters.set(next, command.getSetControlVoters());
+            case ADD_REGION -> Topology.addRegion(next, command.getAddRegion(), regionOrder);
+            case REMOVE_REGION -> Topology.removeRegion(next, command.getRemoveRegion(), regionOrder);
             case COMMAND_NOT_SET -> throw refuse(Reason.REASON_INVALID_ARGUMENT, "command: not set (expected: one)");
         }
     }
@@ -118,7 +126,7 @@ public final class ControlMachine {
     // An incarnation that the control group gives out is an index of its log plus one: it never repeats, also not for a
     // node that was
     // removed and comes back, and never is a founder's 1.
-    private static void registerNode(ControlState.Builder next, long index, NodeRecord node) throws Refusal {
+    private void registerNode(ControlState.Builder next, long index, NodeRecord node) throws Refusal {
         Error tooOld = FeatureGate.refusalOf(next, node.getNode(), node.getFeatureLevel());
         if (tooOld != null) {
             throw new Refusal(tooOld);
@@ -131,6 +139,10 @@ public final class ControlMachine {
                         "node " + node.getNode() + ": was removed (expected: a member, or a new storage)");
             }
             checkNode(node);
+            Error misplaced = Topology.refusalOf(next, node, regionOrder);
+            if (misplaced != null) {
+                throw new Refusal(misplaced);
+            }
             next.addNodes(node.toBuilder().setStorageIncarnation(index + 1));
             return;
         }
@@ -176,6 +188,7 @@ public final class ControlMachine {
         List<String> draining = new ArrayList<>(next.getDrainingList());
         draining.remove(node);
         next.clearDraining().addAllDraining(draining);
+        Topology.forget(next, node);
     }
 
     private void moveReplicas(ControlState.Builder next, ControlCommand command) throws Refusal {
@@ -192,8 +205,8 @@ public final class ControlMachine {
         others.remove(at);
         List<NodeRecord> staying = new ArrayList<>(others);
         staying.removeIf(each -> next.getDrainingList().contains(each.getNode()));
-        ShardPlacer willing = new ShardPlacer(staying, regionOrder);
-        ShardPlacer all = new ShardPlacer(others, regionOrder);
+        ShardPlacer willing = new ShardPlacer(staying, regionOrder());
+        ShardPlacer all = new ShardPlacer(others, regionOrder());
         for (Namespace.Builder namespace : next.getNamespacesBuilderList()) {
             for (ShardPlacement.Builder placed : namespace.getPlacementsBuilderList()) {
                 if (Placement.isOn(placed, node)
@@ -225,7 +238,7 @@ public final class ControlMachine {
         return -1;
     }
 
-    private static int requireNode(ControlState.Builder state, String node) throws Refusal {
+    static int requireNode(ControlState.Builder state, String node) throws Refusal {
         int at = indexOfNode(state, node);
         if (at < 0) {
             throw refuse(Reason.REASON_NOT_FOUND, "node: " + node + " (expected: a registered node)");
@@ -269,7 +282,7 @@ public final class ControlMachine {
                 NamespaceSpec spec = NamespaceRules.alter(present.getSpec(), change, FeatureGate.level(next));
                 refuseIf(NamespaceRules.problem(spec));
                 Namespace.Builder altered = present.toBuilder().setSpec(spec).setVersion(present.getVersion() + 1);
-                if (change.hasSurvivalGoal() || change.hasHomeRegion()) {
+                if (CarriedPlacements.places(command)) {
                     place(next, command, altered, false);
                 }
                 next.setNamespaces(i, altered);
@@ -286,12 +299,12 @@ public final class ControlMachine {
         if (command.hasPlacements()) {
             CarriedPlacements.apply(command.getPlacements(), namespace, next.getNodesList());
         } else {
-            new ShardPlacer(next.getNodesList(), regionOrder).place(namespace, birth);
+            new ShardPlacer(next.getNodesList(), regionOrder()).place(namespace, birth);
         }
     }
 
     private List<String> regions(ControlState.Builder next) {
-        return new Placement(next.getNodesList(), regionOrder).regions();
+        return new Placement(Topology.staying(next), regionOrder()).regions();
     }
 
     private static void checkNamespaceName(String name) throws Refusal {

@@ -1,8 +1,11 @@
 package dev.skein.replication.control;
 
+import dev.skein.core.Checks;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.proto.replication.v1.SetControlVoters;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -30,6 +33,17 @@ public final class ControlVoters {
         List<String> present = state.getControlVotersList();
         return !present.isEmpty()
                 && !choose(present, state.getNodesList(), regionOrder).equals(present);
+    }
+
+    static void set(ControlState.Builder next, SetControlVoters command) throws ControlMachine.Refusal {
+        List<String> voters = command.getVotersList();
+        if (voters.isEmpty() || Set.copyOf(voters).size() < voters.size()) {
+            ControlMachine.refuseIf(Checks.text("voters", voters, "one or more nodes, each once"));
+        }
+        for (String voter : voters) {
+            ControlMachine.requireNode(next, voter);
+        }
+        next.clearControlVoters().addAllControlVoters(voters);
     }
 
     /** The present voters if all are among the nodes and no other choice is better; else the best choice. */

@@ -70,6 +70,12 @@ public final class FeatureGate {
             require(state, FeatureLevel.DELETION, "restoring a namespace");
         } else if (command.hasRemoveLostNodes() || command.hasControlRecovered()) {
             require(state, FeatureLevel.DELETION, "forced recovery");
+        } else if (command.hasAddRegion() || command.hasRemoveRegion()) {
+            require(state, FeatureLevel.ELASTIC, "changing regions");
+        } else if (command.hasMoveShards() || command.hasConfigureBalancer() || command.hasSetNetwork()) {
+            require(state, FeatureLevel.ELASTIC, "the balancer");
+        } else if (command.hasSetLeaving() || command.hasSetControlVoters()) {
+            require(state, FeatureLevel.ELASTIC, "removing any node");
         }
     }
 

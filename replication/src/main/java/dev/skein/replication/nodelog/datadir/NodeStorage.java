@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class NodeStorage implements AutoCloseable {
 
     private static final String IDENTITY = "identity";
+    /** Prefix of the files in which the server remembers its cluster. It may write them before the identity. */
+    private static final String CLUSTER_FILES = "cluster.";
+
     private static final String LOCK = "lock";
     private static final String QUARANTINED = "quarantined";
 
@@ -63,6 +66,27 @@ public final class NodeStorage implements AutoCloseable {
             closeQuietly(lock);
             throw refused;
         }
+    }
+
+    /**
+     * The id of the cluster that a directory belongs to; empty if it has no identity yet. Takes no lock.
+     *
+     * @throws StorageRefusedException if the identity is damaged or unreadable
+     * @throws UnsupportedFormatException if a later release wrote it
+     */
+    public static Optional<String> storedClusterId(Path directory) {
+        try {
+            return Files.exists(directory.resolve(IDENTITY))
+                    ? Optional.of(read(directory).cluster())
+                    : Optional.empty();
+        } catch (IOException failure) {
+            throw notUsable(directory, failure);
+        }
+    }
+
+    private static StorageIdentity read(Path directory) throws IOException {
+        return StorageIdentity.parse(
+                directory, Files.readString(directory.resolve(IDENTITY), StandardCharsets.ISO_8859_1));
     }
 
     /**
@@ -182,7 +206,7 @@ public final class NodeStorage implements AutoCloseable {
             throws IOException {
         Path file = directory.resolve(IDENTITY);
         if (Files.exists(file)) {
-            return StorageIdentity.parse(directory, new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1));
+            return read(directory);
         }
         requireEmpty(directory);
         Fresh made = fresh.get();
@@ -206,7 +230,10 @@ public final class NodeStorage implements AutoCloseable {
 
     private static boolean isContent(Path file) {
         String name = file.getFileName().toString();
-        return !name.equals(LOCK) && !name.equals(IDENTITY + ".new") && !name.equals("lost+found");
+        return !name.equals(LOCK)
+                && !name.equals(IDENTITY + ".new")
+                && !name.equals("lost+found")
+                && !name.startsWith(CLUSTER_FILES);
     }
 
     private static void writeDurably(Path file, String text) throws IOException {
