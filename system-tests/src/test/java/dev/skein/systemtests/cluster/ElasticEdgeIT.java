@@ -157,8 +157,9 @@ class ElasticEdgeIT {
                 readers.stream().anyMatch(reader -> reader.nodes.contains("us-c")) || sent(3011) > 0,
                 "some have moved: by gRPC, or told to connect anew");
         nothingWrong();
+        // Evening out may still be under way, and send some of these sockets away before the drain does.
+        long sentBefore = sent(3001) + sent(3011);
         long drained = edgeSessions("us-a");
-        long sentBefore = sent(3001);
 
         readers.get(1).client.admin().drain("us-a").get(30, TimeUnit.SECONDS);
         eventually(MINUTE, () -> {
@@ -180,7 +181,8 @@ class ElasticEdgeIT {
                     assertTrue(socket.offset() >= last.serial(), socket.wrong().toString()));
         });
         nothingWrong();
-        assertTrue(sent(3001) - sentBefore >= drained, "all of the drained node's were told why");
+        assertTrue(sent(3001) + sent(3011) - sentBefore >= drained, () -> "not all were told why: " + shares());
+        assertTrue(sent(3001) > 0, () -> "none was told of the drain: " + shares());
     }
 
     @Test
