@@ -1,10 +1,8 @@
 package dev.skein.replication.shard;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.HistoryGap;
-import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ImportBatch;
@@ -82,15 +80,10 @@ public final class ImportEntries {
             within("producer bytes", run.getProducer().size(), Keys.PRODUCER_BYTES, Keys.PRODUCER_BYTES);
         }
         for (ByteString body : run.getBodiesList()) {
-            within("body bytes", parse(body).getSerializedSize(), 0, Limits.ENTRY_BYTES_MAX);
-        }
-    }
-
-    private static MessageBody parse(ByteString body) {
-        try {
-            return MessageBody.parseFrom(body);
-        } catch (InvalidProtocolBufferException malformed) {
-            throw new ReplicationException(Refusals.malformed("body", body.size() + " bytes", "a MessageBody"));
+            within("body bytes", body.size(), 0, Limits.ENTRY_BYTES_MAX);
+            if (!BodyShape.isValid(body)) {
+                throw new ReplicationException(Refusals.malformed("body", body.size() + " bytes", "a MessageBody"));
+            }
         }
     }
 
