@@ -19,6 +19,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.group.GroupMachine;
 import dev.skein.replication.group.Proposal;
 import dev.skein.replication.group.ShardLog;
+import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.Members;
 import dev.skein.replication.jraft.RaftPeers;
 import dev.skein.replication.jraft.patch.GroupNode;
@@ -110,7 +111,20 @@ public final class JRaftShardLog implements ShardLog {
             throw new ReplicationException(
                     Reason.REASON_SHARD_FENCED, "group " + setup.group() + ": storage refused, see the log");
         }
+        if (isFirstVoterOfNewShard(runtime, setup)) {
+            runtime.links().standFirst(node);
+        }
         return new JRaftShardLog(setup.group(), self, node, adapter, runtime);
+    }
+
+    /** A new shard has no leader whose silence it would have to wait out. */
+    private static boolean isFirstVoterOfNewShard(JRaftRuntime runtime, GroupSetup setup) {
+        return !setup.group().equals(GroupNames.CONTROL)
+                && setup.tombstone().isEmpty()
+                && setup.birthVoters().size() > 1
+                && RaftPeers.node(runtime.self())
+                        .equals(Members.node(setup.birthVoters().get(0)))
+                && lastOf(runtime, setup.group()).getIndex() == 0;
     }
 
     /** The earliest entry that can be compared with a leader's, and is committed: the snapshot's that the state came from, or the first of the log if later snapshots have cut that. */

@@ -2,6 +2,7 @@ package dev.skein.replication.jraft.rpc;
 
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import dev.skein.core.NodeId;
 import dev.skein.jraft.threads.RaftThreads;
@@ -60,11 +61,15 @@ public final class RaftLinks implements AutoCloseable {
     /** A tick later than this shows that the process itself stood still, which says nothing about its peers. */
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** Time for the other replicas of a new group to start; they learn of it at about the same moment. */
+    private static final long FIRST_ELECTION_MILLIS = 100;
+
     private final LinkSetup setup;
     private final LinkThreads threads;
     /** Whoever reaches this node is reached back: a follower sends nothing until it stands for election, and must not connect then. */
     private final InboundLinks inbound = new InboundLinks(this::connect);
 
+    private final RaftRequests requests;
     private final LinkService service;
     private final Map<NodeId, PeerLink> peers = new ConcurrentHashMap<>();
     private final Set<ReplicatorGroup> groups = ConcurrentHashMap.newKeySet();
@@ -78,7 +83,8 @@ public final class RaftLinks implements AutoCloseable {
         LinkMetrics metrics = new LinkMetrics(environment.metrics());
         metrics.answerMillis(answerTimes::typicalMillis);
         setup = new LinkSetup(config, environment, threads, metrics, answerTimes, () -> unheard, () -> fence);
-        service = new LinkService(setup, new RaftRequests(setup, new SenderGate(environment.time())), inbound);
+        requests = new RaftRequests(setup, new SenderGate(environment.time()));
+        service = new LinkService(setup, requests, inbound);
         tickedNanos = environment.time().nanoTime();
     }
 
@@ -90,6 +96,16 @@ public final class RaftLinks implements AutoCloseable {
     /** Ends a link at its next message once the fence excludes the storage at the other end. */
     public void refuse(LinkFence storages) {
         fence = storages;
+    }
+
+    /** Has a replica stand for election shortly, unless it has seen a term by then. */
+    public void standFirst(NodeImpl node) {
+        Runnable stand = () -> {
+            if (disk().mayStand()) {
+                requests.stand(node, node.getNodeId().getPeerId(), 0);
+            }
+        };
+        threads.timer.schedule(stand, FIRST_ELECTION_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Lets Raft nodes of this process start. */

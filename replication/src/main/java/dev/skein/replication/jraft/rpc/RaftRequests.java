@@ -203,7 +203,7 @@ final class RaftRequests {
     }
 
     /** As if the leader had said so now. Waits for the disk, so it runs where votes do. */
-    private void stand(NodeImpl node, PeerId leader, long term) {
+    void stand(NodeImpl node, PeerId leader, long term) {
         TimeoutNowRequest request = TimeoutNowRequest.newBuilder()
                 .setGroupId(node.getGroupId())
                 .setServerId(leader.toString())
