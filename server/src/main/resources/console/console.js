@@ -1,16 +1,24 @@
 // The console: follows the node's state and has each part of the page show it. No framework, nothing from elsewhere.
 
 import { Chart } from './charts.js';
+import { authorization, hasCredential, keepCredential } from './credential.js';
 import { byId, clock, count, el, milliseconds, rate, say } from './dom.js';
 import { WorldMap } from './map.js';
+import { showMoves } from './moves.js';
 import { Namespaces } from './namespaces.js';
+import { NodeTable } from './nodes.js';
 import { showRegions } from './regions.js';
-
-const KEY = 'skein-credential';
 
 const map = new WorldMap(byId('map'));
 const namespaces = new Namespaces(byId('namespaces'));
+const nodes = new NodeTable(byId('node-rows'));
 const charts = [
+  new Chart(byId('cluster-charts'), 'Messages a second, all nodes', [
+    ['delivered', 'clusterDeliveredPerSecond', 'series-a'], ['published', 'clusterPublishedPerSecond', 'series-b'],
+  ], rate, 10),
+  new Chart(byId('cluster-charts'), 'Clients of all nodes', [
+    ['clients', 'clusterSessions', 'series-c'],
+  ], (value) => String(Math.round(value)), 4),
   new Chart(byId('charts'), 'Messages a second', [
     ['delivered', 'deliveredPerSecond', 'series-a'], ['published', 'publishedPerSecond', 'series-b'],
   ], rate, 10),
@@ -63,6 +71,9 @@ function show(state) {
   say(byId('live'), `live · ${clock(state.timeMs)}`);
   map.show(state);
   showRegions(byId('regions'), state);
+  nodes.show(state);
+  say(byId('feature-level'), `feature level ${state.featureLevel}`);
+  showMoves(state);
   namespaces.show(state);
   showEvents(state.events);
   charts.forEach((chart) => chart.show(state.lines));
@@ -73,12 +84,12 @@ function show(state) {
 // Asks for a key; answers when there is one.
 function askForKey(text) {
   document.body.classList.remove('waiting');
-  say(byId('refused'), sessionStorage.getItem(KEY) ? text : '');
+  say(byId('refused'), hasCredential() ? text : '');
   byId('sign-in').showModal();
   return new Promise((given) => {
     byId('sign-in-form').onsubmit = (event) => {
       event.preventDefault();
-      sessionStorage.setItem(KEY, byId('credential').value.trim());
+      keepCredential(byId('credential').value.trim());
       byId('credential').value = '';
       byId('sign-in').close();
       given();
@@ -91,8 +102,7 @@ const SILENCE_MS = 5_000;
 
 // EventSource can't send a credential, so the stream is read by hand. Answers 'again' when there is another credential to try.
 async function follow() {
-  const credential = sessionStorage.getItem(KEY);
-  const headers = { accept: 'text/event-stream', ...(credential ? { authorization: `apikey ${credential}` } : {}) };
+  const headers = { accept: 'text/event-stream', ...authorization() };
   const silence = new AbortController();
   let patience = setTimeout(() => silence.abort(), SILENCE_MS);
   const response = await fetch('/console/state', { headers, cache: 'no-store', signal: silence.signal });

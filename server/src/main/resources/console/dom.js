@@ -48,6 +48,21 @@ export function rate(value) {
   return `${shown < 100 ? Math.round(shown * 10) / 10 : Math.round(shown)}${kilo ? 'k' : ''}`;
 }
 
+// 512 B, 1.5 MiB, 120 GiB.
+export function bytes(value) {
+  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, value)) / 10));
+  const shown = value / 1024 ** power;
+  return `${shown < 10 ? Math.round(shown * 10) / 10 : Math.round(shown)} ${units[power]}`;
+}
+
+// 40 s, 12 min, 30 h, 89 days.
+export function duration(millis) {
+  const [unit, length] = [['days', 86_400_000], ['h', 3_600_000], ['min', 60_000]]
+    .find(([, each]) => millis >= 2 * each) ?? ['s', 1_000];
+  return `${Math.floor(millis / length)} ${unit}`;
+}
+
 export function clock(millis) {
   return new Date(millis).toLocaleTimeString('en-GB');
 }

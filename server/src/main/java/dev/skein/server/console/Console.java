@@ -26,6 +26,7 @@ public final class Console {
 
     private final Supplier<StatusResponse> status;
     private final Supplier<List<MemberView>> members;
+    private final ConsoleDrain drain;
     private final TimeSource time;
     private final Samples samples;
     private final Happenings happenings = new Happenings();
@@ -38,17 +39,26 @@ public final class Console {
      *
      * @param status the cluster as this node knows it, with every shard
      * @param members what gossip knows of each node
+     * @param drain drains nodes
      * @param metrics of this node
      */
     public Console(
             Supplier<StatusResponse> status,
             Supplier<List<MemberView>> members,
+            ConsoleDrain drain,
             MetricRegistry metrics,
             TimeSource time) {
         this.status = status;
         this.members = members;
+        this.drain = drain;
         this.time = time;
         this.samples = new Samples(metrics);
+    }
+
+    /** A console that cannot drain nodes. */
+    public Console(
+            Supplier<StatusResponse> status, Supplier<List<MemberView>> members, MetricRegistry metrics, TimeSource time) {
+        this(status, members, (request, sender) -> java.util.concurrent.CompletableFuture.failedFuture(new UnsupportedOperationException()), metrics, time);
     }
 
     /** Looks; called every {@link #LOOK_MILLIS} by one thread. */
@@ -56,14 +66,21 @@ public final class Console {
         long now = time.wallMillis();
         StatusResponse present = status.get();
         happenings.look(now, present);
-        samples.take(time.nanoTime());
+        List<MemberView> known = members.get();
+        NodeFigures figures = new NodeFigures(present, known);
+        samples.take(time.nanoTime(), figures.cluster());
         try {
             text = JSON.writeValueAsString(
-                    new Document(present, members.get()).write(now, samples.lines(), happenings.newestFirst()));
+                    new Document(present, known, figures).write(now, samples.lines(), happenings.newestFirst()));
         } catch (JsonProcessingException impossible) {
             throw new IllegalStateException(impossible);
         }
         watchers.forEach(watcher -> watcher.accept(text));
+    }
+
+    /** The one action that the console offers. */
+    public ConsoleDrain drain() {
+        return drain;
     }
 
     /** The state as of the last look: a JSON object. */

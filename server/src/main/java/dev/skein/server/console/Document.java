@@ -23,8 +23,9 @@ import java.util.stream.Collectors;
  *
  * @param status the cluster, with every shard
  * @param members what gossip knows of each node
+ * @param figures more about each node
  */
-record Document(StatusResponse status, List<MemberView> members) {
+record Document(StatusResponse status, List<MemberView> members, NodeFigures figures) {
 
     private static final double MICROS_A_MILLI = 1_000;
 
@@ -34,11 +35,13 @@ record Document(StatusResponse status, List<MemberView> members) {
         document.put("cluster", status.getClusterName());
         document.put("node", status.getAnsweredBy());
         document.put("control", status.getControl().getLeader());
+        document.put("featureLevel", status.getFeatureLevel());
         document.put("regions", regions());
         document.put("links", links());
         document.put(
                 "namespaces",
                 status.getNamespacesList().stream().map(Document::namespace).toList());
+        document.put("balancer", Moves.write(dev.skein.proto.admin.v1.BalancerStatus.getDefaultInstance()));
         document.put("lines", lines);
         document.put(
                 "events",
@@ -65,7 +68,7 @@ record Document(StatusResponse status, List<MemberView> members) {
                                 .filter(Document::isAlive)
                                 .mapToInt(NodeStatus::getSessions)
                                 .sum(),
-                "nodes", nodes.stream().map(Document::node).toList())));
+                "nodes", nodes.stream().map(this::node).toList())));
         return regions;
     }
 
@@ -91,9 +94,11 @@ record Document(StatusResponse status, List<MemberView> members) {
         return isAlive(node) ? node.getShardsLed() : 0;
     }
 
-    private static Map<String, Object> node(NodeStatus node) {
+    private Map<String, Object> node(NodeStatus node) {
         Map<String, Object> written = new LinkedHashMap<>();
         written.put("name", node.getNode());
+        written.put("gateway", node.getGateway());
+        written.put("leaving", node.getLeaving());
         written.put("zone", node.getZone());
         written.put("state", node.getState());
         written.put("draining", node.getDraining());
@@ -103,6 +108,7 @@ record Document(StatusResponse status, List<MemberView> members) {
         written.put("replicas", node.getReplicas());
         written.put("sessions", isAlive(node) ? node.getSessions() : 0);
         written.put("rssBytes", node.getRssBytes());
+        written.putAll(figures.of(node));
         return written;
     }
 

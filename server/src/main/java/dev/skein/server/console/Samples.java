@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Figures of this node over the last minutes, one of each for every look. Used by one thread. */
+/** Figures of this node and the cluster over the last minutes, one of each for every look. Used by one thread. */
 final class Samples {
 
     private static final int KEPT = 180;
@@ -36,7 +36,8 @@ final class Samples {
         this.latency = metrics.timer("deliver.latency");
     }
 
-    void take(long nowNanos) {
+    /** @param cluster figures of the whole cluster, by the name of their line */
+    void take(long nowNanos, Map<String, Double> cluster) {
         long nowPublished = published.getCount();
         long nowDelivered = delivered.getCount();
         double seconds = (nowNanos - lastNanos) / NANOS_A_SECOND;
@@ -50,6 +51,7 @@ final class Samples {
             add("deliveryP50Ms", deliveries.getMedian() / NANOS_A_MILLI);
             add("deliveryP99Ms", deliveries.get99thPercentile() / NANOS_A_MILLI);
             add("sessions", gauge("sessions.open") + gauge("edge.sessions"));
+            cluster.forEach(this::add);
         }
         begun = true;
         lastNanos = nowNanos;

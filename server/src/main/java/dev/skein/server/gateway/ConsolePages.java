@@ -1,10 +1,21 @@
 package dev.skein.server.gateway;
 
+import dev.skein.core.Checks;
+import dev.skein.core.NodeId;
+import dev.skein.proto.admin.v1.DrainRequest;
+import dev.skein.proto.admin.v1.DrainResponse;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.admin.ControlPlane;
+import dev.skein.server.gateway.http.Targets;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.AccessVerdict;
 import dev.skein.server.access.Caller;
 import dev.skein.server.console.Console;
+import dev.skein.server.console.ConsoleDrain;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.EndlessResponse;
 import dev.skein.wire.Errors;
@@ -26,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The console by HTTP: pages and scripts out of the jar, and the state they show, once or as a stream of events. Where access is controlled only a
- * credential that may operate the cluster sees the state. Thread-safe; called on event loops.
+ * credential that may operate the cluster sees the state or drains a node. Thread-safe; called on event loops.
  */
 final class ConsolePages {
 
@@ -34,6 +45,7 @@ final class ConsolePages {
 
     private static final String FOLDER = PATH + "/";
     private static final String STATE = "/console/state";
+    private static final String DRAIN = "/console/drain";
     private static final String EVENTS = "text/event-stream";
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
@@ -62,6 +74,9 @@ final class ConsolePages {
             "regions.js",
             "namespaces.js",
             "charts.js",
+            "nodes.js",
+            "moves.js",
+            "credential.js",
             "chat.js",
             "centrifuge.js");
 
@@ -74,7 +89,12 @@ final class ConsolePages {
     }
 
     static boolean has(String path) {
-        return path.equals(STATE) || file(path) != null;
+        return path.equals(STATE) || isAction(path) || file(path) != null;
+    }
+
+    /** Whether the path changes something. It takes POST, and {@link #act} answers it. */
+    static boolean isAction(String path) {
+        return path.equals(DRAIN);
     }
 
     /** Whether the path is a page, script, style sheet or image. These hold nothing about the cluster. */
@@ -116,26 +136,98 @@ final class ConsolePages {
     }
 
     private void state(ChannelHandlerContext context, FullHttpRequest request) {
-        Caller caller = null;
-        Error refused = null;
-        if (access.isPresent()) {
-            AccessVerdict verdict = access.get().authenticate(request.headers().get(HttpHeaderNames.AUTHORIZATION));
-            if (verdict instanceof AccessVerdict.Granted granted) {
-                caller = access.get().caller(granted.grant(), access.get().newConnection());
-                refused = caller.mayOperate();
-            } else {
-                refused = ((AccessVerdict.Refused) verdict).error();
-            }
-        }
-        if (refused != null) {
-            String text = Errors.shortName(refused.getReason()) + ": " + refused.getText();
-            Answers.send(context, request, HttpResponseStatus.UNAUTHORIZED, text);
+        Operator operator = operator(request);
+        if (operator.refusal() != null) {
+            Answers.send(context, request, HttpResponseStatus.UNAUTHORIZED, text(operator.refusal()));
         } else if (request.headers().get(HttpHeaderNames.ACCEPT, "").contains(EVENTS)) {
-            stream(context, request, caller);
+            stream(context, request, operator.caller());
         } else {
             Answers.send(context, request, HttpResponseStatus.OK, console.text());
         }
     }
+
+    /**
+     * Answers {@code POST /console/drain?node=ID[&undo=true]}.
+     *
+     * @param ownPage whether the request comes from a page of this port. Other pages are refused even if their origin
+     *     may open sessions, because without access control nothing else would stop them.
+     */
+    CompletableFuture<Reply> act(
+            ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target, boolean ownPage) {
+        if (!ownPage && request.headers().contains(HttpHeaderNames.ORIGIN)) {
+            return reply(HttpResponseStatus.FORBIDDEN, "Origin: not allowed (expected: the console's own page)");
+        }
+        Operator operator = operator(request);
+        if (operator.refusal() != null) {
+            return reply(HttpResponseStatus.UNAUTHORIZED, text(operator.refusal()));
+        }
+        DrainRequest drain;
+        try {
+            drain = drainRequest(target);
+        } catch (IllegalArgumentException invalid) {
+            return reply(HttpResponseStatus.BAD_REQUEST, String.valueOf(invalid.getMessage()));
+        }
+        String actor = operator.caller() == null ? "" : operator.caller().holder();
+        String address =
+                context.channel().remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "";
+        String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
+        return console.drain()
+                .request(drain, new ConsoleDrain.Sender(actor, address, authorization))
+                .handle((left, failure) -> failure == null ? drained(left) : failed(ControlPlane.errorOf(failure)));
+    }
+
+    private static DrainRequest drainRequest(QueryStringDecoder target) {
+        String node = Targets.text(target, "node").orElse("");
+        String undo = Targets.text(target, "undo").orElse("false");
+        Checks.check(!node.isEmpty(), "node", "missing", "the id of a node");
+        Checks.check(undo.equals("true") || undo.equals("false"), "undo", undo, "true or false");
+        return DrainRequest.newBuilder()
+                .setNode(new NodeId(node).value())
+                .setUndo(undo.equals("true"))
+                .build();
+    }
+
+    private static Reply drained(DrainResponse left) {
+        return new Reply(
+                HttpResponseStatus.OK,
+                "{\"shardsLed\":" + left.getShardsLed() + ",\"sessions\":" + left.getSessions() + "}");
+    }
+
+    private static Reply failed(Error error) {
+        boolean unknown = error.getReason() == Reason.REASON_NOT_FOUND;
+        return new Reply(unknown ? HttpResponseStatus.NOT_FOUND : HttpResponseStatus.SERVICE_UNAVAILABLE, text(error));
+    }
+
+    private static CompletableFuture<Reply> reply(HttpResponseStatus status, String text) {
+        return CompletableFuture.completedFuture(new Reply(status, text));
+    }
+
+    private static String text(Error error) {
+        return Errors.shortName(error.getReason()) + ": " + error.getText();
+    }
+
+    private Operator operator(FullHttpRequest request) {
+        if (access.isEmpty()) {
+            return new Operator(null, null);
+        }
+        AccessVerdict verdict = access.get().authenticate(request.headers().get(HttpHeaderNames.AUTHORIZATION));
+        if (verdict instanceof AccessVerdict.Granted granted) {
+            Caller caller = access.get().caller(granted.grant(), access.get().newConnection());
+            return new Operator(caller, caller.mayOperate());
+        }
+        return new Operator(null, ((AccessVerdict.Refused) verdict).error());
+    }
+
+    /** The response to an action. */
+    record Reply(HttpResponseStatus status, String text) {}
+
+    /**
+     * Who sent a request.
+     *
+     * @param caller null without access control, or without a valid credential
+     * @param refusal null if the sender may operate the cluster
+     */
+    private record Operator(@Nullable Caller caller, @Nullable Error refusal) {}
 
     private void stream(ChannelHandlerContext context, FullHttpRequest request, @Nullable Caller caller) {
         EndlessResponse response = EndlessResponse.begin(context, request, Answers.EVENTS);
