@@ -57,8 +57,17 @@ public final class Console {
 
     /** A console that cannot drain nodes. */
     public Console(
-            Supplier<StatusResponse> status, Supplier<List<MemberView>> members, MetricRegistry metrics, TimeSource time) {
-        this(status, members, (request, sender) -> java.util.concurrent.CompletableFuture.failedFuture(new UnsupportedOperationException()), metrics, time);
+            Supplier<StatusResponse> status,
+            Supplier<List<MemberView>> members,
+            MetricRegistry metrics,
+            TimeSource time) {
+        this(
+                status,
+                members,
+                (request, sender) ->
+                        java.util.concurrent.CompletableFuture.failedFuture(new UnsupportedOperationException()),
+                metrics,
+                time);
     }
 
     /** Looks; called every {@link #LOOK_MILLIS} by one thread. */

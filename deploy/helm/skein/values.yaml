@@ -1,0 +1,124 @@
+# Install one release for each region, with the same values except `region`. Pods of all regions must reach each other
+# by IP address, and resolve each other's DNS names.
+
+# The region of this release: one of cluster.regions. Required.
+region: ""
+
+cluster:
+  name: skein
+  # In order of preference.
+  #   founders:      how many of its storage pods found the cluster. None is ready until all founders run. A region
+  #                  that joins later has 0, and needs `skein regions add` first.
+  #   namespace:     the Kubernetes namespace of its release. Default: that of this release.
+  #   clusterDomain: the DNS domain of its Kubernetes cluster. Default: cluster.local.
+  regions:
+    - {name: us, founders: 3}
+    - {name: eu, founders: 3}
+    - {name: ap, founders: 3}
+  # More peer addresses, as host:port, of nodes that this chart does not run.
+  seeds: []
+  # Created when the cluster is founded. Afterwards, change them with `skein namespaces`.
+  namespaces:
+    - {name: default, shards: 24, retention: {age: 30d}}
+
+image:
+  # Build it from deploy/Dockerfile, and push it to your registry.
+  repository: skein
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+tls:
+  # A Secret with ca.pem, POD.pem and POD-key.pem for each storage pod, and gateway-REGION.pem and
+  # gateway-REGION-key.pem. Gateways mount only their own files. Default: CLUSTER-REGION-tls.
+  secretName: ""
+
+access:
+  # A Secret with root.key, the same in every region. Empty: no root key.
+  rootKeySecret: skein-root-key
+  # More keys of node.access, such as tokens and guests.
+  config: {}
+
+# gRPC clients. The Service selects the gateways if they are enabled, and otherwise the storage nodes.
+client:
+  service: {type: ClusterIP, annotations: {}}
+
+# Browsers, the HTTP API and the console.
+edge:
+  enabled: true
+  origins: []
+  # A Secret of the type kubernetes.io/tls. Empty: plain HTTP, for an Ingress that terminates TLS.
+  tlsSecret: ""
+  service: {type: ClusterIP, annotations: {}}
+
+storage:
+  # Raise it at any time; the TLS Secret needs the new pods' certificates. Before you lower it, run `skein remove` for
+  # the last pod. Afterwards, delete that pod's PersistentVolumeClaim.
+  replicas: 3
+  volume:
+    size: 100Gi
+    # Default: the cluster's. It should bind volumes with WaitForFirstConsumer, so that the pods can spread.
+    storageClass: ""
+  # The label of Kubernetes nodes that names their zone. Where there is none, use kubernetes.io/hostname.
+  zoneLabel: topology.kubernetes.io/zone
+  # true: an init container reads the label from the API server, with a ClusterRole that may get nodes.
+  # false: the pod itself must have the label.
+  zoneLookup: true
+  # A rolling update waits this long after a pod is ready, so that its replicas catch up before the next pod stops.
+  minReadySeconds: 30
+  # The heap is 40 % of the memory limit.
+  resources:
+    requests: {cpu: "2", memory: 4Gi}
+    limits: {memory: 4Gi}
+  # More keys of `node`, such as catchUpBytesPerSecond.
+  config: {}
+  # Added to the pod and its container as they are. SKEIN_JAVA_OPTS in `env` sets JVM flags.
+  env: []
+  volumes: []
+  volumeMounts: []
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+
+gateways:
+  enabled: true
+  # Used only without autoscaling.
+  replicas: 2
+  autoscaling:
+    enabled: true
+    minReplicas: 2
+    maxReplicas: 20
+    # utilization: skein_node_utilization, which also counts sessions. It needs a custom metrics API, such as
+    # prometheus-adapter with deploy/monitoring/prometheus-adapter.yaml.
+    # cpu: the share of the CPU request. It needs only metrics-server.
+    metric: utilization
+    targetPercent: 60
+  # Gateways advertise their IP address with dashes in this domain, so that one wildcard certificate covers them all.
+  # Default: NAMESPACE.pod.CLUSTER_DOMAIN.
+  domain: ""
+  # A gateway measures its CPU use against the limit.
+  resources:
+    requests: {cpu: "2", memory: 2Gi}
+    limits: {cpu: "2", memory: 2Gi}
+  # More keys of `node`, such as sessionsMax.
+  config: {}
+  env: []
+  volumes: []
+  volumeMounts: []
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+
+# Resources of the Prometheus Operator and of Grafana's sidecar.
+monitoring:
+  podMonitor: false
+  # Labels by which your Prometheus selects the PodMonitor and the rules.
+  labels: {}
+  # Install these once for each Prometheus and Grafana:
+  #   --set-file monitoring.rules=deploy/monitoring/alerts.yaml
+  #   --set-file monitoring.dashboard=deploy/monitoring/dashboard.json
+  rules: ""
+  dashboard: ""
