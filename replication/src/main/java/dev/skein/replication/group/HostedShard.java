@@ -481,10 +481,26 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         ShardLog attached = log;
         stranded = away
                 && leadingTerm == 0
-                && (leader.isEmpty() || attached != null && attached.silentNanos() > STRANDED_NANOS);
+                && (leader.isEmpty() || attached != null && wasLetGo(attached));
         if (stranded) {
             machine.loseFollowers();
         }
+    }
+
+    /** A removed member usually receives the configuration that removes it. */
+    private boolean wasLetGo(ShardLog attached) {
+        ShardLog.Status status = attached.status();
+        boolean member = nodes(status.voters()).contains(self)
+                || nodes(status.learners()).contains(self);
+        return !member || attached.silentNanos() > STRANDED_NANOS;
+    }
+
+    /** The log's state, while this replica leads. */
+    public Optional<ShardLog.Status> leadership() {
+        ShardLog attached = log;
+        return attached == null || leadingTerm == 0 || stopped()
+                ? Optional.empty()
+                : Optional.of(attached.status()).filter(status -> !status.voters().isEmpty());
     }
 
     /** Refuses publishes although this replica leads, or takes them again. */

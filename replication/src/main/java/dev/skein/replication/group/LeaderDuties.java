@@ -7,6 +7,7 @@ import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.shard.ShardMachine;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,13 +88,18 @@ final class LeaderDuties {
         if (now - lastTransferNanos <= transferPauseNanos) {
             return;
         }
+        CompletableFuture<Void> transfer = log.transferLeadership(to);
+        if (transfer.isCompletedExceptionally()) {
+            // The target lags, or members are changing. Publishing was not paused, so the next tick may try again.
+            return;
+        }
         if (term != lastTransferTerm) {
             transfers.reset();
         }
         transferPauseNanos = transfers.next().toNanos();
         lastTransferTerm = term;
         lastTransferNanos = now;
-        log.transferLeadership(to).exceptionally(refused -> {
+        transfer.exceptionally(refused -> {
             LOG.debug("shard {}: leadership transfer failed: {}", shard, refused.getMessage());
             return null;
         });

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code store} (1): flushes and compacts the store; blocks for the disk
  *   <li>{@code scrub} (1): reads everything again, slowly; blocks for the disk and to rest
  *   <li>{@code mend} (1): mends what readers found damaged; blocks for the network
+ *   <li>{@code balance} (1): measures replicas, and runs the balancer; blocks for the disk and the network
  *   <li>{@code join} (1): joining and registering; blocks for the network, idle afterwards
  *   <li>{@code recovery} (up to 1): coordinates a forced recovery; blocks for the network
  * </ul>
@@ -39,6 +40,7 @@ final class NodeThreads implements AutoCloseable {
     final ScheduledExecutorService store;
     final ScheduledExecutorService scrub;
     final ScheduledExecutorService mend;
+    final ScheduledExecutorService balance;
     final ExecutorService snapshots;
     final ExecutorService fetcher;
     final ExecutorService backfill;
@@ -53,6 +55,7 @@ final class NodeThreads implements AutoCloseable {
         store = scheduled(node, "store");
         scrub = scheduled(node, "scrub");
         mend = scheduled(node, "mend");
+        balance = scheduled(node, "balance");
         snapshots = single(node, "snapshot");
         fetcher = single(node, "fetch");
         backfill = pool(node, "backfill", Backfiller.THREADS);
@@ -118,9 +121,11 @@ final class NodeThreads implements AutoCloseable {
         store.shutdown();
         scrub.shutdown();
         mend.shutdown();
+        balance.shutdown();
         try {
             host.awaitTermination(10, TimeUnit.SECONDS);
             scrub.awaitTermination(5, TimeUnit.SECONDS);
+            balance.awaitTermination(5, TimeUnit.SECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

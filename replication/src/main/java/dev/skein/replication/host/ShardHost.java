@@ -40,6 +40,8 @@ import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.wire.Errors;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +70,9 @@ final class ShardHost {
 
     /** A policy, a hand-over or an election's end is acted on within this time. */
     private static final long TICK_MILLIS = 200;
+
+    /** The steps of a change of voters follow each other within this time. */
+    private static final long SWITCH_TICK_MILLIS = 40;
 
     /** A replica that did not start is tried again this often. */
     private static final int RETRY_TICKS = 50;
@@ -104,6 +111,9 @@ final class ShardHost {
     private volatile ShardPlan plan = ShardPlan.EMPTY;
 
     private ControlState followed = ControlState.getDefaultInstance();
+
+    /** The moves of shards that this node leads. */
+    private final Map<ShardId, ShardMove> moves = new HashMap<>();
 
     /** Groups that a forced recovery has stopped. */
     private final Set<String> held = new HashSet<>();
@@ -234,6 +244,7 @@ final class ShardHost {
         HostedShard hosted = groups.remove(group);
         if (hosted != null) {
             shards.remove(hosted.shard());
+            moves.remove(hosted.shard());
             hosted.close();
         }
     }
@@ -331,7 +342,24 @@ final class ShardHost {
             remember(present.others(self));
         }
         fitness.observe(present.others(self));
-        for (HostedShard hosted : shards.values()) {
+        tickAll(shards.values());
+        if (!switching().isEmpty() && !threads.isClosing()) {
+            for (long delay = SWITCH_TICK_MILLIS; delay < TICK_MILLIS; delay += SWITCH_TICK_MILLIS) {
+                threads.host.schedule(() -> tickAll(switching()), delay, TimeUnit.MILLISECONDS);
+            }
+        }
+    }
+
+    private List<HostedShard> switching() {
+        return moves.entrySet().stream()
+                .filter(move -> move.getValue().isSwitching())
+                .flatMap(move -> Stream.ofNullable(shards.get(move.getKey())))
+                .toList();
+    }
+
+    private void tickAll(Collection<HostedShard> replicas) {
+        ShardPlan present = plan;
+        for (HostedShard hosted : replicas) {
             try {
                 tick(present, hosted);
             } catch (RuntimeException failed) {
@@ -352,11 +380,35 @@ final class ShardHost {
             Set<NodeId> members = present.members(placed.get());
             threads.fetcher.execute(() -> deleteIfFree(group, hosted, members));
         }
-        ShardDirective directive = present.directive(placed.get(), choice, disk.wantsLeadership());
+        ShardDirective directive = directive(present, placed.get(), hosted);
         hosted.refuse(refusal(directive));
         hosted.tick(directive);
         FsyncMode fsync = placed.get().syncsEveryAppend() ? FsyncMode.ALWAYS : FsyncMode.INTERVAL;
         runtime.nodeLog().find(group).ifPresent(log -> log.fsync(fsync));
+    }
+
+    private ShardDirective directive(ShardPlan present, ShardPlan.Placed placed, HostedShard hosted) {
+        boolean mayStay = disk.wantsLeadership();
+        ShardDirective directive = present.directive(placed, choice, mayStay);
+        MemberStage wanted = new MemberStage(directive.voters(), directive.learners());
+        Optional<ShardLog.Status> moving = hosted.leadership()
+                .filter(status -> present.stagesMoves()
+                        && !wanted.hasSameMembers(new MemberStage(status.voters(), status.learners())));
+        if (moving.isEmpty()) {
+            moves.remove(hosted.shard());
+            return directive;
+        }
+        long term = moving.get().term();
+        ShardMove move = moves.compute(
+                hosted.shard(),
+                (shard, known) -> known != null && known.isFor(wanted, term)
+                        ? known
+                        : new ShardMove(self, placed.group(), runtime.links(), wanted, term));
+        return move.next(
+                directive,
+                moving.get(),
+                voters -> choice.wanted(voters, present.draining(), mayStay),
+                config.time().nanoTime());
     }
 
     // Asks others, so not on the host thread.

@@ -1,5 +1,6 @@
 package dev.skein.replication.host;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.FsyncMode;
@@ -105,6 +106,16 @@ final class ShardPlan {
                 members(placed.placement().getLearnersList()),
                 // The voters' order is the order of preference: home region first.
                 choice.wanted(placed.placement().getVotersList(), draining, selfMayStay));
+    }
+
+    /** Whether moves copy a replica completely before they remove the one that it replaces. */
+    boolean stagesMoves() {
+        return featureLevel >= FeatureLevel.ELASTIC;
+    }
+
+    /** Nodes that lead nothing if others can. */
+    Set<String> draining() {
+        return draining;
     }
 
     /** The voters that are known, in the order of preference. */

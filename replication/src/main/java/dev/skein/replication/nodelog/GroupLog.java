@@ -94,6 +94,11 @@ public interface GroupLog {
     /** Stores committed records, or gaps, that are missing below the Raft first index; what is not missing is ignored. */
     void backfill(List<LogRecord> records);
 
+    /** An estimate of the bytes of all records that are held. May read the log index from disk. */
+    default long estimatedBytes() {
+        return 0;
+    }
+
     /** When appends count as done, from now on. {@link FsyncMode#ALWAYS} after every open. */
     void fsync(FsyncMode mode);
 

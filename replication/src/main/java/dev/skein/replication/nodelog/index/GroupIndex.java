@@ -26,6 +26,9 @@ public final class GroupIndex {
     /** Bytes of records that make room for a gap; it takes a tenth of that itself, in memory and on disk. */
     static final int GAP_BYTES_MIN = 1 << 10;
 
+    private static final int SAMPLES = 32;
+    private static final int SAMPLE_RECORDS = 128;
+
     private static final int PAGES_PER_STEP = IndexStore.CACHED_PAGES / 4;
 
     private final int number;
@@ -110,6 +113,27 @@ public final class GroupIndex {
             }
         }
         return found;
+    }
+
+    /**
+     * Bytes of all records: exact for a short log, otherwise extrapolated from evenly spaced samples. Holds the monitor
+     * for one sample at a time.
+     */
+    public long estimatedBytes() {
+        long from = retained();
+        long records = last() - from + 1;
+        long stride = Math.max(SAMPLE_RECORDS, (records + SAMPLES - 1) / SAMPLES);
+        double bytes = 0;
+        for (long offset = 0; offset < records; offset += stride) {
+            long represented = Math.min(stride, records - offset);
+            long sampled = Math.min(SAMPLE_RECORDS, represented);
+            bytes += (double) bytes(from + offset, from + offset + sampled - 1) * represented / sampled;
+        }
+        return (long) bytes;
+    }
+
+    private synchronized long bytes(long from, long to) {
+        return positions.bytes(from, to);
     }
 
     /** The pages that changed since the log index was saved. */

@@ -65,6 +65,11 @@ final class SegmentedGroupLog implements GroupLog {
     }
 
     @Override
+    public long estimatedBytes() {
+        return index.estimatedBytes();
+    }
+
+    @Override
     public List<Long> configurationIndexes() {
         return index.configurations();
     }
