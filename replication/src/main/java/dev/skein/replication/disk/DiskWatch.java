@@ -228,6 +228,11 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
         return now.freeBytes < 0 || now.freeBytes - bytes >= rules.freeBytesLast() / 4;
     }
 
+    /** Free space at the last look; -1 before the first. */
+    public long freeBytes() {
+        return view.freeBytes;
+    }
+
     /** How the disk is. */
     public DiskReport report() {
         View now = view;

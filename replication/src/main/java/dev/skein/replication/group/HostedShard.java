@@ -427,6 +427,11 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         return oldest.isPresent() ? archive.progress(oldest.getAsLong()) : CatchUpReport.NONE;
     }
 
+    /** Whether older messages are being fetched from other replicas. */
+    public boolean isFetching() {
+        return !stopped() && !isWhole();
+    }
+
     // Usually nothing at all is missing, which is cheaper to see than what is needed.
     @Override
     public boolean isWhole() {
@@ -479,9 +484,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
      */
     public void movedAway(boolean away) {
         ShardLog attached = log;
-        stranded = away
-                && leadingTerm == 0
-                && (leader.isEmpty() || attached != null && wasLetGo(attached));
+        stranded = away && leadingTerm == 0 && (leader.isEmpty() || attached != null && wasLetGo(attached));
         if (stranded) {
             machine.loseFollowers();
         }
@@ -500,7 +503,8 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         ShardLog attached = log;
         return attached == null || leadingTerm == 0 || stopped()
                 ? Optional.empty()
-                : Optional.of(attached.status()).filter(status -> !status.voters().isEmpty());
+                : Optional.of(attached.status())
+                        .filter(status -> !status.voters().isEmpty());
     }
 
     /** Refuses publishes although this replica leads, or takes them again. */

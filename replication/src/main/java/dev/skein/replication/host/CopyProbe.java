@@ -51,7 +51,7 @@ final class CopyProbe {
     private boolean showsComplete(Future<GetReplicaResponse> finished) {
         try {
             GetReplicaResponse replica = Futures.getDone(finished);
-            return replica.getWhole() && replica.getAppliedIndex() >= required;
+            return replica != null && replica.getWhole() && replica.getAppliedIndex() >= required;
         } catch (ExecutionException unreachable) {
             return false;
         }

@@ -41,8 +41,7 @@ record MemberStage(List<String> voters, List<String> learners) {
                 && wanted.all().stream()
                         .noneMatch(other ->
                                 !other.equals(member) && Members.node(other).equals(Members.node(member)));
-        boolean replacesWorkingVoter =
-                without(voters, wanted.voters).stream().anyMatch(works);
+        boolean replacesWorkingVoter = without(voters, wanted.voters).stream().anyMatch(works);
         if (replacesWorkingVoter && !allComplete(without(wanted.voters, voters), complete)) {
             return copying(wanted, works);
         }

@@ -12,8 +12,11 @@ import dev.skein.replication.CatchUpRate;
 import dev.skein.replication.RaftTiming;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.UnsupportedFormatException;
+import dev.skein.replication.balance.Balancer;
+import dev.skein.replication.balance.LocalLoad;
 import dev.skein.replication.catchup.Backfiller;
 import dev.skein.replication.catchup.NodeLogArchive;
+import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.NamespaceLifecycle;
 import dev.skein.replication.disk.DiskWatch;
 import dev.skein.replication.erasure.NodeEraser;
@@ -106,6 +109,8 @@ final class ShardHost {
 
     /** The same replicas by the names of their groups. */
     private final Map<String, HostedShard> groups = new ConcurrentSkipListMap<>();
+
+    private volatile Optional<Balancer> balancer = Optional.empty();
 
     // Owned by the host thread.
     private volatile ShardPlan plan = ShardPlan.EMPTY;
@@ -508,6 +513,18 @@ final class ShardHost {
                         config.metrics())
                 .start();
         new ClockPoller(runtime.links(), () -> plan.others(self), environment.clock()).start(threads, config.metrics());
+    }
+
+    /** Starts this node's part in the balancer. */
+    void startBalancer(ControlGroup control) {
+        LocalLoad load = new LocalLoad(config, groups, runtime.links(), runtime.nodeLog(), disk);
+        Balancer started = new Balancer(config, control, runtime.links(), load);
+        started.start(threads.balance);
+        balancer = Optional.of(started);
+    }
+
+    Optional<Balancer> balancer() {
+        return balancer;
     }
 
     /** Size of the largest snapshot here. */
