@@ -1,5 +1,6 @@
 package dev.skein.server;
 
+import io.grpc.ServerInterceptors;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.Replication;
@@ -67,6 +68,12 @@ final class ClientAccess implements AutoCloseable {
         List<ServerServiceDefinition> audited = audit.audited(services);
         return control.map(present -> new AccessGuard(present, audit::denied).guarded(audited))
                 .orElse(audited);
+    }
+
+    /** A service behind the guard that is audited elsewhere. Only its denials are recorded here. */
+    ServerServiceDefinition authorized(ServerServiceDefinition service, AuditInterceptor audit) {
+        return control.map(present -> ServerInterceptors.intercept(service, new AccessGuard(present, audit::denied)))
+                .orElse(service);
     }
 
     void count(NettyServerBuilder port) {

@@ -1,5 +1,7 @@
 package dev.skein.server;
 
+import dev.skein.server.locate.Neighbours;
+import dev.skein.server.stateless.ControlFollower;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
@@ -74,8 +76,6 @@ public final class SkeinServer implements AutoCloseable {
     private static final long SAMPLE_MILLIS = 1_000;
     private static final long ISOLATION_CHECK_MILLIS = 250;
     private static final long DISK_CHECK_MILLIS = 100;
-    /** Handing over takes a few round trips a shard; what isn't handed over by then is elected elsewhere. */
-    private static final long DRAIN_MILLIS_MAX = 8_000;
 
     /** How long clients are kept out of a node that doesn't know the namespaces yet, so that it denies none that exists. */
     private static final Duration NAMESPACES_PATIENCE = Duration.ofSeconds(10);
@@ -90,8 +90,7 @@ public final class SkeinServer implements AutoCloseable {
     private final House house;
     private final Replication replication;
     private final RouterNode router;
-    private final AuditLog audit;
-    private final BackupServices backup;
+    private final RoleServices role;
     private final RunningMessaging messaging;
     private final Draining draining;
     private final Shedder shedder;
@@ -124,16 +123,17 @@ public final class SkeinServer implements AutoCloseable {
             NodeTransport transport = cleanup.add(Transports.start(config, directory, time, metrics));
             NodeContext context = context(time, directory, transport);
 
-            ReplicationNode node = cleanup.add(StandardParts.replication(context, failed::complete));
-            replication = node;
+            replication = cleanup.add(config.node().isGateway()
+                    ? new ControlFollower(context, house, failed::complete)
+                    : StandardParts.replication(context, failed::complete));
             replication.onControl(context.peers()::update);
             ClientAccess access = cleanup.add(ClientAccess.start(config, time, replication, house, metrics));
             Load load = new Load(new LoopLag(List.of(loops.io(), loops.peers(), loops.edge())));
             NodeFacts facts = new NodeFacts(context, replication, load);
             router = cleanup.add(StandardParts.router(context, facts, failed::complete));
-            PeerChannels peers =
-                    cleanup.add(new PeerChannels(peer -> context.peers().addressOf(peer.value()), context.channels()));
-            audit = cleanup.add(new AuditLog(context, replication, peers));
+            Neighbours neighbours = new RouterNeighbours(router, self.region(), time);
+            PeerChannels peers = cleanup.add(new PeerChannels(peer -> context.peers().addressOf(peer.value()).or(() -> neighbours.gatewayAddress(peer)), context.channels()));
+            AuditLog audit = cleanup.add(new AuditLog(context, replication, peers));
             messaging = cleanup.add(new RunningMessaging(context, replication, router, access.control(), audit));
             facts.countSessionsWith(messaging.sessions()::count);
 
@@ -149,9 +149,11 @@ public final class SkeinServer implements AutoCloseable {
             ControlPlane control =
                     new ControlPlane(id(), replication, peers, router::leaderOf, house.timed(), time, context.random());
             ClusterView view = new ClusterView(id(), config.cluster(), context.clusterId(), replication, router, facts);
-            ServerServiceDefinition admin = adminService(context, control, view, peers);
-            backup = cleanup.add(new BackupServices(
-                    context, replication, control, peers, new RouterNeighbours(router, self.region(), time)));
+            RoleServices.Shared shared = new RoleServices.Shared(
+                    context, house, access, router, peers, audit, control, draining, view, facts);
+            role = replication instanceof ControlFollower follower
+                    ? new GatewayServices(shared, follower)
+                    : new StorageServices(shared, (ReplicationNode) replication);
 
             house.every(SAMPLE_MILLIS, load::sample);
             house.every(Shedder.TURN_MILLIS, shedder);
@@ -160,18 +162,20 @@ public final class SkeinServer implements AutoCloseable {
                     DISK_CHECK_MILLIS, () -> draining.stalled(replication.disk().isStalled()));
             house.every(DISK_CHECK_MILLIS, draining::checkJoined);
             metrics.registerGauge("process.rss_bytes", load::rssBytes);
+            metrics.registerGauge("node.utilization", facts::utilization);
             ProcessMetrics.watch(context, replication, view, readiness, house);
             metricsAddress = ProcessMetrics.serve(config.node().metrics(), metrics, replication, readiness, cleanup);
 
-            List<ServerServiceDefinition> forPeers = transport.guarded(peerServices(admin, time));
-            cleanup.add(GrpcPort.open(
-                    "node.peer", self.peer(), forPeers, loops, loops.peers(), transport::protectPeerPort));
-            StandardParts.start(node);
-            audit.start();
-            house.every(AuditLog.MAINTAIN_MILLIS, audit::maintain);
+            List<ServerServiceDefinition> forPeers = transport.guarded(peerServices());
+            cleanup.add(GrpcPort.open("node.peer", config.node().peerListen(), forPeers, loops, loops.peers(), port -> {
+                transport.protectPeerPort(port);
+                // Admin calls that gateways relay pass the client port's guard.
+                access.count(port);
+            }));
+            role.join();
             Bootstrap bootstrap = new Bootstrap(config.cluster(), replication, control, house.timed());
             bootstrap.start();
-            house.every(ReplicaGrowth.CHECK_MILLIS, new ReplicaGrowth(replication, control));
+            
             failed.thenRun(bootstrap::cancel);
             if (!bootstrap.await(NAMESPACES_PATIENCE)) {
                 log.warn("serving before all configured namespaces exist; check with skein status that the control"
@@ -181,16 +185,17 @@ public final class SkeinServer implements AutoCloseable {
                 // For example, it has learned that a recovery declared it lost. It must not accept clients.
                 throw failed.join();
             }
-            List<ServerServiceDefinition> forClients =
-                    access.guarded(clientServices(admin, peers), new AuditInterceptor(audit, time, false));
-            cleanup.add(GrpcPort.open("node.client", self.client(), forClients, loops, loops.io(), port -> {
+            List<ServerServiceDefinition> forClients = clientServices(shared);
+            cleanup.add(GrpcPort.open("node.client", config.node().clientListen(), forClients, loops, loops.io(), port -> {
                 transport.protectClientPort(port);
                 access.count(port);
+                role.configure(port);
             }));
             edgeAddress = config.node().edge().map(edge -> openEdge(edge, view, time));
-            edgeAddress.ifPresent(facts::edgeAt);
+            config.node().edge().flatMap(EdgeConfig::advertised).or(() -> edgeAddress).ifPresent(facts::edgeAt);
             router.start();
             house.every(ISOLATION_CHECK_MILLIS, isolationWatch(time));
+            house.every(ISOLATION_CHECK_MILLIS, () -> draining.cutOff(role.isCutOff()));
             draining.opened(replication.quarantined().isPresent());
             started = true;
         } finally {
@@ -235,7 +240,7 @@ public final class SkeinServer implements AutoCloseable {
         return failed;
     }
 
-    /** Hands leaderships and sessions over, for a few seconds at most, and stops. */
+    /** Hands leaderships and sessions over, for a few seconds at most (a gateway: a minute), and stops. */
     @Override
     public void close() {
         draining.stopping();
@@ -278,55 +283,32 @@ public final class SkeinServer implements AutoCloseable {
         return replication.control().getNodesList().stream().map(NodeRecord::getRegion);
     }
 
-    private ServerServiceDefinition adminService(
-            NodeContext context, ControlPlane control, ClusterView view, PeerChannels peers) {
-        LeadershipTransfer transfer = new LeadershipTransfer(id(), replication, peers, router::leaderOf);
-        AdminService service = new AdminService(
-                config.cluster().regions(),
-                replication,
-                control,
-                view,
-                transfer,
-                new RemoteDrain(id(), draining, view, peers),
-                new KeyMint(new SecureRandom(), context.time()),
-                house.dumps(),
-                new NamespaceSize(self.region(), replication, peers));
-        return ServerInterceptors.intercept(service, Forwarded.interceptor());
-    }
-
-    private List<ServerServiceDefinition> peerServices(ServerServiceDefinition admin, TimeSource time) {
-        List<ServerServiceDefinition> services = new ArrayList<>();
-        replication.services().stream().map(BindableService::bindService).forEach(services::add);
+    private List<ServerServiceDefinition> peerServices() {
+        List<ServerServiceDefinition> services = new ArrayList<>(role.forPeers());
         services.add(router.gossipService().bindService());
         services.add(messaging.nodeService().bindService());
-        services.add(audit.peerService().bindService());
-        services.add(backup.forPeers().bindService());
-        services.add(ServerInterceptors.intercept(admin, new AuditInterceptor(audit, time, true)));
         return services;
     }
 
     @SuppressWarnings("deprecation") // many command-line tools still speak the alpha version of reflection
-    private List<ServerServiceDefinition> clientServices(ServerServiceDefinition admin, PeerChannels peers) {
-        List<ServerServiceDefinition> services = new ArrayList<>();
-        messaging.clientServices().stream().map(BindableService::bindService).forEach(services::add);
-        services.add(router.routingService().bindService());
-        services.add(admin);
-        services.add(new RecoveryService(replication).bindService());
-        services.add(new ErasureService(replication, peers).bindService());
-        services.add(audit.clientService().bindService());
-        services.add(backup.forClients().bindService());
-        services.add(readiness.grpcService().bindService());
-        services.add(ProtoReflectionServiceV1.newInstance().bindService());
-        services.add(
-                io.grpc.protobuf.services.ProtoReflectionService.newInstance().bindService());
+    private List<ServerServiceDefinition> clientServices(RoleServices.Shared shared) {
+        List<ServerServiceDefinition> common = new ArrayList<>();
+        messaging.clientServices().stream().map(BindableService::bindService).forEach(common::add);
+        common.add(router.routingService().bindService());
+        common.add(readiness.grpcService().bindService());
+        common.add(ProtoReflectionServiceV1.newInstance().bindService());
+        common.add(io.grpc.protobuf.services.ProtoReflectionService.newInstance().bindService());
+        List<ServerServiceDefinition> services = new ArrayList<>(role.forClients());
+        services.addAll(shared.access().guarded(common, shared.auditInterceptor()));
         return services;
     }
 
     private void awaitHandedOver() {
-        if (replication.control().getNodesCount() == 1) {
+        // The only storage node has nobody to lead its shards, and no gateway can serve its sessions without it.
+        if (replication.control().getNodesCount() == 1 && !config.node().isGateway()) {
             return;
         }
-        long giveUpAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MILLIS_MAX);
+        long giveUpAt = System.nanoTime() + role.drainTimeout().toNanos();
         try {
             while ((replication.leaderships() > 0 || hasSessionsToGo()) && System.nanoTime() - giveUpAt < 0) {
                 TimeUnit.MILLISECONDS.sleep(20);

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Tells when this node's copy of the control state has reached a version. Waiters are as many as admin calls under way. */
-final class ControlWatch {
+public final class ControlWatch {
 
     private final List<Waiter> waiters = new ArrayList<>();
     private long version;
 
-    ControlWatch(Replication replication) {
+    public ControlWatch(Replication replication) {
         replication.onControl(this::changed);
     }
 
     /** Completes when a state of at least this version is here. */
-    CompletableFuture<Void> reached(long wanted) {
+    public CompletableFuture<Void> reached(long wanted) {
         synchronized (waiters) {
             if (version >= wanted) {
                 return CompletableFuture.completedFuture(null);

@@ -14,6 +14,7 @@ package dev.skein.server.elastic;
  * @param sessions open sessions, without those that have been told to go
  * @param sessionsMax sessions it may have; at least 1
  * @param takesPerSecond sessions it takes over in a second; at least 1
+ * @param gateway whether it is a gateway-only node
  */
 public record NodeLoad(
         String node,
@@ -26,7 +27,8 @@ public record NodeLoad(
         int loadPercent,
         int sessions,
         int sessionsMax,
-        int takesPerSecond) {
+        int takesPerSecond,
+        boolean gateway) {
 
     /** Whether it takes over what others send away. */
     public boolean takes() {

@@ -22,6 +22,9 @@ import java.util.random.RandomGenerator;
  * <p>A surplus is worked off at a rate that falls with it, so that late news, of sessions that have left here and aren't yet counted there,
  * move less and less the nearer the shares are to each other. It begins above the tolerance and ends at the fair share, and never while a
  * node of the region leaves: between the two nothing moves, so nothing swings.
+ *
+ * <p>While a region has gateways that take sessions, only they share them: a storage node's fair share is zero. A gateway
+ * also sheds when another one has less than it by the tolerance, so all of them end within the tolerance of the mean.
  */
 public final class ShedPlanner {
 
@@ -89,7 +92,7 @@ public final class ShedPlanner {
         if (self.leaving()) {
             return self.sessions() == 0
                     ? Wish.NONE
-                    : wished(Cause.DRAIN, self.sessions(), Double.MAX_VALUE, shelters(fleet));
+                    : wished(Cause.DRAIN, self.sessions(), Double.MAX_VALUE, gatewaysIfAny(shelters(fleet)));
         }
         Wish wish = self.overloaded() ? relief(fleet) : surplus(fleet);
         if (wish.cause == Cause.NONE) {
@@ -126,11 +129,18 @@ public final class ShedPlanner {
         }
         List<NodeLoad> sharing = new ArrayList<>(neighbours);
         sharing.removeIf(node -> !node.takes());
-        sharing.add(self);
-        double scale = fairPerRoom(sharing, 0);
-        double fair = scale * self.sessionsMax();
+        boolean handsOver = !self.gateway() && sharing.stream().anyMatch(NodeLoad::gateway);
+        if (self.gateway() || handsOver) {
+            sharing.removeIf(node -> !node.gateway());
+        }
+        if (!handsOver) {
+            sharing.add(self);
+        }
+        double scale = fairPerRoom(sharing, handsOver ? self.sessions() : 0);
+        double fair = handsOver ? 0 : scale * self.sessionsMax();
         int surplus = self.sessions() - (int) Math.ceil(fair);
-        double tolerated = Math.max(ShedRules.SURPLUS_MIN, fair * rules.tolerancePercent() / 100);
+        double shortfall = self.gateway() ? fair - leastPerRoom(sharing) * self.sessionsMax() : 0;
+        double tolerated = Math.max(ShedRules.SURPLUS_MIN, fair * rules.tolerancePercent() / 100 - shortfall);
         if (surplus <= (cause == Cause.SURPLUS ? 0 : tolerated)) {
             return Wish.NONE;
         }
@@ -156,6 +166,11 @@ public final class ShedPlanner {
                 .toList();
     }
 
+    private static List<NodeLoad> gatewaysIfAny(List<NodeLoad> nodes) {
+        List<NodeLoad> gateways = nodes.stream().filter(NodeLoad::gateway).toList();
+        return gateways.isEmpty() ? nodes : gateways;
+    }
+
     private static List<NodeLoad> neighbours(Fleet fleet) {
         return fleet.others().stream()
                 .filter(node -> node.region().equals(fleet.self().region()))
@@ -177,6 +192,10 @@ public final class ShedPlanner {
             room += node.sessionsMax();
         }
         return sessions / room;
+    }
+
+    private static double leastPerRoom(List<NodeLoad> nodes) {
+        return nodes.stream().mapToDouble(node -> (double) node.sessions() / node.sessionsMax()).min().orElse(0);
     }
 
     private static double lacks(NodeLoad node, double fairPerRoom) {

@@ -41,6 +41,7 @@ public final class Draining implements Consumer<Boolean> {
     private boolean draining;
     private boolean isolated;
     private boolean stalled;
+    private boolean cutOff;
     private boolean unfit = true;
     private boolean open;
     private boolean joined;
@@ -76,13 +77,22 @@ public final class Draining implements Consumer<Boolean> {
     }
 
     /** Whether this region is cut off from most others: its sessions are sent away, its leaderships are Raft's business. */
-    public synchronized void isolated(boolean cutOff) {
-        if (cutOff != isolated) {
-            isolated = cutOff;
-            log.warn(
-                    cutOff
+    public synchronized void isolated(boolean minority) {
+ if (minority != isolated) { isolated = minority; log.warn( minority
                             ? "this region cannot reach a majority of regions: redirecting sessions; check the network"
                             : "most regions are reachable again");
+            applyToSessions();
+        }
+    }
+
+    /** Whether this gateway reaches no storage node. It could serve nobody, and would miss revocations. */
+    public synchronized void cutOff(boolean now) {
+        if (now != cutOff) {
+            cutOff = now;
+            log.warn(now
+                    ? "no storage node is reachable: redirecting sessions; check the network"
+                    : "a storage node is reachable again: accepting sessions");
+            tell();
             applyToSessions();
         }
     }
@@ -143,13 +153,13 @@ public final class Draining implements Consumer<Boolean> {
     }
 
     private void tell() {
-        boolean away = draining || stalled || unfit;
+        boolean away = draining || stalled || cutOff || unfit;
         facts.draining(away);
         router.factsChanged();
     }
 
     private void applyToSessions() {
-        boolean quick = isolated || stalled;
+        boolean quick = isolated || stalled || cutOff;
         boolean refuse = draining || quick || unfit;
         if (quick && !sentAway) {
             sessions.drain(QUICK_SPREAD, isolated ? elsewhere(region, router.members(), random) : List.of());
@@ -168,7 +178,9 @@ public final class Draining implements Consumer<Boolean> {
             return "quarantined: see the node's log";
         } else if (stalled) {
             return "disk stalled: a write or sync has not completed";
-        } else if (isolated) {
+        } else if (cutOff) {
+ return "isolated: this gateway cannot reach any storage node";
+} else if (isolated) {
             return "isolated: this region cannot reach a majority of regions";
         }
         return open && joined ? "" : Readiness.STARTING;

@@ -101,7 +101,7 @@ public final class IsolationWatch implements Runnable {
         alive.put(region, true);
         for (MemberView member : members) {
             MemberRecord record = member.record();
-            if (!record.getRouterOnly()) {
+            if (!record.getRouterOnly() && !record.getGateway()) {
                 boolean answers = member.state() == MemberState.ALIVE && !unheard.contains(record.getNode());
                 alive.merge(record.getRegion(), answers, Boolean::logicalOr);
             }

@@ -55,6 +55,14 @@ public final class Load {
         return (int) Math.min(100, Math.round(100 * scarcest(sessions, sessionsMax)));
     }
 
+    /**
+     * 0 to 1: the scarcest of CPU, event loops and sessions. The heap is left out: its figure falls only after a full
+     * collection, so it would keep an autoscaler from scaling in.
+     */
+    double utilization(int sessions, int sessionsMax) {
+        return Math.min(1, Math.max(Math.max(cpu, lag), (double) sessions / sessionsMax));
+    }
+
     /** Whether clients should rather go elsewhere. */
     boolean overloaded(int sessions, int sessionsMax) {
         return tooMuch || (double) sessions / sessionsMax >= OVERLOAD;

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 public final class NodeFacts implements Supplier<MemberRecord> {
 
     private final NodeEntry self;
+    private final boolean gateway;
     private final int sessionsMax;
     private final int takesPerSecond;
     private final Replication replication;
@@ -29,6 +30,7 @@ public final class NodeFacts implements Supplier<MemberRecord> {
 
     public NodeFacts(NodeContext context, Replication replication, Load load) {
         this.self = context.self();
+        this.gateway = context.config().node().isGateway();
         this.sessionsMax = context.config().node().sessionsMax();
         this.takesPerSecond = context.config().node().shedding().takesPerSecond();
         this.replication = replication;
@@ -43,6 +45,11 @@ public final class NodeFacts implements Supplier<MemberRecord> {
     /** Where browsers and phones reach it, once they do. */
     public void edgeAt(String address) {
         edgeAddress = address;
+    }
+
+    /** The input of an autoscaler, from 0 to 1; see {@link Load#utilization}. */
+    public double utilization() {
+        return load.utilization(sessions.getAsInt(), sessionsMax);
     }
 
     void draining(boolean on) {
@@ -74,8 +81,11 @@ public final class NodeFacts implements Supplier<MemberRecord> {
                 .setSessionsMax(sessionsMax)
                 .setTakesPerSecond(takesPerSecond)
                 .setShedding(shedding)
+.setGateway(gateway)
                 .setRssBytes(load.rssBytes());
-        add(replication.controlReport(), true, CatchUpReport.NONE, record);
+        if (!gateway) {
+add(replication.controlReport(), true, CatchUpReport.NONE, record);
+}
         replication
                 .replicas()
                 .forEach(replica -> add(replica.report(), replica.isWhole(), replica.catchUpReport(), record));

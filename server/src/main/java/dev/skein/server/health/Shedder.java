@@ -152,18 +152,16 @@ public final class Shedder implements Runnable {
                 record.getShedding(),
                 record.getLoadPercent(),
                 sessions,
-                max,
-                takes);
+                max, takes, record.getGateway());
     }
 
-    /** Those of the own region first, then the nearest; among equals in any order, so that not all clients try the same. */
+    /** Those of the own region first, then the nearest, gateways before storage nodes; among equals in any order, so that not all clients try the same. */
     private List<NodeLoad> takers(Fleet fleet) {
         String region = fleet.self().region();
         List<NodeLoad> takers =
                 new ArrayList<>(fleet.others().stream().filter(NodeLoad::takes).toList());
         Collections.shuffle(takers, random);
-        takers.sort(
-                Comparator.comparingLong(other -> other.region().equals(region) ? -1 : fleet.distance(other.region())));
+        takers.sort(Comparator.comparingLong((NodeLoad other) -> other.region().equals(region) ? -1 : fleet.distance(other.region())).thenComparing(other -> !other.gateway()));
         return takers;
     }
 }

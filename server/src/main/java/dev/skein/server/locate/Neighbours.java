@@ -1,5 +1,6 @@
 package dev.skein.server.locate;
 
+import java.util.Map;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import java.util.Optional;
@@ -15,4 +16,14 @@ public interface Neighbours {
 
     /** Round trip to a region in microseconds; {@code Long.MAX_VALUE} when not measured. */
     long rttMicros(String region);
+
+    /** The peer addresses of the gateway-only nodes that have not died or left. */
+    default Map<NodeId, String> gateways() {
+        return Map.of();
+    }
+
+    /** The peer address of a gateway-only node. */
+    default Optional<String> gatewayAddress(NodeId node) {
+        return Optional.ofNullable(gateways().get(node));
+    }
 }

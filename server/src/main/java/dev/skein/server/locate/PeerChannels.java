@@ -1,5 +1,6 @@
 package dev.skein.server.locate;
 
+import java.util.List;
 import dev.skein.core.NodeId;
 import io.grpc.ManagedChannel;
 import java.util.HashMap;
@@ -38,6 +39,7 @@ public final class PeerChannels implements AutoCloseable {
     private synchronized Optional<ManagedChannel> channel(NodeId node, String address) {
         Peer peer = peers.get(node);
         if (!closed && (peer == null || !peer.address.equals(address))) {
+            closeDeparted();
             peer = open(peer, address);
             peers.put(node, peer);
         }
@@ -49,6 +51,15 @@ public final class PeerChannels implements AutoCloseable {
         closed = true;
         peers.values().forEach(peer -> peer.channel.shutdownNow());
         peers.clear();
+    }
+
+    /** Gateways come and go under new names, so the table would otherwise grow for ever. */
+    private void closeDeparted() {
+        for (NodeId node : List.copyOf(peers.keySet())) {
+            if (addresses.apply(node).isEmpty()) {
+                peers.remove(node).channel.shutdown();
+            }
+        }
     }
 
     private Peer open(@Nullable Peer old, String address) {

@@ -1,5 +1,8 @@
 package dev.skein.server.locate;
 
+import java.util.List;
+import dev.skein.proto.gossip.v1.MemberRecord;
+import java.util.Map;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -18,7 +21,7 @@ public final class RouterNeighbours implements Neighbours {
     private final RouterNode router;
     private final String ownRegion;
     private final TimeSource time;
-    private volatile Doubts doubts = new Doubts(Set.of(), 0, true);
+    private volatile Doubts doubts = new Doubts(Set.of(), Map.of(), 0, true);
 
     public RouterNeighbours(RouterNode router, String ownRegion, TimeSource time) {
         this.router = router;
@@ -33,7 +36,7 @@ public final class RouterNeighbours implements Neighbours {
 
     @Override
     public boolean reachable(NodeId node) {
-        return !doubtful().contains(node.value());
+        return !snapshot().nodes.contains(node.value());
     }
 
     @Override
@@ -43,21 +46,32 @@ public final class RouterNeighbours implements Neighbours {
                 : router.rttMicros(ownRegion, region).orElse(Long.MAX_VALUE);
     }
 
+    @Override
+    public Map<NodeId, String> gateways() {
+        return snapshot().gateways;
+    }
+
     /** Looked up at most once per interval: this is asked for every read. */
-    private Set<String> doubtful() {
+    private Doubts snapshot() {
         Doubts present = doubts;
         long now = time.nanoTime();
         if (present.none || now - present.atNanos > REFRESH_NANOS) {
-            Set<String> nodes = router.members().stream()
+            List<RouterNode.MemberView> members = router.members();
+            Map<NodeId, String> gateways = members.stream()
+                    .filter(member -> member.state() == MemberState.ALIVE || member.state() == MemberState.SUSPECT)
+                    .map(RouterNode.MemberView::record)
+                    .filter(MemberRecord::getGateway)
+                    .collect(Collectors.toUnmodifiableMap(record -> new NodeId(record.getNode()), MemberRecord::getPeerAddress));
+            Set<String> nodes = members.stream()
                     .filter(member -> member.state() != MemberState.ALIVE
                             || member.record().getFallsBehind())
                     .map(member -> member.record().getNode())
                     .collect(Collectors.toSet());
-            present = new Doubts(nodes, now, false);
+            present = new Doubts(nodes, gateways, now, false);
             doubts = present;
         }
-        return present.nodes;
+        return present;
     }
 
-    private record Doubts(Set<String> nodes, long atNanos, boolean none) {}
+    private record Doubts(Set<String> nodes, Map<NodeId, String> gateways, long atNanos, boolean none) {}
 }

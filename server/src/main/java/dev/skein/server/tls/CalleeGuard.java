@@ -26,14 +26,11 @@ final class CalleeGuard implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         ClientCall<Q, A> call = next.newCall(method, options);
-        Optional<PeerRpc> rpc = PeerRpcs.of(method);
-        if (rpc.isEmpty() || rpc.get().responses() == PeerRpc.Says.NOTHING) {
-            return call;
-        }
+        PeerRpc rpc = PeerRpcs.of(method).orElse(PeerRpc.ANONYMOUS);
         return new SimpleForwardingClientCall<>(call) {
             @Override
             public void start(Listener<A> listener, Metadata headers) {
-                super.start(new ClaimListener<>(this, listener, rpc.get()), headers);
+                super.start(new ClaimListener<>(this, listener, method, rpc), headers);
             }
         };
     }
@@ -41,13 +38,24 @@ final class CalleeGuard implements ClientInterceptor {
     private final class ClaimListener<A> extends SimpleForwardingClientCallListener<A> {
 
         private final ClientCall<?, A> call;
+        private final MethodDescriptor<?, A> method;
         private final PeerRpc rpc;
+        /** Whom the certificate names; known once the headers have arrived. */
+        private Optional<PeerIdentity> peer = Optional.empty();
+
         private boolean over;
 
-        ClaimListener(ClientCall<?, A> call, ClientCall.Listener<A> caller, PeerRpc rpc) {
+        ClaimListener(ClientCall<?, A> call, ClientCall.Listener<A> caller, MethodDescriptor<?, A> method, PeerRpc rpc) {
             super(caller);
+            this.method = method;
             this.call = call;
             this.rpc = rpc;
+        }
+
+        @Override
+        public void onHeaders(Metadata headers) {
+            peer = PeerGuard.peer(call.getAttributes());
+            super.onHeaders(headers);
         }
 
         @Override
@@ -63,7 +71,12 @@ final class CalleeGuard implements ClientInterceptor {
         }
 
         private Optional<String> lie(A message) {
-            Optional<PeerIdentity> peer = PeerGuard.peer(call.getAttributes());
+            if (peer.isPresent() && PeerGuard.isGateway(peer.get())) {
+                return GatewayRules.problemServing(method);
+            }
+            if (rpc.responses() == PeerRpc.Says.NOTHING) {
+                return Optional.empty();
+            }
             return rpc.responses().in(message).stream()
                     .flatMap(claim ->
                             peer

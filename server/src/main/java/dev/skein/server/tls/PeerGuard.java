@@ -49,12 +49,19 @@ final class PeerGuard implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Optional<PeerIdentity> peer = peer(call.getAttributes());
         Optional<PeerRpc> rpc = PeerRpcs.of(call.getMethodDescriptor());
-        Optional<String> problem = problem(peer, rpc);
+        boolean gateway = peer.filter(PeerGuard::isGateway).isPresent();
+        Optional<String> problem = gateway
+                ? rules.problemAsNode(peer.orElseThrow()).or(() -> GatewayRules.problemCalling(call.getMethodDescriptor()))
+                : problem(peer, rpc);
         if (problem.isPresent()) {
             refuse(call, peer, problem.get());
             return new ServerCall.Listener<>() {};
         }
-        return new ClaimListener<>(call, next.startCall(call, headers), peer.orElseThrow(), rpc.orElseThrow());
+        return new ClaimListener<>(call, next.startCall(call, headers), peer.orElseThrow(), rpc.orElse(PeerRpc.ANONYMOUS));
+    }
+
+    static boolean isGateway(PeerIdentity peer) {
+        return peer.role() == PeerIdentity.Role.GATEWAY;
     }
 
     private Optional<String> problem(Optional<PeerIdentity> peer, Optional<PeerRpc> rpc) {
@@ -113,6 +120,9 @@ final class PeerGuard implements ServerInterceptor {
         }
 
         private Optional<String> lie(Q message) {
+            if (isGateway(peer)) {
+                return GatewayRules.problemWith(message, peer, rules.members());
+            }
             return rpc.requests().in(message).stream()
                     .flatMap(claim -> claim.problem(peer).stream())
                     .findFirst();

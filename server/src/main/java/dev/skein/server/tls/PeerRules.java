@@ -17,9 +17,9 @@ import java.util.Set;
  */
 public record PeerRules(String cluster, List<String> regions, PeerMembership members) {
 
-    /** Whether it is a node of this cluster: a member in its region, or one that may become a member. */
+    /** Whether it is a node of this cluster: a member in its region, one that may become a member, or a gateway. */
     Optional<String> problemAsNode(PeerIdentity peer) {
-        if (peer.role() != Role.NODE) {
+        if (peer.role() == Role.CLIENT) {
             return problem("role", peer.role().name().toLowerCase(Locale.ROOT), "node");
         }
         return problemWithCluster(peer).or(() -> problemWithRegion(peer));
@@ -31,12 +31,12 @@ public record PeerRules(String cluster, List<String> regions, PeerMembership mem
         return problemAsNode(peer)
                 .or(() -> wanted.isEmpty() || wanted.contains(peer.name())
                         ? Optional.empty()
-                        : problem("node at " + address, peer.name(), String.join(" or ", wanted)));
+                        : problem("node at " + address, nameOf(peer), String.join(" or ", wanted)));
     }
 
     /** Whether it may use the client port with a certificate. */
     Optional<String> problemAsClient(PeerIdentity peer) {
-        return peer.role() == Role.NODE ? problemAsNode(peer) : problemWithCluster(peer);
+        return peer.role() == Role.CLIENT ? problemWithCluster(peer) : problemAsNode(peer);
     }
 
     /** Whether a node that passed {@link #problemAsNode} is a member, and not only one that may become one. */
@@ -57,7 +57,11 @@ public record PeerRules(String cluster, List<String> regions, PeerMembership mem
         }
         return regions.contains(peer.region())
                 ? Optional.empty()
-                : problem("region of " + peer.name(), peer.region(), "one of " + String.join(", ", regions));
+                  : problem("region of " + nameOf(peer), peer.region(), "one of " + String.join(", ", regions));
+    }
+
+    private static String nameOf(PeerIdentity peer) {
+        return peer.role() == Role.GATEWAY ? "a gateway" : peer.name();
     }
 
     private static Optional<String> problem(String name, String value, String expected) {

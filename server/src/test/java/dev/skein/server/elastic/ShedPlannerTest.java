@@ -133,6 +133,6 @@ class ShedPlannerTest {
 
     private static NodeLoad load(String name, String region, int sessions, int max, boolean leaving) {
         int takes = ShedRules.DEFAULT.takesPerSecond();
-        return new NodeLoad(name, region, name, true, leaving, false, leaving, 10, sessions, max, takes);
+        return new NodeLoad(name, region, name, true, leaving, false, leaving, 10, sessions, max, takes, false);
     }
 }

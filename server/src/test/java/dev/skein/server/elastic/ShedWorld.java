@@ -42,6 +42,7 @@ final class ShedWorld {
     private int lost;
     private long movedMillis;
     private boolean sendersAreSilent;
+    private boolean loadBalancer;
 
     ShedWorld(long seed, ShedRules rules) {
         this.random = new Random(seed);
@@ -70,6 +71,7 @@ final class ShedWorld {
         private boolean busy;
         private boolean shedding;
         private boolean dead;
+        private boolean gateway;
 
         private Node(String name, String region, int sessionsMax) {
             this.name = name;
@@ -93,8 +95,8 @@ final class ShedWorld {
                     busy ? 100 : 10,
                     (int) sessions,
                     sessionsMax,
-                    rules.takesPerSecond());
-        }
+                    rules.takesPerSecond(), gateway);
+}
 
         private void news() {
             if (dead) {
@@ -130,7 +132,7 @@ final class ShedWorld {
                     said.loadPercent(),
                     said.sessions(),
                     said.sessionsMax(),
-                    said.takesPerSecond())));
+                    said.takesPerSecond(), said.gateway())));
             Fleet fleet = new Fleet(
                     load(true, clients.size() - told), others, Map.of("eu", 80_000L, "us", 80_000L, "ap", 200_000L));
             ShedOrder order =
@@ -173,7 +175,7 @@ final class ShedWorld {
         }
 
         private void arrive(Client client, Node at) {
-            Node taken = at.accepts() ? at : anyOf(region);
+            Node taken = at.accepts() && !loadBalancer ? at : anyOf(region);
             client.told = false;
             client.since = now;
             taken.clients.add(client);
@@ -185,7 +187,7 @@ final class ShedWorld {
     }
 
     private Node anyOf(String region) {
-        List<Node> open = nodes.values().stream().filter(Node::accepts).toList();
+        List<Node> open = nodes.values().stream().filter(node -> node.accepts() && (node.gateway || !loadBalancer)).toList();
         List<Node> near =
                 open.stream().filter(node -> node.region.equals(region)).toList();
         List<Node> choice = near.isEmpty() ? open : near;
@@ -211,6 +213,17 @@ final class ShedWorld {
         // Who starts knows nobody for a moment.
         later(2_000 + random.nextInt(TURN_MILLIS), node::turn);
         return node;
+    }
+
+    Node joinGateway(String name, String region, int sessionsMax) {
+        Node node = join(name, region, sessionsMax);
+        node.gateway = true;
+        return node;
+    }
+
+    /** From now on clients ignore where they are sent, and come to any gateway that accepts them. */
+    void useLoadBalancer() {
+        loadBalancer = true;
     }
 
     void clients(Node node, int count) {

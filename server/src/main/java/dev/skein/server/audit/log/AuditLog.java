@@ -54,6 +54,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     private static final int DENIALS_PER_HOUR_MAX = 60;
 
     private final NodeId self;
+    private final boolean gateway;
     private final TimeSource time;
     private final Replication replication;
     private final LocalCopy local;
@@ -67,6 +68,7 @@ public final class AuditLog implements Audit, AutoCloseable {
 
     public AuditLog(NodeContext context, Replication replication, PeerChannels peers) {
         this.self = context.id();
+        this.gateway = context.config().node().isGateway();
         this.time = context.time();
         this.replication = replication;
         this.local = new LocalCopy(context.config().node().dataDirectory().resolve("audit"), self, time);
@@ -210,11 +212,11 @@ public final class AuditLog implements Audit, AutoCloseable {
                 .setSequence(number)
                 .setRecord(record)
                 .build();
-        if (!local.isEnabled()) {
+        if (!gateway && !local.isEnabled()) {
             local.add(List.of(entry));
             return CompletableFuture.completedFuture(null);
         }
-        return copies.store(entry)
+        return (gateway ? copies.storeElsewhere(entry) : copies.store(entry))
                 .completeOnTimeout(false, WRITE_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .thenAccept(stored -> {
                     if (!stored) {

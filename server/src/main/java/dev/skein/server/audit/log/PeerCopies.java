@@ -43,9 +43,17 @@ final class PeerCopies extends AuditCopiesGrpc.AuditCopiesImplBase {
 
     /** Writes an entry on all nodes. Completes when a majority has it or all have responded, with whether any has it. */
     CompletableFuture<Boolean> store(AuditEntry entry) {
+        return store(entry, List.of(local.add(List.of(entry))));
+    }
+
+    /** The same for a gateway, which keeps no copy. */
+    CompletableFuture<Boolean> storeElsewhere(AuditEntry entry) {
+        return store(entry, List.of());
+    }
+
+    private CompletableFuture<Boolean> store(AuditEntry entry, List<CompletableFuture<?>> here) {
         SyncAuditRequest push = SyncAuditRequest.newBuilder().addEntries(entry).build();
-        List<CompletableFuture<?>> copies = new ArrayList<>();
-        copies.add(local.add(List.of(entry)));
+        List<CompletableFuture<?>> copies = new ArrayList<>(here);
         others.get().forEach(node -> copies.add(call(node, push)));
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         AtomicInteger stored = new AtomicInteger();

@@ -1,5 +1,7 @@
 package dev.skein.server.gateway.api;
 
+import java.util.Set;
+import java.util.TreeSet;
 import dev.skein.core.NodeId;
 import dev.skein.proto.node.v1.DescribeEdgeRequest;
 import dev.skein.proto.node.v1.DescribeEdgeResponse;
@@ -62,7 +64,9 @@ final class Steering {
             Supplier<T> here, BiConsumer<NodeServiceStub, StreamObserver<T>> there) {
         Map<String, CompletableFuture<T>> calls = new TreeMap<>();
         calls.put(parts.node(), CompletableFuture.completedFuture(here.get()));
-        for (NodeId node : parts.shards().members()) {
+        Set<NodeId> nodes = new TreeSet<>(parts.shards().members());
+        nodes.addAll(parts.neighbours().gateways().keySet());
+        for (NodeId node : nodes) {
             if (!node.value().equals(parts.node())) {
                 parts.peers()
                         .to(node)

@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.channel;
 
+import dev.skein.server.locate.Neighbours;
 import dev.skein.core.TimeSource;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.audit.Audit;
@@ -19,6 +20,7 @@ import java.util.random.RandomGenerator;
  *
  * @param node this node's name, by which others find a session's connection
  * @param peers the way to other nodes
+ * @param neighbours knows the gateway-only nodes
  * @param access who may come in; empty: everybody
  * @param publishing to publish
  * @param fanout to subscribe and to read
@@ -33,6 +35,7 @@ import java.util.random.RandomGenerator;
 public record EdgeParts(
         String node,
         PeerChannels peers,
+        Neighbours neighbours,
         Optional<AccessControl> access,
         Publisher.Parts publishing,
         Fanout fanout,
@@ -51,6 +54,7 @@ public record EdgeParts(
         this(
                 messaging.parts().self().node().value(),
                 messaging.peers(),
+ messaging.parts().neighbours(),
                 access,
                 messaging.publishing().ofGateway(),
                 messaging.fanout(),

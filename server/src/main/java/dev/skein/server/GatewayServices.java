@@ -1,0 +1,59 @@
+package dev.skein.server;
+
+import dev.skein.server.stateless.AdminRelay;
+import java.time.Duration;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyServerBuilder;
+import java.util.List;
+import dev.skein.server.stateless.GatewayAdmin;
+import dev.skein.server.stateless.ControlFollower;
+/** The services of a gateway-only node, which leaves administration to the storage nodes. */
+final class GatewayServices implements RoleServices {
+
+    /** Enough for 30,000 sessions if only one node takes them, at the default rate. */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(60);
+
+    private final Shared shared;
+    private final ControlFollower follower;
+    private final GatewayAdmin admin;
+
+    GatewayServices(Shared shared, ControlFollower follower) {
+        this.shared = shared;
+        this.follower = follower;
+        this.admin = new GatewayAdmin(shared.view(), shared.draining());
+    }
+
+    @Override
+    public List<ServerServiceDefinition> forPeers() {
+        return List.of(admin.forPeers());
+    }
+
+    @Override
+    public List<ServerServiceDefinition> forClients() {
+        return List.of(authorized(admin.forClients()));
+    }
+
+    @Override
+    public void configure(NettyServerBuilder clientPort) {
+        clientPort.fallbackHandlerRegistry(new AdminRelay(shared.context().id(), follower, this::authorized));
+    }
+
+    @Override
+    public void join() {
+        follower.start();
+    }
+
+    @Override
+    public boolean isCutOff() {
+        return follower.isCutOff();
+    }
+
+    @Override
+    public Duration drainTimeout() {
+        return DRAIN_TIMEOUT;
+    }
+
+    private ServerServiceDefinition authorized(ServerServiceDefinition service) {
+        return shared.access().authorized(service, shared.auditInterceptor());
+    }
+}

@@ -1,0 +1,62 @@
+package dev.skein.server;
+
+import dev.skein.router.RouterNode;
+import dev.skein.server.locate.PeerChannels;
+import dev.skein.server.audit.log.AuditLog;
+import dev.skein.server.audit.log.AuditInterceptor;
+import dev.skein.server.runtime.House;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyServerBuilder;
+import dev.skein.server.runtime.NodeContext;
+import dev.skein.server.admin.ControlPlane;
+import dev.skein.server.health.NodeFacts;
+import java.util.List;
+import dev.skein.server.health.Draining;
+import java.time.Duration;
+import dev.skein.server.status.ClusterView;
+/** The services that differ between a storage node and a gateway-only node. */
+interface RoleServices {
+
+    /** What both roles have, and build their services from. */
+    record Shared(
+            NodeContext context,
+            House house,
+            ClientAccess access,
+            RouterNode router,
+            PeerChannels peers,
+            AuditLog audit,
+            ControlPlane control,
+            Draining draining,
+            ClusterView view,
+            NodeFacts facts) {
+
+        /** For the client port. */
+        AuditInterceptor auditInterceptor() {
+            return new AuditInterceptor(audit, context.time(), false);
+        }
+    }
+
+    /** For the peer port, before the checks of the transport. */
+    List<ServerServiceDefinition> forPeers();
+
+    /** For the client port, behind access control and audit. */
+    List<ServerServiceDefinition> forClients();
+
+    /** Adds what the client port needs beside the services. */
+    default void configure(NettyServerBuilder clientPort) {}
+
+    /**
+     * Blocks until the node has joined the cluster. The peer port is open by then.
+     *
+     * @throws StartException when the storage or the cluster refuses
+     */
+    void join();
+
+    /** Whether the node has lost all storage nodes, which gossip alone does not show in a single region. */
+    default boolean isCutOff() {
+        return false;
+    }
+
+    /** How long a stopping node hands over leaderships and sessions, at most. */
+    Duration drainTimeout();
+}

@@ -1,0 +1,107 @@
+package dev.skein.server;
+
+import dev.skein.replication.control.Topology;
+import dev.skein.server.erasure.ErasureService;
+import dev.skein.server.admin.NamespaceSize;
+import dev.skein.server.admin.LeadershipTransfer;
+import dev.skein.server.access.KeyMint;
+import io.grpc.ServerServiceDefinition;
+import dev.skein.server.stateless.ControlFeed;
+import java.util.List;
+import java.util.ArrayList;
+import dev.skein.server.admin.ReplicaGrowth;
+import dev.skein.server.audit.log.AuditInterceptor;
+import dev.skein.server.admin.RemoteDrain;
+import dev.skein.server.recovery.RecoveryService;
+import dev.skein.server.locate.RouterNeighbours;
+import java.time.Duration;
+import dev.skein.server.runtime.NodeContext;
+import dev.skein.server.audit.log.AuditLog;
+import dev.skein.replication.host.ReplicationNode;
+import dev.skein.server.locate.Neighbours;
+import io.grpc.BindableService;
+import java.security.SecureRandom;
+import dev.skein.server.stateless.GatewaysService;
+import io.grpc.ServerInterceptors;
+import dev.skein.server.admin.AdminService;
+import dev.skein.server.admin.Forwarded;
+import dev.skein.server.backup.BackupServices;
+/** The services of a node with storage: replication, administration, backup and the support of gateways. */
+final class StorageServices implements RoleServices {
+
+    /** Handing over takes a few round trips a shard; what isn't handed over by then is elected elsewhere. */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(8);
+
+    private final Shared shared;
+    private final NodeContext context;
+    private final ReplicationNode node;
+    private final ControlFeed feed;
+    private final List<ServerServiceDefinition> forClients;
+    private final List<ServerServiceDefinition> forPeers = new ArrayList<>();
+
+    StorageServices(Shared shared, ReplicationNode node) {
+        this.shared = shared;
+        this.context = shared.context();
+        this.node = node;
+        feed = new ControlFeed(context, node, this::regions, shared.house());
+        ServerServiceDefinition admin = adminService();
+        Neighbours neighbours = new RouterNeighbours(shared.router(), context.self().region(), context.time());
+        BackupServices backup = context.cleanup().add(new BackupServices(context, node, shared.control(), shared.peers(), neighbours));
+
+        List<ServerServiceDefinition> clientServices = new ArrayList<>();
+        clientServices.add(admin);
+        clientServices.add(new RecoveryService(node).bindService());
+        clientServices.add(new ErasureService(node, shared.peers()).bindService());
+        clientServices.add(shared.audit().clientService().bindService());
+        clientServices.add(backup.forClients().bindService());
+        forClients = shared.access().guarded(clientServices, shared.auditInterceptor());
+
+        node.services().stream().map(BindableService::bindService).forEach(forPeers::add);
+        forPeers.add(shared.audit().peerService().bindService());
+        forPeers.add(backup.forPeers().bindService());
+        forPeers.add(ServerInterceptors.intercept(admin, new AuditInterceptor(shared.audit(), context.time(), true)));
+        forPeers.add(new GatewaysService(feed, node, forClients).bindService());
+    }
+
+    @Override
+    public List<ServerServiceDefinition> forPeers() {
+        return forPeers;
+    }
+
+    @Override
+    public List<ServerServiceDefinition> forClients() {
+        return forClients;
+    }
+
+    @Override
+    public void join() {
+        StandardParts.start(node);
+        shared.audit().start();
+        shared.house().every(AuditLog.MAINTAIN_MILLIS, shared.audit()::maintain);
+        shared.house().every(ReplicaGrowth.CHECK_MILLIS, new ReplicaGrowth(node, shared.control()));
+        feed.open();
+    }
+
+    @Override
+    public Duration drainTimeout() {
+        return DRAIN_TIMEOUT;
+    }
+
+    private List<String> regions() {
+        return Topology.regions(node.control(), context.config().cluster().regions());
+    }
+
+    private ServerServiceDefinition adminService() {
+        AdminService service = new AdminService(
+                context.config().cluster().regions(),
+                node,
+                shared.control(),
+                shared.view(),
+                new LeadershipTransfer(context.id(), node, shared.peers(), shared.router()::leaderOf),
+                new RemoteDrain(context.id(), shared.draining(), shared.view(), shared.peers()),
+                new KeyMint(new SecureRandom(), context.time()),
+                shared.house().dumps(),
+                new NamespaceSize(context.self().region(), node, shared.peers()));
+        return ServerInterceptors.intercept(service, Forwarded.interceptor());
+    }
+}

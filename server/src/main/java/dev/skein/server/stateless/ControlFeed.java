@@ -1,0 +1,148 @@
+package dev.skein.server.stateless;
+
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.router.gossip.GossipConfig;
+import dev.skein.wire.Errors;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.List;
+import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
+import dev.skein.replication.control.FeatureGate;
+import io.grpc.stub.ServerCallStreamObserver;
+import dev.skein.proto.node.v1.WatchControlRequest;
+import io.grpc.stub.StreamObserver;
+import dev.skein.server.runtime.House;
+import dev.skein.proto.node.v1.ControlFrame;
+import dev.skein.proto.node.v1.ControlHeartbeat;
+import dev.skein.server.runtime.NodeContext;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import dev.skein.replication.Replication;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.ReplicationException;
+/** Streams a storage node's control state to gateways. A gateway that reads slowly skips versions. Thread-safe. */
+public final class ControlFeed {
+
+    private static final long HEARTBEAT_MILLIS = 1_000;
+
+    private final NodeContext context;
+    private final Replication replication;
+    private final Supplier<List<String>> regions;
+    private final Executor house;
+    private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
+    private volatile boolean open;
+
+    /** @param regions the cluster's present regions */
+    public ControlFeed(NodeContext context, Replication replication, Supplier<List<String>> regions, House house) {
+        this.context = context;
+        this.replication = replication;
+        this.regions = regions;
+        this.house = house.timed();
+        replication.onControl(state -> {
+            if (!watchers.isEmpty()) {
+                post(() -> watchers.forEach(Watcher::sendUpdate));
+            }
+        });
+        house.every(HEARTBEAT_MILLIS, () -> watchers.forEach(Watcher::sendHeartbeat));
+    }
+
+    /** Accepts gateways from now on. */
+    public void open() {
+        open = true;
+    }
+
+    void watch(WatchControlRequest request, StreamObserver<ControlFrame> caller) {
+        ServerCallStreamObserver<ControlFrame> stream = (ServerCallStreamObserver<ControlFrame>) caller;
+        Watcher watcher = new Watcher(request, stream);
+        stream.setOnCancelHandler(() -> watchers.remove(watcher));
+        stream.setOnReadyHandler(() -> post(watcher::sendUpdate));
+        if (watchers.size() >= GossipConfig.MEMBERS_MAX) {
+            String text = Checks.text("gateways", watchers.size() + 1, "at most " + GossipConfig.MEMBERS_MAX);
+            caller.onError(Errors.toStatus(Errors.overloaded(text)));
+            return;
+        }
+        watchers.add(watcher);
+        post(watcher::sendUpdate);
+    }
+
+    /** @throws ReplicationException if this node cannot serve the gateway */
+    private void check(WatchControlRequest gateway, ControlState state) {
+        refuseUnless(
+                gateway.getClusterId().equals(context.clusterId()),
+                Reason.REASON_CLUSTER_MISMATCH,
+                Checks.text("cluster_id", gateway.getClusterId(), context.clusterId()));
+        refuseUnless(
+                open && state.getVersion() > 0 && replication.quarantined().isEmpty(),
+                Reason.REASON_STARTING,
+                "node " + context.id() + " has not joined the cluster yet");
+        FeatureGate.require(state, FeatureLevel.ELASTIC, "gateway-only nodes");
+        refuseUnless(
+                state.getNodesList().stream().noneMatch(node -> node.getNode().equals(gateway.getNode())),
+                Reason.REASON_DUPLICATE_NODE,
+                Checks.text("node.id", gateway.getNode(), "an id that no storage node has"));
+        refuseUnless(
+                regions.get().contains(gateway.getRegion()),
+                Reason.REASON_INVALID_ARGUMENT,
+                Checks.text("node.region", gateway.getRegion(), "one of " + String.join(", ", regions.get())));
+        refuseUnless(
+                gateway.getAccessControl() || context.config().node().access().isEmpty(),
+                Reason.REASON_INVALID_ARGUMENT,
+                Checks.text("node.access", "missing", "access control, as on storage node " + context.id()));
+    }
+
+    private static void refuseUnless(boolean holds, Reason reason, String text) {
+        if (!holds) {
+            throw new ReplicationException(reason, text);
+        }
+    }
+
+    private void post(Runnable task) {
+        try {
+            house.execute(task);
+        } catch (RejectedExecutionException stopping) {
+            // The streams end with the peer port.
+        }
+    }
+
+    /** One gateway's stream. Owned by the housekeeping thread. */
+    private final class Watcher {
+
+        private final WatchControlRequest request;
+        private final ServerCallStreamObserver<ControlFrame> stream;
+        private final ControlFrames frames = new ControlFrames();
+        private @Nullable ControlState sent;
+
+        Watcher(WatchControlRequest request, ServerCallStreamObserver<ControlFrame> stream) {
+            this.request = request;
+            this.stream = stream;
+        }
+
+        void sendUpdate() {
+            ControlState state = replication.control();
+            if (!watchers.contains(this) || !stream.isReady() || state.equals(sent)) {
+                return;
+            }
+            try {
+                check(request, state);
+                frames.encode(state, context.id().value()).forEach(stream::onNext);
+                sent = state;
+            } catch (ReplicationException refused) {
+                watchers.remove(this);
+                stream.onError(Errors.toStatus(refused.error()));
+            }
+        }
+
+        void sendHeartbeat() {
+            if (sent != null && stream.isReady()) {
+                boolean hasLeader = replication.controlLeader().isPresent()
+                        && replication.disk().takesEntries();
+                stream.onNext(ControlFrame.newBuilder()
+                        .setHeartbeat(ControlHeartbeat.newBuilder().setHasLeader(hasLeader))
+                        .build());
+            }
+        }
+    }
+}

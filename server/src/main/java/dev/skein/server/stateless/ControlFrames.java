@@ -1,0 +1,57 @@
+package dev.skein.server.stateless;
+
+import dev.skein.proto.admin.v1.Namespace;
+import java.util.List;
+import java.util.Set;
+import java.util.Optional;
+import dev.skein.core.Checks;
+import java.util.ArrayList;
+import dev.skein.proto.node.v1.ControlUpdate;
+import java.util.HashMap;
+import dev.skein.proto.node.v1.ControlFrame;
+import java.util.Map;
+import dev.skein.proto.replication.v1.ControlState;
+/** Delta compression of the control state for one stream: a namespace is sent only when it has changed. */
+final class ControlFrames {
+
+    /** The namespaces of the last update, and on the receiving side those of the update in progress. */
+    private final Map<String, Namespace> namespaces = new HashMap<>();
+
+    /** The frames that bring the receiver from the last encoded state to this one. */
+    List<ControlFrame> encode(ControlState state, String sender) {
+        List<ControlFrame> frames = new ArrayList<>();
+        ControlUpdate.Builder update = ControlUpdate.newBuilder()
+                .setState(state.toBuilder().clearNamespaces())
+                .setNode(sender);
+        for (Namespace namespace : state.getNamespacesList()) {
+            String name = namespace.getSpec().getName();
+            update.addNamespaces(name);
+            if (!namespace.equals(namespaces.put(name, namespace))) {
+                frames.add(ControlFrame.newBuilder().setNamespace(namespace).build());
+            }
+        }
+        namespaces.keySet().retainAll(Set.copyOf(update.getNamespacesList()));
+        frames.add(ControlFrame.newBuilder().setUpdate(update).build());
+        return frames;
+    }
+
+    /** The state that this frame completes, if it ends an update. */
+    Optional<ControlState> decode(ControlFrame frame) {
+        if (frame.hasNamespace()) {
+            namespaces.put(frame.getNamespace().getSpec().getName(), frame.getNamespace());
+        }
+        if (!frame.hasUpdate()) {
+            return Optional.empty();
+        }
+        ControlState.Builder state = frame.getUpdate().getState().toBuilder();
+        for (String name : frame.getUpdate().getNamespacesList()) {
+            Namespace namespace = namespaces.get(name);
+            if (namespace == null) {
+                throw new IllegalArgumentException(Checks.text("namespace", name, "one that the stream has sent"));
+            }
+            state.addNamespaces(namespace);
+        }
+        namespaces.keySet().retainAll(Set.copyOf(frame.getUpdate().getNamespacesList()));
+        return Optional.of(state.build());
+    }
+}
