@@ -1,6 +1,5 @@
 package dev.skein.server;
 
-import io.grpc.ServerInterceptors;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.Replication;
@@ -13,6 +12,7 @@ import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.runtime.House;
 import dev.skein.server.startup.ExitCode;
 import dev.skein.server.startup.StartException;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import java.util.List;

@@ -1,12 +1,14 @@
 package dev.skein.server;
 
+import dev.skein.server.console.ConsoleDrain;
 import dev.skein.server.stateless.AdminRelay;
-import java.time.Duration;
+import dev.skein.server.stateless.ControlFollower;
+import dev.skein.server.stateless.GatewayAdmin;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
+import java.time.Duration;
 import java.util.List;
-import dev.skein.server.stateless.GatewayAdmin;
-import dev.skein.server.stateless.ControlFollower;
+
 /** The services of a gateway-only node, which leaves administration to the storage nodes. */
 final class GatewayServices implements RoleServices {
 
@@ -16,11 +18,13 @@ final class GatewayServices implements RoleServices {
     private final Shared shared;
     private final ControlFollower follower;
     private final GatewayAdmin admin;
+    private final AdminRelay relay;
 
     GatewayServices(Shared shared, ControlFollower follower) {
         this.shared = shared;
         this.follower = follower;
         this.admin = new GatewayAdmin(shared.view(), shared.draining());
+        this.relay = new AdminRelay(shared.context().id(), follower, this::authorized);
     }
 
     @Override
@@ -35,7 +39,12 @@ final class GatewayServices implements RoleServices {
 
     @Override
     public void configure(NettyServerBuilder clientPort) {
-        clientPort.fallbackHandlerRegistry(new AdminRelay(shared.context().id(), follower, this::authorized));
+        clientPort.fallbackHandlerRegistry(relay);
+    }
+
+    @Override
+    public ConsoleDrain consoleDrain() {
+        return (request, sender) -> relay.drain(request, sender.authorization(), sender.address());
     }
 
     @Override

@@ -1,19 +1,21 @@
 package dev.skein.server;
 
 import dev.skein.router.RouterNode;
-import dev.skein.server.locate.PeerChannels;
-import dev.skein.server.audit.log.AuditLog;
+import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.audit.log.AuditInterceptor;
+import dev.skein.server.audit.log.AuditLog;
+import dev.skein.server.console.ConsoleDrain;
+import dev.skein.server.health.Draining;
+import dev.skein.server.health.NodeFacts;
+import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.runtime.House;
+import dev.skein.server.runtime.NodeContext;
+import dev.skein.server.status.ClusterView;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
-import dev.skein.server.runtime.NodeContext;
-import dev.skein.server.admin.ControlPlane;
-import dev.skein.server.health.NodeFacts;
-import java.util.List;
-import dev.skein.server.health.Draining;
 import java.time.Duration;
-import dev.skein.server.status.ClusterView;
+import java.util.List;
+
 /** The services that differ between a storage node and a gateway-only node. */
 interface RoleServices {
 
@@ -41,6 +43,9 @@ interface RoleServices {
 
     /** For the client port, behind access control and audit. */
     List<ServerServiceDefinition> forClients();
+
+    /** How the console drains a node. */
+    ConsoleDrain consoleDrain();
 
     /** Adds what the client port needs beside the services. */
     default void configure(NettyServerBuilder clientPort) {}

@@ -1,7 +1,5 @@
 package dev.skein.server;
 
-import dev.skein.server.locate.Neighbours;
-import dev.skein.server.stateless.ControlFollower;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
@@ -9,23 +7,14 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.Replication;
 import dev.skein.replication.host.ReplicationNode;
 import dev.skein.router.RouterNode;
-import dev.skein.server.access.KeyMint;
-import dev.skein.server.admin.AdminService;
 import dev.skein.server.admin.Bootstrap;
 import dev.skein.server.admin.ControlPlane;
-import dev.skein.server.admin.Forwarded;
-import dev.skein.server.admin.LeadershipTransfer;
-import dev.skein.server.admin.NamespaceSize;
-import dev.skein.server.admin.RemoteDrain;
-import dev.skein.server.admin.ReplicaGrowth;
-import dev.skein.server.audit.log.AuditInterceptor;
 import dev.skein.server.audit.log.AuditLog;
-import dev.skein.server.backup.BackupServices;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.console.Console;
-import dev.skein.server.erasure.ErasureService;
+import dev.skein.server.console.Vitals;
 import dev.skein.server.health.ClockWatch;
 import dev.skein.server.health.Draining;
 import dev.skein.server.health.IsolationWatch;
@@ -34,10 +23,10 @@ import dev.skein.server.health.LoopLag;
 import dev.skein.server.health.NodeFacts;
 import dev.skein.server.health.Readiness;
 import dev.skein.server.health.Shedder;
+import dev.skein.server.locate.Neighbours;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.RouterNeighbours;
 import dev.skein.server.metrics.BucketedRegistry;
-import dev.skein.server.recovery.RecoveryService;
 import dev.skein.server.runtime.ChannelFactory;
 import dev.skein.server.runtime.Cleanup;
 import dev.skein.server.runtime.EventLoops;
@@ -45,14 +34,14 @@ import dev.skein.server.runtime.GrpcPort;
 import dev.skein.server.runtime.House;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.runtime.PeerDirectory;
+import dev.skein.server.startup.SoftwareVersion;
 import dev.skein.server.startup.StartException;
+import dev.skein.server.stateless.ControlFollower;
 import dev.skein.server.status.ClusterView;
 import dev.skein.server.tls.NodeTransport;
 import io.grpc.BindableService;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,16 +112,19 @@ public final class SkeinServer implements AutoCloseable {
             NodeTransport transport = cleanup.add(Transports.start(config, directory, time, metrics));
             NodeContext context = context(time, directory, transport);
 
-            replication = cleanup.add(config.node().isGateway()
-                    ? new ControlFollower(context, house, failed::complete)
-                    : StandardParts.replication(context, failed::complete));
+            replication = cleanup.add(
+                    config.node().isGateway()
+                            ? new ControlFollower(context, house, failed::complete)
+                            : StandardParts.replication(context, failed::complete));
             replication.onControl(context.peers()::update);
             ClientAccess access = cleanup.add(ClientAccess.start(config, time, replication, house, metrics));
             Load load = new Load(new LoopLag(List.of(loops.io(), loops.peers(), loops.edge())));
             NodeFacts facts = new NodeFacts(context, replication, load);
             router = cleanup.add(StandardParts.router(context, facts, failed::complete));
             Neighbours neighbours = new RouterNeighbours(router, self.region(), time);
-            PeerChannels peers = cleanup.add(new PeerChannels(peer -> context.peers().addressOf(peer.value()).or(() -> neighbours.gatewayAddress(peer)), context.channels()));
+            PeerChannels peers = cleanup.add(new PeerChannels(
+                    peer -> context.peers().addressOf(peer.value()).or(() -> neighbours.gatewayAddress(peer)),
+                    context.channels()));
             AuditLog audit = cleanup.add(new AuditLog(context, replication, peers));
             messaging = cleanup.add(new RunningMessaging(context, replication, router, access.control(), audit));
             facts.countSessionsWith(messaging.sessions()::count);
@@ -155,6 +147,9 @@ public final class SkeinServer implements AutoCloseable {
                     ? new GatewayServices(shared, follower)
                     : new StorageServices(shared, (ReplicationNode) replication);
 
+            Vitals vitals = new Vitals(SoftwareVersion.get(), metrics, time);
+            facts.vitalsFrom(vitals);
+            house.every(Vitals.SAMPLE_MILLIS, vitals::sample);
             house.every(SAMPLE_MILLIS, load::sample);
             house.every(Shedder.TURN_MILLIS, shedder);
             house.every(CLOCK_CHECK_MILLIS, new ClockWatch(time, metrics));
@@ -175,7 +170,7 @@ public final class SkeinServer implements AutoCloseable {
             role.join();
             Bootstrap bootstrap = new Bootstrap(config.cluster(), replication, control, house.timed());
             bootstrap.start();
-            
+
             failed.thenRun(bootstrap::cancel);
             if (!bootstrap.await(NAMESPACES_PATIENCE)) {
                 log.warn("serving before all configured namespaces exist; check with skein status that the control"
@@ -186,13 +181,18 @@ public final class SkeinServer implements AutoCloseable {
                 throw failed.join();
             }
             List<ServerServiceDefinition> forClients = clientServices(shared);
-            cleanup.add(GrpcPort.open("node.client", config.node().clientListen(), forClients, loops, loops.io(), port -> {
-                transport.protectClientPort(port);
-                access.count(port);
-                role.configure(port);
-            }));
+            cleanup.add(
+                    GrpcPort.open("node.client", config.node().clientListen(), forClients, loops, loops.io(), port -> {
+                        transport.protectClientPort(port);
+                        access.count(port);
+                        role.configure(port);
+                    }));
             edgeAddress = config.node().edge().map(edge -> openEdge(edge, view, time));
-            config.node().edge().flatMap(EdgeConfig::advertised).or(() -> edgeAddress).ifPresent(facts::edgeAt);
+            config.node()
+                    .edge()
+                    .flatMap(EdgeConfig::advertised)
+                    .or(() -> edgeAddress)
+                    .ifPresent(facts::edgeAt);
             router.start();
             house.every(ISOLATION_CHECK_MILLIS, isolationWatch(time));
             house.every(ISOLATION_CHECK_MILLIS, () -> draining.cutOff(role.isCutOff()));
@@ -267,7 +267,7 @@ public final class SkeinServer implements AutoCloseable {
     }
 
     private String openEdge(EdgeConfig edge, ClusterView view, TimeSource time) {
-        Console console = new Console(() -> view.status(true), router::members, metrics, time);
+        Console console = new Console(() -> view.status(true), router::members, role.consoleDrain(), metrics, time);
         house.every(Console.LOOK_MILLIS, console::look);
         return messaging.openEdge(edge, console, readiness);
     }
@@ -297,7 +297,8 @@ public final class SkeinServer implements AutoCloseable {
         common.add(router.routingService().bindService());
         common.add(readiness.grpcService().bindService());
         common.add(ProtoReflectionServiceV1.newInstance().bindService());
-        common.add(io.grpc.protobuf.services.ProtoReflectionService.newInstance().bindService());
+        common.add(
+                io.grpc.protobuf.services.ProtoReflectionService.newInstance().bindService());
         List<ServerServiceDefinition> services = new ArrayList<>(role.forClients());
         services.addAll(shared.access().guarded(common, shared.auditInterceptor()));
         return services;

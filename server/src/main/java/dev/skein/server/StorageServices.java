@@ -1,31 +1,33 @@
 package dev.skein.server;
 
 import dev.skein.replication.control.Topology;
-import dev.skein.server.erasure.ErasureService;
-import dev.skein.server.admin.NamespaceSize;
-import dev.skein.server.admin.LeadershipTransfer;
-import dev.skein.server.access.KeyMint;
-import io.grpc.ServerServiceDefinition;
-import dev.skein.server.stateless.ControlFeed;
-import java.util.List;
-import java.util.ArrayList;
-import dev.skein.server.admin.ReplicaGrowth;
-import dev.skein.server.audit.log.AuditInterceptor;
-import dev.skein.server.admin.RemoteDrain;
-import dev.skein.server.recovery.RecoveryService;
-import dev.skein.server.locate.RouterNeighbours;
-import java.time.Duration;
-import dev.skein.server.runtime.NodeContext;
-import dev.skein.server.audit.log.AuditLog;
 import dev.skein.replication.host.ReplicationNode;
-import dev.skein.server.locate.Neighbours;
-import io.grpc.BindableService;
-import java.security.SecureRandom;
-import dev.skein.server.stateless.GatewaysService;
-import io.grpc.ServerInterceptors;
+import dev.skein.server.access.KeyMint;
 import dev.skein.server.admin.AdminService;
 import dev.skein.server.admin.Forwarded;
+import dev.skein.server.admin.LeadershipTransfer;
+import dev.skein.server.admin.NamespaceSize;
+import dev.skein.server.admin.RemoteDrain;
+import dev.skein.server.admin.ReplicaGrowth;
+import dev.skein.server.audit.log.AuditInterceptor;
+import dev.skein.server.audit.log.AuditLog;
 import dev.skein.server.backup.BackupServices;
+import dev.skein.server.console.ConsoleDrain;
+import dev.skein.server.erasure.ErasureService;
+import dev.skein.server.locate.Neighbours;
+import dev.skein.server.locate.RouterNeighbours;
+import dev.skein.server.recovery.RecoveryService;
+import dev.skein.server.runtime.NodeContext;
+import dev.skein.server.stateless.ControlFeed;
+import dev.skein.server.stateless.GatewaysService;
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
 /** The services of a node with storage: replication, administration, backup and the support of gateways. */
 final class StorageServices implements RoleServices {
 
@@ -36,6 +38,7 @@ final class StorageServices implements RoleServices {
     private final NodeContext context;
     private final ReplicationNode node;
     private final ControlFeed feed;
+    private final RemoteDrain drain;
     private final List<ServerServiceDefinition> forClients;
     private final List<ServerServiceDefinition> forPeers = new ArrayList<>();
 
@@ -44,9 +47,12 @@ final class StorageServices implements RoleServices {
         this.context = shared.context();
         this.node = node;
         feed = new ControlFeed(context, node, this::regions, shared.house());
+        drain = new RemoteDrain(context.id(), shared.draining(), shared.view(), shared.peers());
         ServerServiceDefinition admin = adminService();
-        Neighbours neighbours = new RouterNeighbours(shared.router(), context.self().region(), context.time());
-        BackupServices backup = context.cleanup().add(new BackupServices(context, node, shared.control(), shared.peers(), neighbours));
+        Neighbours neighbours =
+                new RouterNeighbours(shared.router(), context.self().region(), context.time());
+        BackupServices backup =
+                context.cleanup().add(new BackupServices(context, node, shared.control(), shared.peers(), neighbours));
 
         List<ServerServiceDefinition> clientServices = new ArrayList<>();
         clientServices.add(admin);
@@ -74,6 +80,11 @@ final class StorageServices implements RoleServices {
     }
 
     @Override
+    public ConsoleDrain consoleDrain() {
+        return ConsoleDrain.audited(drain::drain, shared.audit());
+    }
+
+    @Override
     public void join() {
         StandardParts.start(node);
         shared.audit().start();
@@ -98,7 +109,7 @@ final class StorageServices implements RoleServices {
                 shared.control(),
                 shared.view(),
                 new LeadershipTransfer(context.id(), node, shared.peers(), shared.router()::leaderOf),
-                new RemoteDrain(context.id(), shared.draining(), shared.view(), shared.peers()),
+                drain,
                 new KeyMint(new SecureRandom(), context.time()),
                 shared.house().dumps(),
                 new NamespaceSize(context.self().region(), node, shared.peers()));

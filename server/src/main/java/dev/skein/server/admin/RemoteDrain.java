@@ -29,7 +29,8 @@ public final class RemoteDrain {
         this.peers = peers;
     }
 
-    CompletableFuture<DrainResponse> drain(DrainRequest request) {
+    /** Starts or ends a drain, and reports what is left. */
+    public CompletableFuture<DrainResponse> drain(DrainRequest request) {
         String node = request.getNode().isEmpty() ? self.value() : request.getNode();
         if (node.equals(self.value())) {
             here.accept(!request.getUndo());

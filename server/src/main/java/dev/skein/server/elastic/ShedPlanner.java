@@ -195,7 +195,10 @@ public final class ShedPlanner {
     }
 
     private static double leastPerRoom(List<NodeLoad> nodes) {
-        return nodes.stream().mapToDouble(node -> (double) node.sessions() / node.sessionsMax()).min().orElse(0);
+        return nodes.stream()
+                .mapToDouble(node -> (double) node.sessions() / node.sessionsMax())
+                .min()
+                .orElse(0);
     }
 
     private static double lacks(NodeLoad node, double fairPerRoom) {

@@ -204,6 +204,13 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             default -> {
                 if (api.serves(request.uri())) {
                     api(context, request, target);
+                } else if (console.isPresent() && ConsolePages.isAction(target.path())) {
+                    if (allowed(context, request, HttpMethod.POST)) {
+                        answerLater(
+                                context,
+                                console.get().act(context, request, target, isOwnPage(context, request)),
+                                reply -> Answers.send(context, request, reply.status(), reply.text()));
+                    }
                 } else if (console.isPresent() && ConsolePages.has(target.path())) {
                     if (ConsolePages.isFile(target.path())
                             ? readable(context, request)

@@ -78,7 +78,10 @@ public final class Draining implements Consumer<Boolean> {
 
     /** Whether this region is cut off from most others: its sessions are sent away, its leaderships are Raft's business. */
     public synchronized void isolated(boolean minority) {
- if (minority != isolated) { isolated = minority; log.warn( minority
+        if (minority != isolated) {
+            isolated = minority;
+            log.warn(
+                    minority
                             ? "this region cannot reach a majority of regions: redirecting sessions; check the network"
                             : "most regions are reachable again");
             applyToSessions();
@@ -89,9 +92,10 @@ public final class Draining implements Consumer<Boolean> {
     public synchronized void cutOff(boolean now) {
         if (now != cutOff) {
             cutOff = now;
-            log.warn(now
-                    ? "no storage node is reachable: redirecting sessions; check the network"
-                    : "a storage node is reachable again: accepting sessions");
+            log.warn(
+                    now
+                            ? "no storage node is reachable: redirecting sessions; check the network"
+                            : "a storage node is reachable again: accepting sessions");
             tell();
             applyToSessions();
         }
@@ -179,8 +183,8 @@ public final class Draining implements Consumer<Boolean> {
         } else if (stalled) {
             return "disk stalled: a write or sync has not completed";
         } else if (cutOff) {
- return "isolated: this gateway cannot reach any storage node";
-} else if (isolated) {
+            return "isolated: this gateway cannot reach any storage node";
+        } else if (isolated) {
             return "isolated: this region cannot reach a majority of regions";
         }
         return open && joined ? "" : Readiness.STARTING;

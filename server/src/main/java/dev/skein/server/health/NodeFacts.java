@@ -2,6 +2,7 @@ package dev.skein.server.health;
 
 import dev.skein.core.NodeId;
 import dev.skein.proto.gossip.v1.MemberRecord;
+import dev.skein.proto.gossip.v1.NodeVitals;
 import dev.skein.proto.gossip.v1.ReplicaSummary;
 import dev.skein.proto.gossip.v1.ShardLed;
 import dev.skein.replication.CatchUpReport;
@@ -24,6 +25,7 @@ public final class NodeFacts implements Supplier<MemberRecord> {
     private final Replication replication;
     private final Load load;
     private volatile IntSupplier sessions = () -> 0;
+    private volatile Supplier<NodeVitals> vitals = NodeVitals::getDefaultInstance;
     private volatile boolean draining;
     private volatile String edgeAddress = "";
     private volatile boolean shedding;
@@ -40,6 +42,11 @@ public final class NodeFacts implements Supplier<MemberRecord> {
     /** Where sessions are counted, once there is such a place. */
     public void countSessionsWith(IntSupplier counter) {
         sessions = counter;
+    }
+
+    /** Where its metrics for the console come from. */
+    public void vitalsFrom(Supplier<NodeVitals> source) {
+        vitals = source;
     }
 
     /** Where browsers and phones reach it, once they do. */
@@ -81,11 +88,12 @@ public final class NodeFacts implements Supplier<MemberRecord> {
                 .setSessionsMax(sessionsMax)
                 .setTakesPerSecond(takesPerSecond)
                 .setShedding(shedding)
-.setGateway(gateway)
+                .setGateway(gateway)
+                .setVitals(vitals.get())
                 .setRssBytes(load.rssBytes());
         if (!gateway) {
-add(replication.controlReport(), true, CatchUpReport.NONE, record);
-}
+            add(replication.controlReport(), true, CatchUpReport.NONE, record);
+        }
         replication
                 .replicas()
                 .forEach(replica -> add(replica.report(), replica.isWhole(), replica.catchUpReport(), record));

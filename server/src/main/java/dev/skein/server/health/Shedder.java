@@ -152,7 +152,9 @@ public final class Shedder implements Runnable {
                 record.getShedding(),
                 record.getLoadPercent(),
                 sessions,
-                max, takes, record.getGateway());
+                max,
+                takes,
+                record.getGateway());
     }
 
     /** Those of the own region first, then the nearest, gateways before storage nodes; among equals in any order, so that not all clients try the same. */
@@ -161,7 +163,9 @@ public final class Shedder implements Runnable {
         List<NodeLoad> takers =
                 new ArrayList<>(fleet.others().stream().filter(NodeLoad::takes).toList());
         Collections.shuffle(takers, random);
-        takers.sort(Comparator.comparingLong((NodeLoad other) -> other.region().equals(region) ? -1 : fleet.distance(other.region())).thenComparing(other -> !other.gateway()));
+        takers.sort(Comparator.comparingLong(
+                        (NodeLoad other) -> other.region().equals(region) ? -1 : fleet.distance(other.region()))
+                .thenComparing(other -> !other.gateway()));
         return takers;
     }
 }

@@ -1,8 +1,8 @@
 package dev.skein.server.locate;
 
-import java.util.Map;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import java.util.Map;
 import java.util.Optional;
 
 /** What gossip says of other nodes. Thread-safe, answers at once, may be out of date. */

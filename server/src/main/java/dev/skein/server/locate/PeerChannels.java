@@ -1,9 +1,9 @@
 package dev.skein.server.locate;
 
-import java.util.List;
 import dev.skein.core.NodeId;
 import io.grpc.ManagedChannel;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,13 +1,13 @@
 package dev.skein.server.locate;
 
-import java.util.List;
-import dev.skein.proto.gossip.v1.MemberRecord;
-import java.util.Map;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.router.RouterNode;
 import dev.skein.router.RouterNode.MemberState;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +61,8 @@ public final class RouterNeighbours implements Neighbours {
                     .filter(member -> member.state() == MemberState.ALIVE || member.state() == MemberState.SUSPECT)
                     .map(RouterNode.MemberView::record)
                     .filter(MemberRecord::getGateway)
-                    .collect(Collectors.toUnmodifiableMap(record -> new NodeId(record.getNode()), MemberRecord::getPeerAddress));
+                    .collect(Collectors.toUnmodifiableMap(
+                            record -> new NodeId(record.getNode()), MemberRecord::getPeerAddress));
             Set<String> nodes = members.stream()
                     .filter(member -> member.state() != MemberState.ALIVE
                             || member.record().getFallsBehind())

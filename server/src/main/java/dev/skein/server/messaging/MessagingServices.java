@@ -70,7 +70,8 @@ public final class MessagingServices implements AutoCloseable {
         this.readers = readers;
         parts.replication.onControl(shards::update);
         var self = parts.self.node();
-        channels = new PeerChannels(node -> shards.addressOf(node).or(() -> parts.neighbours.gatewayAddress(node)), parts.channelFactory);
+        channels = new PeerChannels(
+                node -> shards.addressOf(node).or(() -> parts.neighbours.gatewayAddress(node)), parts.channelFactory);
         LeaderDirectory leaders = new LeaderDirectory(self, parts.replication, parts.neighbours, shards, parts.time);
         PublishMetrics metrics = new PublishMetrics(parts.metrics);
         proposals =

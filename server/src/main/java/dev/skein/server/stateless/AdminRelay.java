@@ -1,31 +1,40 @@
 package dev.skein.server.stateless;
 
-import io.grpc.HandlerRegistry;
-import io.grpc.ServerMethodDefinition;
-import io.grpc.Status;
-import dev.skein.server.admin.ControlWatch;
-import dev.skein.proto.admin.v1.DrainRequest;
-import io.grpc.Metadata;
-import dev.skein.proto.node.v1.RelayFrame;
-import java.net.InetSocketAddress;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.ServerCall;
-import dev.skein.proto.node.v1.GatewaysGrpc;
-import java.util.function.UnaryOperator;
-import dev.skein.proto.admin.v1.AdminGrpc;
-import dev.skein.core.NodeId;
-import io.grpc.Grpc;
-import io.grpc.ClientCall;
-import java.io.InputStream;
 import com.google.protobuf.ByteString;
-import io.grpc.CallOptions;
-import java.io.IOException;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.TimeUnit;
-import io.grpc.MethodDescriptor;
+import dev.skein.core.NodeId;
+import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.DrainRequest;
+import dev.skein.proto.admin.v1.DrainResponse;
+import dev.skein.proto.node.v1.GatewaysGrpc;
+import dev.skein.proto.node.v1.RelayFrame;
+import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.AdminRpc;
+import dev.skein.server.admin.ControlPlane;
+import dev.skein.server.admin.ControlWatch;
+import dev.skein.server.locate.UnaryAnswer;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Serves the admin RPCs on a gateway's client port by passing their bytes to a storage node, with flow control in both
  * directions. It knows no RPC by name, so a gateway also relays those of a later release. Thread-safe.
@@ -34,6 +43,8 @@ public final class AdminRelay extends HandlerRegistry {
 
     /** How long a response waits until this gateway has the control state that the call produced. */
     private static final long CATCH_UP_MILLIS_MAX = 2_000;
+
+    private static final long DRAIN_SECONDS_MAX = 10;
 
     private static final MethodDescriptor.Marshaller<ByteString> BYTES = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -74,14 +85,46 @@ public final class AdminRelay extends HandlerRegistry {
         if (service == null || AdminRpc.of(method).isEmpty()) {
             return null;
         }
-        return guard.apply(ServerServiceDefinition.builder(service).addMethod(method, this::relay).build())
+        return guard.apply(ServerServiceDefinition.builder(service)
+                        .addMethod(method, this::relay)
+                        .build())
                 .getMethod(name);
     }
 
+    /** Relays a drain that did not arrive as an RPC. The credential and the address are empty if unknown. */
+    public CompletableFuture<DrainResponse> drain(DrainRequest request, String authorization, String address) {
+        Metadata headers = new Metadata();
+        headers.put(RelayHeaders.METHOD, AdminGrpc.getDrainMethod().getFullMethodName());
+        headers.put(RelayHeaders.ADDRESS, address);
+        if (!authorization.isEmpty()) {
+            headers.put(RelayHeaders.AUTHORIZATION, authorization);
+        }
+        var stub = GatewaysGrpc.newStub(storageNode())
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .withDeadlineAfter(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
+        return UnaryAnswer.<RelayFrame>of(out -> {
+                    StreamObserver<RelayFrame> requests = stub.relay(out);
+                    requests.onNext(RelayFrame.newBuilder()
+                            .setMessage(request.toByteString())
+                            .build());
+                    requests.onCompleted();
+                })
+                .thenApply(frame -> AdminGrpc.getDrainMethod()
+                        .parseResponse(frame.getMessage().newInput()))
+                .exceptionally(failure -> {
+                    throw new ReplicationException(ControlPlane.errorOf(failure));
+                });
+    }
+
+    /** The ports open only after a storage node has responded. */
+    private Channel storageNode() {
+        return follower.storageNode().orElseThrow();
+    }
+
     private ServerCall.Listener<ByteString> relay(ServerCall<ByteString, ByteString> call, Metadata headers) {
-        // The client port opens only after a storage node has responded.
+
         ClientCall<RelayFrame, RelayFrame> upstream =
-                follower.storageNode().orElseThrow().newCall(GatewaysGrpc.getRelayMethod(), CallOptions.DEFAULT);
+                storageNode().newCall(GatewaysGrpc.getRelayMethod(), CallOptions.DEFAULT);
         Relayed relayed = new Relayed(call, upstream);
         upstream.start(relayed.responses, headersFor(call, headers));
         upstream.request(1);
@@ -105,7 +148,9 @@ public final class AdminRelay extends HandlerRegistry {
             return request;
         }
         DrainRequest drain = AdminGrpc.getDrainMethod().parseRequest(request.newInput());
-        return drain.getNode().isEmpty() ? drain.toBuilder().setNode(self.value()).build().toByteString() : request;
+        return drain.getNode().isEmpty()
+                ? drain.toBuilder().setNode(self.value()).build().toByteString()
+                : request;
     }
 
     /** One call. Each direction asks for the next message once the receiving side is ready. */

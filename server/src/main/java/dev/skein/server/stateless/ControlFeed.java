@@ -1,28 +1,29 @@
 package dev.skein.server.stateless;
 
-import dev.skein.proto.error.v1.Reason;
-import dev.skein.router.gossip.GossipConfig;
-import dev.skein.wire.Errors;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
-import java.util.List;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
-import dev.skein.replication.control.FeatureGate;
-import io.grpc.stub.ServerCallStreamObserver;
-import dev.skein.proto.node.v1.WatchControlRequest;
-import io.grpc.stub.StreamObserver;
-import dev.skein.server.runtime.House;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.ControlFrame;
 import dev.skein.proto.node.v1.ControlHeartbeat;
+import dev.skein.proto.node.v1.WatchControlRequest;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.Replication;
+import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.router.gossip.GossipConfig;
+import dev.skein.server.runtime.House;
 import dev.skein.server.runtime.NodeContext;
+import dev.skein.wire.Errors;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import dev.skein.replication.Replication;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import dev.skein.proto.replication.v1.ControlState;
-import dev.skein.replication.ReplicationException;
+
 /** Streams a storage node's control state to gateways. A gateway that reads slowly skips versions. Thread-safe. */
 public final class ControlFeed {
 

@@ -1,39 +1,40 @@
 package dev.skein.server.stateless;
 
+import dev.skein.core.Checks;
+import dev.skein.core.NodeId;
+import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
-import io.grpc.Channel;
-import java.util.stream.Stream;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicaRole;
-import java.util.ArrayList;
+import dev.skein.replication.Replication;
+import dev.skein.replication.ReplicationException;
+import dev.skein.replication.ShardReplica;
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.server.runtime.House;
+import dev.skein.server.runtime.NodeContext;
+import dev.skein.server.startup.ExitCode;
+import dev.skein.server.startup.StartException;
 import dev.skein.wire.Errors;
+import io.grpc.BindableService;
+import io.grpc.Channel;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import dev.skein.server.startup.StartException;
-import java.util.List;
-import java.util.Optional;
-import dev.skein.core.Checks;
-import dev.skein.proto.replication.v1.ControlCommand;
-import dev.skein.core.NodeId;
-import dev.skein.replication.control.FeatureGate;
-import dev.skein.server.startup.ExitCode;
-import dev.skein.core.ShardId;
-import dev.skein.replication.ReplicaReport;
-import dev.skein.server.runtime.House;
-import java.time.Duration;
-import java.util.Comparator;
-import dev.skein.server.runtime.NodeContext;
-import java.util.Set;
 import java.util.function.Consumer;
-import dev.skein.replication.ShardReplica;
-import java.util.Random;
-import dev.skein.replication.Replication;
-import dev.skein.proto.replication.v1.NodeRecord;
-import io.grpc.BindableService;
-import dev.skein.proto.replication.v1.ControlState;
-import dev.skein.replication.ReplicationException;
+import java.util.stream.Stream;
+
 /** A gateway's {@link Replication}: it has no replica, and a copy of the control state in memory. Thread-safe. */
 public final class ControlFollower implements Replication {
 
@@ -61,7 +62,8 @@ public final class ControlFollower implements Replication {
         this.failed = failed;
         this.random = new Random(context.random().nextLong());
         this.source = new ControlSource(context, this::candidates, new Receiver(), house);
-        context.metrics().registerGauge("gateway.control_age_seconds", () -> source.age().toMillis() / 1_000.0);
+        context.metrics()
+                .registerGauge("gateway.control_age_seconds", () -> source.age().toMillis() / 1_000.0);
     }
 
     /**
@@ -111,10 +113,10 @@ public final class ControlFollower implements Replication {
     private List<String> candidates() {
         List<NodeRecord> nodes = new ArrayList<>(state.getNodesList());
         Collections.shuffle(nodes, random);
-        nodes.sort(Comparator.comparing(node -> !node.getRegion().equals(context.self().region())));
+        nodes.sort(Comparator.comparing(
+                node -> !node.getRegion().equals(context.self().region())));
         return Stream.concat(
-                        nodes.stream().map(NodeRecord::getPeerAddress),
-                        context.config().cluster().contacts().stream())
+                        nodes.stream().map(NodeRecord::getPeerAddress), context.config().cluster().contacts().stream())
                 .distinct()
                 .toList();
     }
@@ -136,9 +138,23 @@ public final class ControlFollower implements Replication {
     public ReplicaReport controlReport() {
         ControlState now = state;
         long version = now.getVersion();
-        List<NodeId> voters = now.getControlVotersList().stream().map(NodeId::new).toList();
-        return new ReplicaReport(new ShardId("control", 0), ReplicaRole.LEARNER, 0, Optional.empty(), 0, version,
-                version, version, version, voters, List.of(), Optional.empty(), 0, 0);
+        List<NodeId> voters =
+                now.getControlVotersList().stream().map(NodeId::new).toList();
+        return new ReplicaReport(
+                new ShardId("control", 0),
+                ReplicaRole.LEARNER,
+                0,
+                Optional.empty(),
+                0,
+                version,
+                version,
+                version,
+                version,
+                voters,
+                List.of(),
+                Optional.empty(),
+                0,
+                0);
     }
 
     @Override
@@ -193,7 +209,8 @@ public final class ControlFollower implements Replication {
         public boolean offer(ControlState offered) {
             int supported = context.config().node().featureLevelMax();
             if (FeatureGate.level(offered) > supported) {
-                String text = Checks.text("feature level of the cluster", FeatureGate.level(offered), "at most " + supported);
+                String text =
+                        Checks.text("feature level of the cluster", FeatureGate.level(offered), "at most " + supported);
                 StartException tooNew = new StartException(
                         ExitCode.UNSUPPORTED_FORMAT, text + "; upgrade the gateway, or raise its node.featureLevelMax");
                 first.completeExceptionally(tooNew);
@@ -218,7 +235,8 @@ public final class ControlFollower implements Replication {
             if (FINAL.contains(error.getReason()) && ++refusals == REFUSALS_MAX) {
                 first.completeExceptionally(new StartException(
                         ExitCode.BAD_CONFIGURATION,
-                        "the cluster refuses this node: " + Errors.shortName(error.getReason()) + ": " + error.getText()));
+                        "the cluster refuses this node: " + Errors.shortName(error.getReason()) + ": "
+                                + error.getText()));
             }
         }
     }

@@ -1,16 +1,17 @@
 package dev.skein.server.stateless;
 
-import dev.skein.proto.admin.v1.Namespace;
-import java.util.List;
-import java.util.Set;
-import java.util.Optional;
 import dev.skein.core.Checks;
-import java.util.ArrayList;
-import dev.skein.proto.node.v1.ControlUpdate;
-import java.util.HashMap;
+import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.node.v1.ControlFrame;
-import java.util.Map;
+import dev.skein.proto.node.v1.ControlUpdate;
 import dev.skein.proto.replication.v1.ControlState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
 /** Delta compression of the control state for one stream: a namespace is sent only when it has changed. */
 final class ControlFrames {
 

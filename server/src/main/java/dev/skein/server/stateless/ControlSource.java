@@ -1,29 +1,30 @@
 package dev.skein.server.stateless;
 
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.node.v1.ControlFrame;
+import dev.skein.proto.node.v1.GatewaysGrpc;
+import dev.skein.proto.node.v1.WatchControlRequest;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.server.runtime.House;
+import dev.skein.server.runtime.NodeContext;
+import dev.skein.wire.Errors;
 import io.grpc.Channel;
 import io.grpc.Context;
-import dev.skein.proto.replication.v1.ControlState;
-import dev.skein.wire.Errors;
-import java.util.function.Supplier;
+import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.ArrayDeque;
 import java.util.Optional;
-import org.slf4j.LoggerFactory;
-import dev.skein.proto.node.v1.GatewaysGrpc;
-import org.slf4j.Logger;
-import io.grpc.stub.StreamObserver;
-import dev.skein.server.runtime.House;
-import dev.skein.proto.node.v1.ControlFrame;
-import java.time.Duration;
-import dev.skein.server.runtime.NodeContext;
-import java.util.concurrent.TimeUnit;
-import io.grpc.ManagedChannel;
-import dev.skein.proto.replication.v1.NodeRecord;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import dev.skein.proto.node.v1.WatchControlRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * A gateway's stream of control states from one storage node at a time. It changes to another node when the stream
  * fails or falls silent, or when the node has no control leader or an older state. Owned by the housekeeping thread.
@@ -146,7 +147,9 @@ final class ControlSource implements AutoCloseable {
         } else if (frame.hasNamespace()) {
             from.usefulNanos = now;
         }
-        from.frames.decode(frame).ifPresent(state -> updated(from, state, frame.getUpdate().getNode()));
+        from.frames
+                .decode(frame)
+                .ifPresent(state -> updated(from, state, frame.getUpdate().getNode()));
     }
 
     private void updated(Stream from, ControlState state, String sender) {
@@ -210,7 +213,8 @@ final class ControlSource implements AutoCloseable {
                     .setRegion(context.self().region())
                     .setAccessControl(context.config().node().access().isPresent())
                     .build();
-            call.run(() -> GatewaysGrpc.newStub(channel).withExecutor(this::post).watchControl(request, this));
+            call.run(
+                    () -> GatewaysGrpc.newStub(channel).withExecutor(this::post).watchControl(request, this));
         }
 
         private void post(Runnable callback) {

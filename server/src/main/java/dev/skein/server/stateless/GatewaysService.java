@@ -1,26 +1,27 @@
 package dev.skein.server.stateless;
 
-import io.grpc.stub.ServerCalls;
-import io.grpc.ServerMethodDefinition;
-import io.grpc.Status;
-import io.grpc.Metadata;
-import java.util.Objects;
-import dev.skein.proto.node.v1.RelayFrame;
-import java.net.InetSocketAddress;
-import io.grpc.ServerServiceDefinition;
 import com.google.protobuf.MessageLite;
-import io.grpc.ServerCall;
-import java.util.List;
 import dev.skein.core.Checks;
 import dev.skein.proto.node.v1.GatewaysGrpc;
-import io.grpc.Grpc;
-import java.util.HashMap;
-import io.grpc.Attributes;
-import io.grpc.MethodDescriptor;
+import dev.skein.proto.node.v1.RelayFrame;
 import dev.skein.replication.Replication;
-import io.grpc.BindableService;
 import dev.skein.server.access.AdminRpc;
+import io.grpc.Attributes;
+import io.grpc.BindableService;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.stub.ServerCalls;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+
 /**
  * The Gateways service of a storage node. It runs relayed calls through the services of the client port, with their
  * access control and audit, so a gateway's certificate alone permits no admin action. Thread-safe.
@@ -56,7 +57,8 @@ public final class GatewaysService implements BindableService {
             return start(method, call, headers);
         }
         Status refusal = name == null ? Status.INVALID_ARGUMENT : Status.UNIMPLEMENTED;
-        call.close(refusal.withDescription(Checks.text("method", String.valueOf(name), "an admin RPC")), new Metadata());
+        call.close(
+                refusal.withDescription(Checks.text("method", String.valueOf(name), "an admin RPC")), new Metadata());
         return new ServerCall.Listener<>() {};
     }
 
@@ -126,7 +128,9 @@ public final class GatewaysService implements BindableService {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            trailers.put(RelayHeaders.CONTROL_VERSION, Long.toString(replication.control().getVersion()));
+            trailers.put(
+                    RelayHeaders.CONTROL_VERSION,
+                    Long.toString(replication.control().getVersion()));
             stream.close(status, trailers);
         }
 

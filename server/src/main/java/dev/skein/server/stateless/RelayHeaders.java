@@ -1,6 +1,7 @@
 package dev.skein.server.stateless;
 
 import io.grpc.Metadata;
+
 /** The metadata of a relayed admin call. */
 final class RelayHeaders {
 

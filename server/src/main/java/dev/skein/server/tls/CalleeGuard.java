@@ -45,7 +45,8 @@ final class CalleeGuard implements ClientInterceptor {
 
         private boolean over;
 
-        ClaimListener(ClientCall<?, A> call, ClientCall.Listener<A> caller, MethodDescriptor<?, A> method, PeerRpc rpc) {
+        ClaimListener(
+                ClientCall<?, A> call, ClientCall.Listener<A> caller, MethodDescriptor<?, A> method, PeerRpc rpc) {
             super(caller);
             this.method = method;
             this.call = call;

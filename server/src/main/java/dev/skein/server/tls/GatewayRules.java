@@ -1,23 +1,24 @@
 package dev.skein.server.tls;
 
-import dev.skein.proto.replication.v1.DiscoveryGrpc;
-import dev.skein.proto.replication.v1.DiscoverRequest;
-import java.util.stream.Stream;
-import java.util.Set;
-import dev.skein.proto.gossip.v1.ExchangeRequest;
-import java.util.Optional;
-import dev.skein.core.tls.PeerIdentity;
 import dev.skein.core.Checks;
-import dev.skein.proto.gossip.v1.GossipGrpc;
-import dev.skein.proto.node.v1.GatewaysGrpc;
+import dev.skein.core.tls.PeerIdentity;
 import dev.skein.proto.admin.v1.AdminGrpc;
-import dev.skein.proto.admin.v1.SyncAuditRequest;
-import io.grpc.MethodDescriptor;
-import dev.skein.proto.gossip.v1.MemberRecord;
-import dev.skein.proto.node.v1.NodeServiceGrpc;
-import java.util.stream.Collectors;
-import dev.skein.proto.node.v1.WatchControlRequest;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;
+import dev.skein.proto.admin.v1.SyncAuditRequest;
+import dev.skein.proto.gossip.v1.ExchangeRequest;
+import dev.skein.proto.gossip.v1.GossipGrpc;
+import dev.skein.proto.gossip.v1.MemberRecord;
+import dev.skein.proto.node.v1.GatewaysGrpc;
+import dev.skein.proto.node.v1.NodeServiceGrpc;
+import dev.skein.proto.node.v1.WatchControlRequest;
+import dev.skein.proto.replication.v1.DiscoverRequest;
+import dev.skein.proto.replication.v1.DiscoveryGrpc;
+import io.grpc.MethodDescriptor;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /**
  * What the holder of a gateway certificate may do on the peer port: serve clients, gossip and follow the control state.
  * It takes no part in Raft, proposes no control command, and cannot export, erase or recover.
@@ -65,11 +66,16 @@ final class GatewayRules {
             MemberRecord self = gossip.getSelf();
             return problemWithName(self.getNode(), members)
                     .or(() -> problemWithRegion(self.getRegion(), gateway))
-                    .or(() -> problemUnless(self.getGateway() && self.getShardsLedCount() == 0, "self", self.getNode(), "a gateway's record"));
+                    .or(() -> problemUnless(
+                            self.getGateway() && self.getShardsLedCount() == 0,
+                            "self",
+                            self.getNode(),
+                            "a gateway's record"));
         } else if (request instanceof WatchControlRequest watch) {
             return problemWithRegion(watch.getRegion(), gateway);
         } else if (request instanceof DiscoverRequest discover) {
-            return problemUnless(!discover.hasFounder(), "founder", discover.getFounder().getNode(), "none from a gateway");
+            return problemUnless(
+                    !discover.hasFounder(), "founder", discover.getFounder().getNode(), "none from a gateway");
         } else if (request instanceof SyncAuditRequest audit) {
             return problemUnless(!audit.hasHoldings(), "holdings", "present", "none: a gateway only adds entries")
                     .or(() -> audit.getEntriesList().stream()
@@ -84,7 +90,8 @@ final class GatewayRules {
     }
 
     private static Optional<String> problemWithRegion(String region, PeerIdentity gateway) {
-        return problemUnless(region.equals(gateway.region()), "region", region, gateway.region() + ", as in the certificate");
+        return problemUnless(
+                region.equals(gateway.region()), "region", region, gateway.region() + ", as in the certificate");
     }
 
     private static Optional<String> problemUnless(boolean holds, String name, String value, String expected) {

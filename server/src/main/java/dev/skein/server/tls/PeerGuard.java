@@ -51,13 +51,15 @@ final class PeerGuard implements ServerInterceptor {
         Optional<PeerRpc> rpc = PeerRpcs.of(call.getMethodDescriptor());
         boolean gateway = peer.filter(PeerGuard::isGateway).isPresent();
         Optional<String> problem = gateway
-                ? rules.problemAsNode(peer.orElseThrow()).or(() -> GatewayRules.problemCalling(call.getMethodDescriptor()))
+                ? rules.problemAsNode(peer.orElseThrow())
+                        .or(() -> GatewayRules.problemCalling(call.getMethodDescriptor()))
                 : problem(peer, rpc);
         if (problem.isPresent()) {
             refuse(call, peer, problem.get());
             return new ServerCall.Listener<>() {};
         }
-        return new ClaimListener<>(call, next.startCall(call, headers), peer.orElseThrow(), rpc.orElse(PeerRpc.ANONYMOUS));
+        return new ClaimListener<>(
+                call, next.startCall(call, headers), peer.orElseThrow(), rpc.orElse(PeerRpc.ANONYMOUS));
     }
 
     static boolean isGateway(PeerIdentity peer) {

@@ -57,7 +57,7 @@ public record PeerRules(String cluster, List<String> regions, PeerMembership mem
         }
         return regions.contains(peer.region())
                 ? Optional.empty()
-                  : problem("region of " + nameOf(peer), peer.region(), "one of " + String.join(", ", regions));
+                : problem("region of " + nameOf(peer), peer.region(), "one of " + String.join(", ", regions));
     }
 
     private static String nameOf(PeerIdentity peer) {

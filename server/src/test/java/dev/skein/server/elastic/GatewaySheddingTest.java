@@ -1,12 +1,14 @@
 package dev.skein.server.elastic;
 
-import dev.skein.server.elastic.ShedWorld.Node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.server.elastic.ShedWorld.Node;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
 import org.junit.jupiter.params.provider.CsvSource;
+
 /** The planners of gateways and storage nodes together, in simulation. */
 class GatewaySheddingTest {
 

@@ -95,8 +95,9 @@ final class ShedWorld {
                     busy ? 100 : 10,
                     (int) sessions,
                     sessionsMax,
-                    rules.takesPerSecond(), gateway);
-}
+                    rules.takesPerSecond(),
+                    gateway);
+        }
 
         private void news() {
             if (dead) {
@@ -132,7 +133,8 @@ final class ShedWorld {
                     said.loadPercent(),
                     said.sessions(),
                     said.sessionsMax(),
-                    said.takesPerSecond(), said.gateway())));
+                    said.takesPerSecond(),
+                    said.gateway())));
             Fleet fleet = new Fleet(
                     load(true, clients.size() - told), others, Map.of("eu", 80_000L, "us", 80_000L, "ap", 200_000L));
             ShedOrder order =
@@ -187,7 +189,9 @@ final class ShedWorld {
     }
 
     private Node anyOf(String region) {
-        List<Node> open = nodes.values().stream().filter(node -> node.accepts() && (node.gateway || !loadBalancer)).toList();
+        List<Node> open = nodes.values().stream()
+                .filter(node -> node.accepts() && (node.gateway || !loadBalancer))
+                .toList();
         List<Node> near =
                 open.stream().filter(node -> node.region.equals(region)).toList();
         List<Node> choice = near.isEmpty() ? open : near;

@@ -1,7 +1,5 @@
 package dev.skein.server.gateway.api;
 
-import java.util.Set;
-import java.util.TreeSet;
 import dev.skein.core.NodeId;
 import dev.skein.proto.node.v1.DescribeEdgeRequest;
 import dev.skein.proto.node.v1.DescribeEdgeResponse;
@@ -16,7 +14,9 @@ import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;

@@ -1,9 +1,9 @@
 package dev.skein.server.gateway.channel;
 
-import dev.skein.server.locate.Neighbours;
 import dev.skein.core.TimeSource;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.audit.Audit;
+import dev.skein.server.locate.Neighbours;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loops;
@@ -54,7 +54,7 @@ public record EdgeParts(
         this(
                 messaging.parts().self().node().value(),
                 messaging.peers(),
- messaging.parts().neighbours(),
+                messaging.parts().neighbours(),
                 access,
                 messaging.publishing().ofGateway(),
                 messaging.fanout(),
