@@ -14,13 +14,15 @@ import java.util.Set;
  * @param heartbeatDivisor heartbeats per election timeout. Higher: more traffic when idle. Lower: fewer chances before an election
  * @param patienceMillis this voter lets others ask for votes first, for this long
  * @param soleHeirOf leaders after whose loss only this voter asks for votes at first; it needs no random addition then
+ * @param followsRoundTrips the configuration does not set the timing: the timeout grows with the measured round trips
  */
 public record RaftTiming(
         int electionTimeoutMillis,
         int electionSpreadMillis,
         int heartbeatDivisor,
         int patienceMillis,
-        Set<NodeId> soleHeirOf) {
+        Set<NodeId> soleHeirOf,
+        boolean followsRoundTrips) {
 
     public RaftTiming {
         Checks.check(
@@ -38,7 +40,13 @@ public record RaftTiming(
 
     /** A voter that is as quick as any other. */
     public RaftTiming(int electionTimeoutMillis, int electionSpreadMillis, int heartbeatDivisor) {
-        this(electionTimeoutMillis, electionSpreadMillis, heartbeatDivisor, 0, Set.of());
+        this(electionTimeoutMillis, electionSpreadMillis, heartbeatDivisor, 0, Set.of(), false);
+    }
+
+    /** The same values as a lower bound for a timing that follows the measured round trips. */
+    public RaftTiming followingRoundTrips() {
+        return new RaftTiming(
+                electionTimeoutMillis, electionSpreadMillis, heartbeatDivisor, patienceMillis, soleHeirOf, true);
     }
 
     public ElectionTiming elections() {
@@ -62,11 +70,11 @@ public record RaftTiming(
                 electionSpreadMillis,
                 heartbeatDivisor,
                 electionSpreadMillis + electionTimeoutMillis,
-                Set.of());
+                Set.of(), followsRoundTrips);
     }
 
     /** The same for a voter without rivals once one of these leaders is lost. */
     public RaftTiming soleHeirOf(Set<NodeId> leaders) {
-        return new RaftTiming(electionTimeoutMillis, electionSpreadMillis, heartbeatDivisor, patienceMillis, leaders);
+        return new RaftTiming(electionTimeoutMillis, electionSpreadMillis, heartbeatDivisor, patienceMillis, leaders, followsRoundTrips);
     }
 }

@@ -3,6 +3,7 @@ package dev.skein.replication.host;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.ControlGroup;
+import dev.skein.replication.control.ControlVoters;
 import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.adapter.GroupSetup;
 import dev.skein.replication.jraft.adapter.JRaftRuntime;
@@ -72,11 +73,7 @@ final class ControlReplica {
                 directory(config),
                 born ? voters : List.of(),
                 born ? learners : List.of(),
-                // The order of the founding voters means nothing after a recovery.
-                tombstone.isEmpty()
-                        ? ElectionOrder.timing(
-                                config.regionTiming(), config.self().getNode(), birth.voters())
-                        : config.regionTiming(),
+                GroupTiming.ofControl(config, group::state, state -> ControlVoters.of(state, birth)),
                 true,
                 tombstone);
     }

@@ -9,7 +9,6 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.CatchUpRate;
-import dev.skein.replication.RaftTiming;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.balance.Balancer;
@@ -115,7 +114,7 @@ final class ShardHost {
     // Owned by the host thread.
     private volatile ShardPlan plan = ShardPlan.EMPTY;
 
-    private ControlState followed = ControlState.getDefaultInstance();
+    private volatile ControlState followed = ControlState.getDefaultInstance();
 
     /** The moves of shards that this node leads. */
     private final Map<ShardId, ShardMove> moves = new HashMap<>();
@@ -302,27 +301,22 @@ final class ShardHost {
         machine.beforeFeatureLevel(storage::raiseFeatureLevel);
         HostedShard hosted = new HostedShard(shard, machine, archive, environment);
         eraser.add(hosted, machine, archive);
-        JRaftShardLog log = JRaftShardLog.start(runtime, setup(placed, tombstone), hosted);
+        JRaftShardLog log = JRaftShardLog.start(runtime, setup(shard, placed, tombstone), hosted);
         archive.attach(log::recentEntry);
         hosted.attach(log);
         return hosted;
     }
 
-    private GroupSetup setup(ShardPlan.Placed placed, Optional<Tombstone> tombstone) {
+    private GroupSetup setup(ShardId shard, ShardPlan.Placed placed, Optional<Tombstone> tombstone) {
         boolean born = placed.isBornWith(member) && tombstone.isEmpty();
         return new GroupSetup(
                 placed.group(),
                 deletion.directory(placed.group()),
                 born ? placed.placement().getBirthVotersList() : List.of(),
                 born ? placed.placement().getBirthLearnersList() : List.of(),
-                timing(placed),
+                GroupTiming.ofShard(config, () -> followed, shard),
                 placed.syncsEveryAppend(),
                 tombstone);
-    }
-
-    private RaftTiming timing(ShardPlan.Placed placed) {
-        RaftTiming timing = placed.spansRegions() ? config.regionTiming() : config.zoneTiming();
-        return ElectionOrder.timing(timing, self.value(), plan.voters(placed));
     }
 
     private long entriesMissing() {

@@ -7,7 +7,6 @@ import dev.skein.proto.admin.v1.FsyncMode;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.ShardPlacement;
-import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.ShardPolicy;
@@ -118,14 +117,6 @@ final class ShardPlan {
         return draining;
     }
 
-    /** The voters that are known, in the order of preference. */
-    List<NodeRecord> voters(Placed placed) {
-        return placed.placement().getVotersList().stream()
-                .map(nodes::get)
-                .filter(voter -> voter != null)
-                .toList();
-    }
-
     /** Where a shard has, or should have, replicas. */
     Set<NodeId> members(Placed placed) {
         return Stream.concat(placed.placement().getVotersList().stream(), placed.placement().getLearnersList().stream())
@@ -172,10 +163,6 @@ final class ShardPlan {
         /** The name of its Raft group. */
         String group() {
             return GroupNames.of(new ShardId(spec().getName(), placement.getShard()), namespace.getGeneration());
-        }
-
-        boolean spansRegions() {
-            return spec().getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_REGION;
         }
 
         boolean syncsEveryAppend() {

@@ -1,6 +1,6 @@
 package dev.skein.replication.jraft.adapter;
 
-import dev.skein.replication.RaftTiming;
+import dev.skein.replication.LiveTiming;
 import dev.skein.replication.jraft.storage.Tombstone;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +22,7 @@ public record GroupSetup(
         Path directory,
         List<String> birthVoters,
         List<String> birthLearners,
-        RaftTiming timing,
+        LiveTiming timing,
         boolean syncEveryAppend,
         Optional<Tombstone> tombstone) {
 

@@ -75,10 +75,11 @@ public record JRaftRuntime(
         options.setFsm(machine);
         options.setInitialConf(
                 new Configuration(Members.peers(setup.birthVoters()), Members.peers(setup.birthLearners())));
-        options.setElectionTimeoutMs(setup.timing().electionTimeoutMillis());
+        RaftTiming timing = setup.timing().atStart();
+        options.setElectionTimeoutMs(timing.electionTimeoutMillis());
         // No read trusts the lease; a shorter one only makes a leader give up that is heard a little late.
         options.setLeaderLeaseTimeRatio(100);
-        RaftTimers.heartbeatEvery(setup.timing().heartbeatMillis());
+        RaftTimers.heartbeatEvery(timing.heartbeatMillis());
         // Snapshots are taken by distance, by the machine's owner.
         options.setSnapshotIntervalSecs(0);
         options.setLogUri(setup.group());
@@ -87,7 +88,7 @@ public record JRaftRuntime(
         options.setSnapshotUri(setup.directory().resolve("snapshot").toString());
         options.setServiceFactory(new Storage(nodeLog.group(setup.group()), setup, machine, this));
         options.setDisableCli(true);
-        options.setRaftOptions(raftOptions(setup.timing(), links));
+        options.setRaftOptions(raftOptions(timing, links));
         options.setRpcConnectTimeoutMs(200);
         options.setRpcDefaultTimeout(2_000);
         // Covers loading a long history. A broken link ends the call sooner, and a copy resumes where it stopped.

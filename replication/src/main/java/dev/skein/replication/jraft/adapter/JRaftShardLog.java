@@ -175,7 +175,7 @@ public final class JRaftShardLog implements ShardLog {
             options.whenSending(term -> elected(node, options, adapter, term));
             boolean started = Disruptor.logOn(
                     runtime.nodeLog().writer(),
-                    () -> options.start(node, setup.timing().elections(), mayVote));
+                    () -> options.start(node, setup.timing(), mayVote));
             adapter.started();
             return started;
         } catch (NodeLogDamagedException damaged) {

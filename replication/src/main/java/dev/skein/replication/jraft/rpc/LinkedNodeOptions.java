@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.util.ThreadId;
-import dev.skein.replication.ElectionTiming;
+import dev.skein.replication.LiveTiming;
 import dev.skein.replication.jraft.timer.RaftTimers;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -20,6 +20,7 @@ public final class LinkedNodeOptions extends NodeOptions {
 
     private final RaftLinks links;
     private volatile @Nullable ReplicatorGroup replicators;
+    private volatile @Nullable LiveTiming timing;
     private volatile LongConsumer whenSending = term -> {};
     private volatile long sendingTerm;
 
@@ -35,7 +36,8 @@ public final class LinkedNodeOptions extends NodeOptions {
      * @param mayVote while false the node does not stand for election, because that is a vote for itself
      * @return whether JRaft started it
      */
-    public boolean start(NodeImpl node, ElectionTiming timing, BooleanSupplier mayVote) {
+    public boolean start(NodeImpl node, LiveTiming timing, BooleanSupplier mayVote) {
+        this.timing = timing;
         BooleanSupplier mayStand = () -> links.disk().mayStand() && mayVote.getAsBoolean();
         return RaftTimers.withElections(timing, mayStand, links.answerTimes(), () -> node.init(this));
     }
@@ -80,14 +82,21 @@ public final class LinkedNodeOptions extends NodeOptions {
      */
     @Override
     public int getElectionTimeoutMs() {
-        int set = super.getElectionTimeoutMs();
-        return replicators == null ? set : links.answerTimes().silenceMillis(set, null);
+        return replicators == null
+                ? super.getElectionTimeoutMs()
+                : links.answerTimes().silenceMillis(timeoutMillis(), null);
+    }
+
+    /** The group's present election timeout, before it is lengthened for slow responses. */
+    int timeoutMillis() {
+        LiveTiming live = timing;
+        return live == null ? super.getElectionTimeoutMs() : live.now().timeoutMillis();
     }
 
     /** How long a leader leads without hearing from most others. */
     @Override
     public int getLeaderLeaseTimeoutMs() {
-        return links.leaseMillis(super.getElectionTimeoutMs()) * getLeaderLeaseTimeRatio() / 100;
+        return links.leaseMillis(timeoutMillis()) * getLeaderLeaseTimeRatio() / 100;
     }
 
     /**

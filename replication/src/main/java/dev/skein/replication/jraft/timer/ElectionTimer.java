@@ -3,7 +3,9 @@ package dev.skein.replication.jraft.timer;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.timer.Timeout;
+import dev.skein.core.NodeId;
 import dev.skein.replication.ElectionTiming;
+import dev.skein.replication.LiveTiming;
 import dev.skein.replication.jraft.AnswerTimes;
 import dev.skein.replication.jraft.RaftPeers;
 import java.util.Map;
@@ -27,7 +29,7 @@ public final class ElectionTimer extends GroupTimer {
     private static final Map<String, ElectionTimer> TIMERS = new ConcurrentHashMap<>();
 
     private final String node;
-    private final ElectionTiming timing;
+    private final LiveTiming timing;
     /** How often a timer that is held back looks again. */
     static final long HELD_BACK_NANOS = 100_000_000L;
 
@@ -39,12 +41,9 @@ public final class ElectionTimer extends GroupTimer {
     /** Who was heard last. */
     private volatile @Nullable PeerId leader;
 
-    /** Whether, without that one, nobody else stands at first. */
-    private volatile boolean alone;
-
     ElectionTimer(
             String node,
-            ElectionTiming timing,
+            LiveTiming timing,
             ScheduledExecutorService threads,
             LongSupplier nanoTime,
             BooleanSupplier mayStand,
@@ -61,7 +60,7 @@ public final class ElectionTimer extends GroupTimer {
     /** The timer of a replica that is being started, found by {@link #heard} until it is stopped. */
     static ElectionTimer register(
             String node,
-            ElectionTiming timing,
+            LiveTiming timing,
             ScheduledExecutorService threads,
             BooleanSupplier mayStand,
             AnswerTimes answers) {
@@ -87,21 +86,31 @@ public final class ElectionTimer extends GroupTimer {
     void heard(PeerId speaker) {
         if (!speaker.equals(leader)) {
             leader = speaker;
-            alone = timing.soleHeirOf().contains(RaftPeers.node(speaker));
         }
         heardNanos = nanoTime.getAsLong();
     }
 
     @Override
     long firstNanos(long delayNanos) {
-        return silenceNanos(delayNanos);
+        return silenceNanos(timing.now(), delayNanos);
     }
 
-    private long silenceNanos(long delayNanos) {
+    private long silenceNanos(ElectionTiming present, long delayNanos) {
+        int silence = answers.silenceMillis(present.timeoutMillis(), leaderNode());
+        return TimeUnit.MILLISECONDS.toNanos(silence) + afterTimeoutNanos(present, delayNanos);
+    }
+
+    /** The spread and the patience. */
+    private long afterTimeoutNanos(ElectionTiming present, long delayNanos) {
+        NodeId last = leaderNode();
+        boolean alone = last != null && present.soleHeirOf().contains(last);
+        return present.electionNanos(timing.rebasedNanos(delayNanos, present), alone)
+                - TimeUnit.MILLISECONDS.toNanos(present.timeoutMillis());
+    }
+
+    private @Nullable NodeId leaderNode() {
         PeerId last = leader;
-        int silence = answers.silenceMillis(timing.timeoutMillis(), last == null ? null : RaftPeers.node(last));
-        return timing.electionNanos(delayNanos, alone)
-                + TimeUnit.MILLISECONDS.toNanos(silence - timing.timeoutMillis());
+        return last == null ? null : RaftPeers.node(last);
     }
 
     @Override
@@ -111,12 +120,12 @@ public final class ElectionTimer extends GroupTimer {
             return HELD_BACK_NANOS;
         }
         long silentNanos = nanoTime.getAsLong() - heardNanos;
-        PeerId last = leader;
-        long graceNanos = last == null ? 0 : answers.overloadGraceNanos(RaftPeers.node(last), silentNanos);
+        NodeId last = leaderNode();
+        long graceNanos = last == null ? 0 : answers.overloadGraceNanos(last, silentNanos);
+        ElectionTiming present = timing.now();
         // The spread and the patience follow the grace period too, so that the voters stand in their usual order.
-        long afterGraceNanos =
-                timing.electionNanos(delayNanos, alone) - TimeUnit.MILLISECONDS.toNanos(timing.timeoutMillis());
-        return Math.max(silenceNanos(delayNanos), graceNanos + afterGraceNanos) - silentNanos;
+        long afterGraceNanos = afterTimeoutNanos(present, delayNanos);
+        return Math.max(silenceNanos(present, delayNanos), graceNanos + afterGraceNanos) - silentNanos;
     }
 
     @Override

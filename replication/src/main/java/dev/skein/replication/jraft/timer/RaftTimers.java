@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.skein.jraft.threads.RaftThreads;
 import dev.skein.replication.ElectionTiming;
+import dev.skein.replication.LiveTiming;
 import dev.skein.replication.jraft.AnswerTimes;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,7 +53,7 @@ public final class RaftTimers implements RaftTimerFactory {
     }
 
     /** When a replica asks for votes. */
-    private record Elections(ElectionTiming timing, BooleanSupplier mayStand, AnswerTimes answers) {}
+    private record Elections(LiveTiming timing, BooleanSupplier mayStand, AnswerTimes answers) {}
 
     /**
      * Initialises a replica with election timers that follow {@code timing} and its peers' response times.
@@ -61,7 +62,7 @@ public final class RaftTimers implements RaftTimerFactory {
      * @param init calls {@link NodeImpl#init} in this thread; its result is returned
      */
     public static boolean withElections(
-            ElectionTiming timing, BooleanSupplier mayStand, AnswerTimes answers, BooleanSupplier init) {
+            LiveTiming timing, BooleanSupplier mayStand, AnswerTimes answers, BooleanSupplier init) {
         STARTING.set(new Elections(timing, mayStand, answers));
         try {
             return init.getAsBoolean();
@@ -83,8 +84,9 @@ public final class RaftTimers implements RaftTimerFactory {
         return new GroupTimer(ELECTIONS) {
             @Override
             long firstNanos(long delayNanos) {
-                int set = elections.timing.timeoutMillis();
-                return elections.timing.voteNanos(delayNanos)
+                ElectionTiming timing = elections.timing.now();
+                int set = timing.timeoutMillis();
+                return timing.voteNanos(elections.timing.rebasedNanos(delayNanos, timing))
                         + TimeUnit.MILLISECONDS.toNanos(elections.answers.silenceMillis(set, null) - set);
             }
 

@@ -15,6 +15,8 @@ import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.ElectionTiming;
+import dev.skein.replication.LiveTiming;
+import dev.skein.replication.RaftTiming;
 import dev.skein.replication.jraft.stream.EntrySource;
 import dev.skein.replication.jraft.stream.LinkConfig;
 import dev.skein.replication.jraft.stream.LinkEnvironment;
@@ -205,7 +207,7 @@ final class LinkedNodes implements AutoCloseable {
             options.setRpcProcessorThreadPoolSize(3);
             options.setRpcDefaultTimeout(2_000);
             NodeImpl node = new NodeImpl(group, member.peer());
-            ElectionTiming timing = new ElectionTiming(electionTimeoutMs, 200, 0, Set.of());
+            LiveTiming timing = LiveTiming.fixed(new RaftTiming(electionTimeoutMs, 200, 2));
             member.replicas.put(group, node);
             member.machines.put(group, machine);
             if (!options.start(node, timing, () -> onlyVoter == null || onlyVoter == member)) {

@@ -8,6 +8,10 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import dev.skein.core.NodeId;
 import dev.skein.replication.ElectionTiming;
+import dev.skein.replication.LiveTiming;
+import dev.skein.replication.RaftTiming;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.jraft.AnswerTimes;
 import dev.skein.replication.jraft.RaftPeers;
@@ -86,6 +90,23 @@ final class ElectionTimerTest {
         assertEquals(0, fired);
         threads.advance(1);
         assertEquals(1, fired);
+    }
+
+    @Test
+    void aWaitingTimeoutFollowsALongerTiming() {
+        AtomicReference<ElectionTiming> present = new AtomicReference<>(new ElectionTiming(1_000, 0, 0, Set.of()));
+        timer(present::get).newTimeout(timeout -> fired++, 1_000, TimeUnit.MILLISECONDS);
+
+        present.set(new ElectionTiming(1_500, 0, 300, Set.of()));
+
+        assertFiresAfter(1_800);
+    }
+
+    @Test
+    void neverWaitsLessThanTheTimeoutThatItStartedWith() {
+        timer(() -> new ElectionTiming(400, 0, 0, Set.of())).newTimeout(timeout -> fired++, 1_000, TimeUnit.MILLISECONDS);
+
+        assertFiresAfter(1_000);
     }
 
     @Test
@@ -229,6 +250,11 @@ final class ElectionTimerTest {
 
     private ElectionTimer timer(int spreadMillis, int patienceMillis) {
         ElectionTiming timing = new ElectionTiming(1_000, spreadMillis, patienceMillis, Set.of(RaftPeers.node(LEADER)));
+        return timer(() -> timing);
+    }
+
+    private ElectionTimer timer(Supplier<ElectionTiming> present) {
+        LiveTiming timing = new LiveTiming(new RaftTiming(1_000, 200, 2), present);
         return new ElectionTimer("node", timing, threads, () -> threads.now, disk::mayStand, answers);
     }
 

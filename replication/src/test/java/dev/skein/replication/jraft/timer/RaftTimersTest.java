@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
-import dev.skein.replication.ElectionTiming;
+import dev.skein.replication.LiveTiming;
+import dev.skein.replication.RaftTiming;
 import dev.skein.replication.jraft.AnswerTimes;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -25,7 +26,7 @@ class RaftTimersTest {
 
     @Test
     void keepsNothingOfAReplicaAfterItsStart() {
-        ElectionTiming timing = new ElectionTiming(500, 200, 0, Set.of());
+        LiveTiming timing = LiveTiming.fixed(new RaftTiming(500, 200, 2));
         AnswerTimes answers = new AnswerTimes(System::nanoTime, node -> OptionalLong.empty());
 
         boolean started = RaftTimers.withElections(timing, () -> true, answers, () -> {
