@@ -70,11 +70,18 @@ public record RaftTiming(
                 electionSpreadMillis,
                 heartbeatDivisor,
                 electionSpreadMillis + electionTimeoutMillis,
-                Set.of(), followsRoundTrips);
+                Set.of(),
+                followsRoundTrips);
     }
 
     /** The same for a voter without rivals once one of these leaders is lost. */
     public RaftTiming soleHeirOf(Set<NodeId> leaders) {
-        return new RaftTiming(electionTimeoutMillis, electionSpreadMillis, heartbeatDivisor, patienceMillis, leaders, followsRoundTrips);
+        return new RaftTiming(
+                electionTimeoutMillis,
+                electionSpreadMillis,
+                heartbeatDivisor,
+                patienceMillis,
+                leaders,
+                followsRoundTrips);
     }
 }

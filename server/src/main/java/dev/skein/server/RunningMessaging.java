@@ -20,6 +20,7 @@ import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
+import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.session.SessionRegistry;
 import dev.skein.server.runtime.Cleanup;
@@ -120,6 +121,10 @@ final class RunningMessaging implements AutoCloseable {
         } catch (CredentialsException unusable) {
             throw new StartException(ExitCode.BAD_CONFIGURATION, unusable.getMessage(), unusable);
         }
+    }
+
+    PublisherCounts publisherCounts() {
+        return services.publisherCounts();
     }
 
     SessionRegistry sessions() {

@@ -17,7 +17,10 @@ import dev.skein.router.gossip.SelfIdentity;
 import dev.skein.server.config.ClusterConfig;
 import dev.skein.server.config.NodeConfig;
 import dev.skein.server.config.NodeEntry;
+import dev.skein.server.config.Timing;
 import dev.skein.server.config.Timing.Election;
+import dev.skein.server.home.SurveyService;
+import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.runtime.ChannelCache;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.startup.ExitCode;
@@ -108,8 +111,8 @@ final class StandardParts {
                 cluster.nodes().stream().map(founder -> record(founder, hash)).toList(),
                 cluster.regions(),
                 node.dataDirectory(),
-                timing(cluster.timing().zone(), cluster.timing().heartbeatDivisor()),
-                timing(cluster.timing().region(), cluster.timing().heartbeatDivisor()),
+                timing(cluster.timing().zone(), cluster.timing()),
+                timing(cluster.timing().region(), cluster.timing()),
                 (int) node.logSegmentBytes(),
                 node.snapshotEntries(),
                 node.snapshotBytes(),
@@ -136,9 +139,16 @@ final class StandardParts {
                 .build();
     }
 
-    private static RaftTiming timing(Election election, int heartbeatDivisor) {
-        return new RaftTiming(
-                (int) election.timeout().toMillis(), (int) election.spread().toMillis(), heartbeatDivisor);
+    /** What a storage node reports to the control leader about its publishers and its timing. */
+    static SurveyService survey(NodeContext context, PublisherCounts counts) {
+        Timing timing = context.config().cluster().timing();
+        return new SurveyService(counts, timing(timing.zone(), timing), timing(timing.region(), timing));
+    }
+
+    private static RaftTiming timing(Election election, Timing timing) {
+        RaftTiming values = new RaftTiming(
+                (int) election.timeout().toMillis(), (int) election.spread().toMillis(), timing.heartbeatDivisor());
+        return timing.measured() ? values.followingRoundTrips() : values;
     }
 
     private static SelfIdentity identity(NodeEntry self) {

@@ -1,5 +1,6 @@
 package dev.skein.replication.host;
 
+import com.codahale.metrics.Gauge;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.SurvivalGoal;
@@ -33,7 +34,8 @@ final class GroupTiming implements Supplier<ElectionTiming> {
     private final Function<ControlState, Layout> layouts;
     private volatile Derived derived;
 
-    private GroupTiming(ReplicationConfig config, Supplier<ControlState> states, Function<ControlState, Layout> layouts) {
+    private GroupTiming(
+            ReplicationConfig config, Supplier<ControlState> states, Function<ControlState, Layout> layouts) {
         this.config = config;
         this.states = states;
         this.layouts = layouts;
@@ -47,7 +49,10 @@ final class GroupTiming implements Supplier<ElectionTiming> {
     /** @param voters the control group's voters in a state, in the order of preference */
     static LiveTiming ofControl(
             ReplicationConfig config, Supplier<ControlState> states, Function<ControlState, List<String>> voters) {
-        return new GroupTiming(config, states, state -> new Layout(voters.apply(state), true)).live();
+        LiveTiming timing = new GroupTiming(config, states, state -> new Layout(voters.apply(state), true)).live();
+        Gauge<Integer> timeoutMillis = () -> timing.now().timeoutMillis();
+        config.metrics().gauge("control.election_timeout_millis", () -> timeoutMillis);
+        return timing;
     }
 
     /** The replica of a deleted namespace has no voters during its last moments. */
@@ -64,7 +69,8 @@ final class GroupTiming implements Supplier<ElectionTiming> {
     private LiveTiming live() {
         ControlState state = states.get();
         Layout layout = layouts.apply(state);
-        return new LiveTiming(MeasuredTiming.atStart(configured(layout), layout.spansRegions(), state.getNetwork()), this);
+        return new LiveTiming(
+                MeasuredTiming.atStart(configured(layout), layout.spansRegions(), state.getNetwork()), this);
     }
 
     @Override
@@ -81,9 +87,12 @@ final class GroupTiming implements Supplier<ElectionTiming> {
     private Derived derive(ControlState state) {
         Layout layout = layouts.apply(state);
         List<NodeRecord> voters = layout.voters().stream()
-                .flatMap(voter -> state.getNodesList().stream().filter(node -> node.getNode().equals(voter)).limit(1))
+                .flatMap(voter -> state.getNodesList().stream()
+                        .filter(node -> node.getNode().equals(voter))
+                        .limit(1))
                 .toList();
-        List<String> regions = voters.stream().map(NodeRecord::getRegion).distinct().toList();
+        List<String> regions =
+                voters.stream().map(NodeRecord::getRegion).distinct().toList();
         RaftTiming standard = MeasuredTiming.of(configured(layout), layout.spansRegions(), regions, state.getNetwork());
         return new Derived(
                 state.getVersion(),

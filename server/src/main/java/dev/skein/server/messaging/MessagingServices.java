@@ -22,6 +22,7 @@ import dev.skein.server.messaging.publish.NodeProposals;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.PublishMetrics;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.session.SessionRegistry;
 import dev.skein.server.messaging.source.ReaderPool;
@@ -74,8 +75,16 @@ public final class MessagingServices implements AutoCloseable {
                 node -> shards.addressOf(node).or(() -> parts.neighbours.gatewayAddress(node)), parts.channelFactory);
         LeaderDirectory leaders = new LeaderDirectory(self, parts.replication, parts.neighbours, shards, parts.time);
         PublishMetrics metrics = new PublishMetrics(parts.metrics);
-        proposals =
-                new NodeProposals(self, parts.replication, shards, leaders, channels, loops.of(1), parts.time, metrics);
+        proposals = new NodeProposals(
+                self,
+                parts.self.region(),
+                parts.replication,
+                shards,
+                leaders,
+                channels,
+                loops.of(1),
+                parts.time,
+                metrics);
         publishing = new Publisher.Parts(
                 new PublishCheck(shards), proposals, leaders, ByteBudget.ofHeap(), parts.time, parts.random, metrics);
         sources = new Sources(
@@ -100,6 +109,7 @@ public final class MessagingServices implements AutoCloseable {
                         self, new LocalRemovals(parts.replication, shards, readers), leaders, channels, loops.of(0)));
         // Listeners are called in order, so the shard map is up to date by then.
         parts.replication.onControl(state -> {
+            proposals.counts().update(state);
             fanout.namespacesChanged();
             presence.namespacesChanged();
             proposals.forget(namespace -> shards.namespace(namespace).isEmpty());
@@ -110,7 +120,7 @@ public final class MessagingServices implements AutoCloseable {
 
     /** For the node-to-node port: NodeService. The gateway is empty on a node without one. */
     public BindableService nodeService(Optional<? extends GatewayCalls> gateway) {
-        return new NodeCalls(parts.replication, shards, readers, loops, gateway);
+        return new NodeCalls(parts.replication, shards, proposals.counts(), readers, loops, gateway);
     }
 
     public Parts parts() {
@@ -131,6 +141,10 @@ public final class MessagingServices implements AutoCloseable {
 
     public Publisher.Parts publishing() {
         return publishing;
+    }
+
+    public PublisherCounts publisherCounts() {
+        return proposals.counts();
     }
 
     public Fanout fanout() {

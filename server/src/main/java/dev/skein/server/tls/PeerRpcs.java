@@ -13,6 +13,7 @@ import dev.skein.proto.replication.v1.JoinResponse;
 import dev.skein.proto.replication.v1.LinkFrames;
 import dev.skein.proto.replication.v1.MembershipGrpc;
 import dev.skein.proto.replication.v1.NodeErasureGrpc;
+import dev.skein.proto.replication.v1.NodeSurveyGrpc;
 import dev.skein.proto.replication.v1.ProposeRequest;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.proto.replication.v1.StateCheckGrpc;
@@ -77,6 +78,7 @@ final class PeerRpcs {
         put(all, NodeServiceGrpc.getWatchMembersMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getSteerSessionsMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getDescribeEdgeMethod(), PeerRpc.ANONYMOUS);
+        put(all, NodeSurveyGrpc.getSurveyMethod(), PeerRpc.ANONYMOUS);
         put(all, AuditCopiesGrpc.getSyncAuditMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeErasureGrpc.getEraseOnNodeMethod(), PeerRpc.ANONYMOUS);
         put(all, BackupPeerGrpc.getExportMethod(), PeerRpc.ANONYMOUS);

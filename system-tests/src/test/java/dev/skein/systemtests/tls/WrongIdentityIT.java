@@ -50,6 +50,7 @@ class WrongIdentityIT {
             "skein.replication.v1.StateCheck",
             "skein.replication.v1.Membership",
             "skein.replication.v1.NodeErasure",
+            "skein.replication.v1.NodeSurvey",
             "skein.replication.v1.Survivor",
             "skein.admin.v1.AuditCopies",
             "skein.backup.v1.BackupPeer",

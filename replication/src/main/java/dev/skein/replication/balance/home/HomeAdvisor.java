@@ -6,6 +6,7 @@ import dev.skein.proto.admin.v1.ShardPlacement;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.PublishCount;
 import dev.skein.proto.replication.v1.ShardMove;
+import dev.skein.replication.control.NamespaceLifecycle;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -30,7 +31,18 @@ public final class HomeAdvisor {
      * @param fromRegion where the shard is led now
      * @param gainMillis by how much the mean latency is expected to fall
      */
-    public record Change(ShardId shard, ShardMove move, String fromRegion, int gainMillis) {}
+    public record Change(ShardId shard, ShardMove move, String fromRegion, int gainMillis) {
+
+        /** Whether a state has the new home. */
+        public boolean isIn(ControlState state) {
+            return NamespaceLifecycle.find(state, shard.namespace())
+                    .filter(namespace -> shard.number() < namespace.getPlacementsCount())
+                    .map(namespace -> namespace.getPlacements(shard.number()))
+                    .filter(placed -> placed.getHomeRegion().equals(move.getTo().getHomeRegion())
+                            && placed.getQuorumRegion().equals(move.getTo().getQuorumRegion()))
+                    .isPresent();
+        }
+    }
 
     /** The generation tells a namespace from a deleted one of the same name. */
     private record Key(String namespace, long generation, int shard) {}
@@ -53,7 +65,8 @@ public final class HomeAdvisor {
         for (Namespace namespace : state.getNamespacesList()) {
             if (namespace.getSpec().getAutoHome()) {
                 LatencyModel model = new LatencyModel(state, namespace.getSpec(), alive);
-                Map<Integer, List<PublishCount>> traffic = byShard.getOrDefault(namespace.getSpec().getName(), Map.of());
+                Map<Integer, List<PublishCount>> traffic =
+                        byShard.getOrDefault(namespace.getSpec().getName(), Map.of());
                 for (ShardPlacement placement : namespace.getPlacementsList()) {
                     round.judge(model, namespace, placement, traffic.getOrDefault(placement.getShard(), List.of()));
                 }
@@ -99,7 +112,8 @@ public final class HomeAdvisor {
     }
 
     private static ShardMove move(Namespace namespace, ShardPlacement placement, Site site) {
-        ShardPlacement from = placement.toBuilder().clearBirthVoters().clearBirthLearners().build();
+        ShardPlacement from =
+                placement.toBuilder().clearBirthVoters().clearBirthLearners().build();
         return ShardMove.newBuilder()
                 .setNamespace(namespace.getSpec().getName())
                 .setEpoch(namespace.getEpoch())

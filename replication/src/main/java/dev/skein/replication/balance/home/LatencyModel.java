@@ -73,7 +73,8 @@ final class LatencyModel {
         }
         return zones.keySet().stream()
                 .filter(other -> !other.equals(region) && hasRoom(other))
-                .flatMap(other -> trips.millis(region, other).stream().mapToObj(millis -> new Site(region, other, millis)))
+                .flatMap(other ->
+                        trips.millis(region, other).stream().mapToObj(millis -> new Site(region, other, millis)))
                 .min(Comparator.comparingInt(Site::commitMillis));
     }
 
@@ -102,7 +103,9 @@ final class LatencyModel {
         }
         String quorum = zones.containsKey(placement.getQuorumRegion()) ? placement.getQuorumRegion() : "";
         OptionalInt commit = quorum.isEmpty() ? majorityMillis(home, placement) : trips.millis(home, quorum);
-        return commit.stream().mapToObj(millis -> new Site(home, quorum, millis)).findFirst();
+        return commit.stream()
+                .mapToObj(millis -> new Site(home, quorum, millis))
+                .findFirst();
     }
 
     private OptionalInt majorityMillis(String home, ShardPlacement placement) {

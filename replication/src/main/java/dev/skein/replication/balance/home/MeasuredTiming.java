@@ -44,7 +44,8 @@ public final class MeasuredTiming {
                 configured.heartbeatMillis() + roundTrip + RETRANSMISSION_MILLIS, ROUND_TRIPS_PER_TIMEOUT * roundTrip);
         int measured = Math.min(divideUp(needed, STEP_MILLIS) * STEP_MILLIS, MEASURED_TIMEOUT_MILLIS_MAX);
         TimingLimits limits = network.getTimingLimits();
-        int least = Math.min(spansRegions ? limits.getRegionTimeoutMs() : limits.getZoneTimeoutMs(), TIMEOUT_MILLIS_MAX);
+        int least =
+                Math.min(spansRegions ? limits.getRegionTimeoutMs() : limits.getZoneTimeoutMs(), TIMEOUT_MILLIS_MAX);
         int timeout = Math.max(configured.electionTimeoutMillis(), Math.max(least, measured));
         // A quarter of the spread covers the voter that receives the leader's last heartbeat later than the others.
         int spread = Math.max(configured.electionSpreadMillis(), Math.min(roundTrip, MEASURED_TIMEOUT_MILLIS_MAX));

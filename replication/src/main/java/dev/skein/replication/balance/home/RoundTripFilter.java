@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
  * Decides which round trips to commit. Queueing only ever adds to a sample, so the minimum of a window estimates the
  * distance. A committed value changes only by a margin, so that a stable network causes no log entries. Not thread-safe.
  */
-public final class RoundTripFilter {
+final class RoundTripFilter {
 
     /** A value is raised only if this many samples in a row were higher. */
     static final int WINDOW = 12;
@@ -41,8 +41,7 @@ public final class RoundTripFilter {
      *
      * @param micros the present measurement between two regions, if there is one
      */
-    public RoundTrips sample(
-            Set<String> regions, BiFunction<String, String, Optional<Long>> micros, RoundTrips committed) {
+    RoundTrips sample(Set<String> regions, BiFunction<String, String, Optional<Long>> micros, RoundTrips committed) {
         samples.keySet().removeIf(pair -> !regions.contains(pair.first()) || !regions.contains(pair.second()));
         Map<Pair, Integer> next = new HashMap<>();
         for (String first : regions) {

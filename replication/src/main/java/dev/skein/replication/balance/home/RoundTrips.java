@@ -29,7 +29,8 @@ public final class RoundTrips {
     /** The committed round trips. */
     public static RoundTrips of(NetworkState network) {
         Map<Pair, Integer> millis = new HashMap<>();
-        network.getRoundTripsList().forEach(trip -> millis.put(Pair.of(trip.getFirst(), trip.getSecond()), trip.getMillis()));
+        network.getRoundTripsList()
+                .forEach(trip -> millis.put(Pair.of(trip.getFirst(), trip.getSecond()), trip.getMillis()));
         return new RoundTrips(millis);
     }
 

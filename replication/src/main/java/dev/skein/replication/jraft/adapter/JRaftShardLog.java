@@ -173,9 +173,8 @@ public final class JRaftShardLog implements ShardLog {
 
             LinkedNodeOptions options = runtime.nodeOptions(setup, adapter);
             options.whenSending(term -> elected(node, options, adapter, term));
-            boolean started = Disruptor.logOn(
-                    runtime.nodeLog().writer(),
-                    () -> options.start(node, setup.timing(), mayVote));
+            boolean started =
+                    Disruptor.logOn(runtime.nodeLog().writer(), () -> options.start(node, setup.timing(), mayVote));
             adapter.started();
             return started;
         } catch (NodeLogDamagedException damaged) {

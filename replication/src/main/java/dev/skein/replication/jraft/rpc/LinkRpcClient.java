@@ -141,7 +141,9 @@ final class LinkRpcClient implements RpcClient {
 
     /** JRaft's for a heartbeat is half of an election timeout, whatever that is now; only an answer in time keeps a leader leading. */
     private long patience(RaftMessage message, long timeoutMs) {
-        return message.kind() == LinkFrame.Kind.HEARTBEAT ? links().leaseMillis(bound().timeoutMillis() / 2) : timeoutMs;
+        return message.kind() == LinkFrame.Kind.HEARTBEAT
+                ? links().leaseMillis(bound().timeoutMillis() / 2)
+                : timeoutMs;
     }
 
     private static boolean isSilenced(Object request, DiskFitness disk) {

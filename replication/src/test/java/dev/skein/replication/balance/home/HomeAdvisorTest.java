@@ -195,11 +195,13 @@ class HomeAdvisorTest {
         for (long round = duration.dividedBy(ROUND); round > 0; round--) {
             nowMillis += ROUND.toMillis();
             List<PublishCount> counts = new ArrayList<>();
-            trafficOfRound.get().forEach((region, messages) -> counts.add(PublishCount.newBuilder()
-                    .setNamespace("chat")
-                    .setRegion(region)
-                    .setMessages(messages)
-                    .build()));
+            trafficOfRound
+                    .get()
+                    .forEach((region, messages) -> counts.add(PublishCount.newBuilder()
+                            .setNamespace("chat")
+                            .setRegion(region)
+                            .setMessages(messages)
+                            .build()));
             for (HomeAdvisor.Change change : advisor.advise(state.build(), alive, counts, nowMillis)) {
                 ShardPlacement to = change.move().getTo();
                 assertEquals(placement().getVotersList(), to.getVotersList(), "moving voters is the planner's job");
@@ -222,19 +224,29 @@ class HomeAdvisorTest {
     }
 
     private NamespaceSpec.Builder zonal() {
-        state.getNamespacesBuilder(0).getPlacementsBuilder(0).clearVoters().addAllVoters(List.of("us-a", "us-b", "us-c"));
+        state.getNamespacesBuilder(0)
+                .getPlacementsBuilder(0)
+                .clearVoters()
+                .addAllVoters(List.of("us-a", "us-b", "us-c"));
         return state.getNamespacesBuilder(0).getSpecBuilder().setSurvivalGoal(SURVIVAL_GOAL_ZONE);
     }
 
     private void addRegion(String region) {
         for (String zone : List.of("a", "b", "c")) {
-            state.addNodesBuilder().setNode(region + "-" + zone).setRegion(region).setZone(zone);
+            state.addNodesBuilder()
+                    .setNode(region + "-" + zone)
+                    .setRegion(region)
+                    .setZone(zone);
             alive.add(region + "-" + zone);
         }
     }
 
     /** Replaces an earlier value, because the last entry of a pair counts. */
     private void roundTrip(String first, String second, int millis) {
-        state.getNetworkBuilder().addRoundTripsBuilder().setFirst(first).setSecond(second).setMillis(millis);
+        state.getNetworkBuilder()
+                .addRoundTripsBuilder()
+                .setFirst(first)
+                .setSecond(second)
+                .setMillis(millis);
     }
 }

@@ -71,14 +71,17 @@ class MeasuredTimingTest {
     }
 
     private static NetworkState limitedBy(RaftTiming regionTiming) {
-        TimingLimits limits =
-                MeasuredTiming.mostCautious(MeasuredTiming.limits(AUTO, AUTO), MeasuredTiming.limits(SET, regionTiming));
+        TimingLimits limits = MeasuredTiming.mostCautious(
+                MeasuredTiming.limits(AUTO, AUTO), MeasuredTiming.limits(SET, regionTiming));
         return network(215).toBuilder().setTimingLimits(limits).build();
     }
 
     private static NetworkState network(int millis) {
         return NetworkState.newBuilder()
-                .addRoundTrips(RegionRoundTrip.newBuilder().setFirst("ap").setSecond("us").setMillis(millis))
+                .addRoundTrips(RegionRoundTrip.newBuilder()
+                        .setFirst("ap")
+                        .setSecond("us")
+                        .setMillis(millis))
                 .build();
     }
 }

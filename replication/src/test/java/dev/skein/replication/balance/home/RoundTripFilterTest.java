@@ -51,8 +51,16 @@ class RoundTripFilterTest {
         sample(215);
 
         RoundTripFilter successor = new RoundTripFilter();
-        assertEquals(committed.toProto(), successor.sample(REGIONS, (from, to) -> Optional.empty(), committed).toProto());
-        assertEquals(List.of(), successor.sample(Set.of("us"), (from, to) -> Optional.of(1L), committed).toProto());
+        assertEquals(
+                committed.toProto(),
+                successor
+                        .sample(REGIONS, (from, to) -> Optional.empty(), committed)
+                        .toProto());
+        assertEquals(
+                List.of(),
+                successor
+                        .sample(Set.of("us"), (from, to) -> Optional.of(1L), committed)
+                        .toProto());
     }
 
     private OptionalInt sample(long millis) {

@@ -10,8 +10,6 @@ import dev.skein.core.NodeId;
 import dev.skein.replication.ElectionTiming;
 import dev.skein.replication.LiveTiming;
 import dev.skein.replication.RaftTiming;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.jraft.AnswerTimes;
 import dev.skein.replication.jraft.RaftPeers;
@@ -23,6 +21,8 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -104,7 +104,8 @@ final class ElectionTimerTest {
 
     @Test
     void neverWaitsLessThanTheTimeoutThatItStartedWith() {
-        timer(() -> new ElectionTiming(400, 0, 0, Set.of())).newTimeout(timeout -> fired++, 1_000, TimeUnit.MILLISECONDS);
+        timer(() -> new ElectionTiming(400, 0, 0, Set.of()))
+                .newTimeout(timeout -> fired++, 1_000, TimeUnit.MILLISECONDS);
 
         assertFiresAfter(1_000);
     }

@@ -10,7 +10,6 @@ import dev.skein.replication.LiveTiming;
 import dev.skein.replication.RaftTiming;
 import dev.skein.replication.jraft.AnswerTimes;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RaftTimersTest {

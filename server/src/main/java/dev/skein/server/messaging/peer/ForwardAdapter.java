@@ -13,6 +13,7 @@ import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.locate.ShardMap;
+import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -33,17 +34,29 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
     /** Frames requested together: each request is a task of the event loop. */
     private static final int FRAMES_REQUESTED = 64;
 
+    /** Longer than any valid name. Such a caller's publishes are not counted. */
+    private static final int REGION_CHARS_MAX = 128;
+
     private final Replication replication;
     private final ShardMap shards;
+    private final PublisherCounts counts;
     private final ServerCallStreamObserver<ForwardResult> out;
+
+    /** The caller's, from its echoes; frames arrive one at a time. */
+    private String region = "";
 
     // Guards `out` and what follows.
     private final Object lock = new Object();
     private int answered;
 
-    ForwardAdapter(Replication replication, ShardMap shards, ServerCallStreamObserver<ForwardResult> out) {
+    ForwardAdapter(
+            Replication replication,
+            ShardMap shards,
+            PublisherCounts counts,
+            ServerCallStreamObserver<ForwardResult> out) {
         this.replication = replication;
         this.shards = shards;
+        this.counts = counts;
         this.out = out;
         out.disableAutoRequest();
         out.setOnCancelHandler(() -> {});
@@ -54,6 +67,7 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
     public void onNext(ForwardFrame frame) {
         long call = frame.getCallId();
         if (frame.getGroup().isEmpty()) {
+            region = frame.getRegion().length() <= REGION_CHARS_MAX ? frame.getRegion() : "";
             answer(ForwardResult.newBuilder().setCallId(call));
             return;
         }
@@ -93,6 +107,7 @@ final class ForwardAdapter implements StreamObserver<ForwardFrame> {
         if (misrouted != null) {
             answer(refusal(call, misrouted));
         } else {
+            counts.count(replica, region, section.messages());
             replica.publish(section, outcome -> answer(result(call, outcome)));
         }
     }

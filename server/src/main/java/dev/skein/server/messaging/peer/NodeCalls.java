@@ -40,6 +40,7 @@ import dev.skein.replication.ShardReplica;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.deletion.LocalRemovals;
+import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.wire.Errors;
@@ -56,6 +57,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
 
     private final Replication replication;
     private final ShardMap shards;
+    private final PublisherCounts counts;
     private final ReaderPool readers;
     private final Loops loops;
     private final Optional<? extends GatewayCalls> edge;
@@ -64,11 +66,13 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     public NodeCalls(
             Replication replication,
             ShardMap shards,
+            PublisherCounts counts,
             ReaderPool readers,
             Loops loops,
             Optional<? extends GatewayCalls> edge) {
         this.replication = replication;
         this.shards = shards;
+        this.counts = counts;
         this.readers = readers;
         this.loops = loops;
         this.edge = edge;
@@ -76,7 +80,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public StreamObserver<ForwardFrame> forward(StreamObserver<ForwardResult> out) {
-        return new ForwardAdapter(replication, shards, (ServerCallStreamObserver<ForwardResult>) out);
+        return new ForwardAdapter(replication, shards, counts, (ServerCallStreamObserver<ForwardResult>) out);
     }
 
     @Override

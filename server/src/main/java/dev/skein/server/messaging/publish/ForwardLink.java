@@ -59,6 +59,7 @@ final class ForwardLink {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardLink.class);
 
     private final NodeId peer;
+    private final String ownRegion;
     private final ManagedChannel channel;
     private final Loop loop;
     private final TimeSource time;
@@ -79,8 +80,9 @@ final class ForwardLink {
 
     private boolean closed;
 
-    ForwardLink(NodeId peer, ManagedChannel channel, Loop loop, TimeSource time) {
+    ForwardLink(NodeId peer, String ownRegion, ManagedChannel channel, Loop loop, TimeSource time) {
         this.peer = peer;
+        this.ownRegion = ownRegion;
         this.channel = channel;
         this.loop = loop;
         this.time = time;
@@ -315,7 +317,10 @@ final class ForwardLink {
         }
 
         void sayHello() {
-            send(ForwardFrame.newBuilder().setCallId(HELLO_CALL).build());
+            send(ForwardFrame.newBuilder()
+                    .setCallId(HELLO_CALL)
+                    .setRegion(ownRegion)
+                    .build());
         }
     }
 }

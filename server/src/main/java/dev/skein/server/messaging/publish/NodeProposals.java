@@ -32,6 +32,7 @@ public final class NodeProposals implements Proposals, AutoCloseable {
     private static final long WARM_MILLIS = 3_000;
 
     private final NodeId self;
+    private final String region;
     private final Replication replication;
     private final ShardMap shards;
     private final LeaderDirectory leaders;
@@ -39,6 +40,7 @@ public final class NodeProposals implements Proposals, AutoCloseable {
     private final Loop loop;
     private final TimeSource time;
     private final PublishMetrics metrics;
+    private final PublisherCounts counts = new PublisherCounts();
 
     // One for each other node; the members of the cluster are few.
     private final Map<NodeId, ForwardLink> links = new ConcurrentHashMap<>();
@@ -49,6 +51,7 @@ public final class NodeProposals implements Proposals, AutoCloseable {
 
     public NodeProposals(
             NodeId self,
+            String region,
             Replication replication,
             ShardMap shards,
             LeaderDirectory leaders,
@@ -57,6 +60,7 @@ public final class NodeProposals implements Proposals, AutoCloseable {
             TimeSource time,
             PublishMetrics metrics) {
         this.self = self;
+        this.region = region;
         this.replication = replication;
         this.shards = shards;
         this.leaders = leaders;
@@ -109,6 +113,11 @@ public final class NodeProposals implements Proposals, AutoCloseable {
                 .ifPresent(channel -> link(node, channel).inquire(shard, outcome -> heard(shard, node, outcome))));
     }
 
+    /** What the leaders on this node receive, from its own sessions and from other nodes. */
+    public PublisherCounts counts() {
+        return counts;
+    }
+
     /** Forgets the shards of deleted namespaces. */
     public void forget(Predicate<String> deleted) {
         inquiries.keySet().removeIf(shard -> deleted.test(shard.namespace()));
@@ -140,6 +149,7 @@ public final class NodeProposals implements Proposals, AutoCloseable {
             whenDone.accept(
                     refused(Reason.REASON_NO_REPLICA, "shard: " + shard + " (expected: one with a replica here)"));
         } else {
+            counts.count(replica.get(), region, section.messages());
             replica.get().publish(section, whenDone);
         }
     }
@@ -149,7 +159,7 @@ public final class NodeProposals implements Proposals, AutoCloseable {
                 target,
                 (node, link) -> link != null && link.uses(channel)
                         ? link
-                        : replaced(link, new ForwardLink(node, channel, loop, time)));
+                        : replaced(link, new ForwardLink(node, region, channel, loop, time)));
     }
 
     private static ForwardLink replaced(@Nullable ForwardLink old, ForwardLink fresh) {
