@@ -1,5 +1,7 @@
 package dev.skein.replication.control;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -40,8 +42,10 @@ import org.slf4j.LoggerFactory;
  * <p>A founding member that runs vouches for others as long as it has promised nothing: the first to decide can't be elected alone, and the
  * others need its word to follow.
  *
- * <p>The founding learners are asked too, because they may be all that a forced recovery has left. After a recovery
- * nobody is a new founder, so one response with a state is enough to register.
+ * <p>That proof is needed only to take a founder's first identity. Registering is always safe, because it yields an
+ * identity that nobody has used. So one response with a state is enough for a node that is no founder, and for any node
+ * once the cluster is established: its feature level has risen, which needs every founder's registration, or it has
+ * been recovered. The founders may be gone by then, so the seeds and the voters that a response names are asked too.
  *
  * <p>Blocks its caller, the starting thread, with a deadline on each call; repeats until it knows.
  */
@@ -56,9 +60,14 @@ public final class ClusterJoin {
     /** How long others may take a dead process's link for a live one: longer than the silence that ends a link. */
     private static final long LINK_OF_DEAD_MILLIS_MAX = 3_000;
 
+    /** Seeds that are asked in one round. */
+    private static final int SEEDS_MAX = 32;
+
     private final JoinRequest request;
     private final ControlBirth birth;
     private final ReplicationConfig config;
+    private final KnownMembers members;
+    private final int storedLevel;
     private final Map<String, ManagedChannel> open = new LinkedHashMap<>();
     private int clusterLevel = FeatureLevel.INITIAL;
 
@@ -68,8 +77,12 @@ public final class ClusterJoin {
      * @param request what this node says of itself
      * @param birth the founding nodes
      * @param config channels, which are closed when the join is done, clocks, and this node as it registers itself
+     * @param members told what the others respond
+     * @param storedLevel the feature level of this node's data directory
      */
-    public ClusterJoin(JoinRequest request, ControlBirth birth, ReplicationConfig config) {
+    public ClusterJoin(JoinRequest request, ControlBirth birth, ReplicationConfig config, KnownMembers members, int storedLevel) {
+        this.members = members;
+        this.storedLevel = storedLevel;
         this.request = request;
         this.birth = birth;
         this.config = config;
@@ -87,17 +100,13 @@ public final class ClusterJoin {
             for (int round = 0; stillWanted.getAsBoolean(); round++) {
                 List<JoinResponse> answers = withoutFenced(ask(round));
                 checkNoDuplicate(answers);
+                answers.forEach(members::learn);
                 Optional<Long> decided = decide(answers);
                 if (decided.isPresent()) {
                     return decided.get();
                 }
                 if (round % LOG_EVERY_ROUNDS == LOG_EVERY_ROUNDS - 1) {
-                    LOG.info(
-                            "joining {}: {} of {} other founding voters responded, {} needed; check that they run",
-                            request.getClusterId(),
-                            proofs(answers),
-                            others(birth.voters()).size(),
-                            proofsNeeded());
+logWaiting(answers);
                 }
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
@@ -168,6 +177,7 @@ public final class ClusterJoin {
             checkNotFenced(fence);
             answers.removeIf(fence::isFromFenced);
             checkNoDuplicate(answers);
+            answers.forEach(members::learn);
             return Optional.of(answers);
         } catch (ReplicationException refused) {
             boolean duplicate = refused.error().getReason() == Reason.REASON_DUPLICATE_NODE;
@@ -210,13 +220,40 @@ public final class ClusterJoin {
                     ? Optional.of(known.get().getStorageIncarnation())
                     : register(answers);
         }
-        if (answers.stream().anyMatch(answer -> answer.getFencedCount() > 0)) {
+        if (!isFounder()
+                || isEstablished(members.state())
+                || answers.stream().anyMatch(answer -> answer.getFencedCount() > 0)) {
             return register(answers);
         }
         if (proofs(answers) < proofsNeeded()) {
             return Optional.empty();
         }
         return known.isPresent() || newestState(answers).isEmpty() ? Optional.of(1L) : register(answers);
+    }
+
+    private boolean isFounder() {
+        return recordOfSelf(birth.state()).isPresent();
+    }
+
+    private static boolean isEstablished(ControlState state) {
+        return FeatureGate.level(state) > FeatureLevel.INITIAL;
+    }
+
+    private void logWaiting(List<JoinResponse> answers) {
+        if (isFounder() && !isEstablished(members.state())) {
+            LOG.info(
+                    "joining {}: {} of {} other founding voters responded, {} needed; check that they run",
+                    request.getClusterId(),
+                    proofs(answers),
+                    others(birth.voters()).size(),
+                    proofsNeeded());
+        } else {
+            LOG.info(
+                    "joining {}: {} of {} responded, and no control leader has registered this node; check the seeds",
+                    request.getClusterId(),
+                    answers.size(),
+                    targets());
+        }
     }
 
     // An answer proves something if its sender knows the state, or has promised nothing to anybody; one that voted, or
@@ -255,9 +292,7 @@ public final class ClusterJoin {
                                 .setStorageIncarnation(0)
                                 .setStorageId(request.getStorageId())))
                 .build();
-        List<NodeRecord> voters = newestState(answers)
-                .map(state -> ControlVoters.records(state, birth))
-                .orElse(List.of());
+        List<NodeRecord> voters = newestState(answers).isPresent() ? ControlVoters.records(members.state(), birth) : List.of();
         for (String address : others(voters)) {
             try {
                 MembershipGrpc.newBlockingStub(channel(address))
@@ -265,37 +300,68 @@ public final class ClusterJoin {
                         .propose(ProposeRequest.newBuilder().setCommand(command).build());
                 return Optional.empty();
             } catch (StatusRuntimeException notThere) {
+                Error refusal = Errors.fromThrowable(notThere);
+                if (refusal != null && isFinal(refusal.getReason())) {
+                    throw new ReplicationException(refusal);
+                }
                 LOG.debug("registering at {}: {}", address, notThere.getMessage());
             }
         }
         return Optional.empty();
     }
 
-    /** Asks all other founders at the same time. */
+    /** The region does not exist, or the id is registered in another region or zone. */
+    private static boolean isFinal(Reason reason) {
+        return reason == Reason.REASON_INVALID_ARGUMENT || reason == Reason.REASON_ALREADY_EXISTS;
+    }
+
+    /** Founders may have left a cluster at level 5, and their addresses may belong to somebody else. */
+    private Set<String> targets() {
+        Set<String> targets = new LinkedHashSet<>();
+        config.seeds().get().stream().distinct().limit(SEEDS_MAX).forEach(targets::add);
+        targets.remove(request.getPeerAddress());
+        ControlState known = members.state();
+        if (known.getVersion() > 0) {
+            targets.addAll(others(ControlVoters.records(known, birth)));
+        }
+        if (targets.isEmpty() || Math.max(storedLevel, clusterLevel) < FeatureLevel.ELASTIC) {
+            targets.addAll(others(birth.state().getNodesList()));
+        }
+        return targets;
+    }
+
+    /** Asks all targets at the same time. */
     private List<JoinResponse> ask(int round) throws InterruptedException {
         Map<String, Future<JoinResponse>> calls = new LinkedHashMap<>();
-        for (String address : others(birth.state().getNodesList())) {
+        for (String address : targets()) {
             calls.put(
                     address,
                     MembershipGrpc.newFutureStub(channel(address))
                             .withDeadlineAfter(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                             .join(request));
         }
-        List<JoinResponse> answers = new ArrayList<>();
+        // By node: one node may be reached at several addresses, and counts once.
+        Map<String, JoinResponse> answers = new LinkedHashMap<>();
+        Error mismatch = null;
         for (Map.Entry<String, Future<JoinResponse>> call : calls.entrySet()) {
             try {
                 JoinResponse answer = call.getValue().get();
-                answers.add(answer);
+                answers.put(answer.getNode(), answer);
                 clusterLevel = Math.max(clusterLevel, answer.getState().getFeatureLevel());
             } catch (ExecutionException failed) {
                 Error refusal = Errors.fromThrowable(failed);
                 if (refusal != null && refusal.getReason() == Reason.REASON_CLUSTER_MISMATCH) {
-                    throw new ReplicationException(refusal);
+                    mismatch = refusal;
                 }
                 LOG.debug("joining, round {}: {}: {}", round, call.getKey(), failed.getMessage());
             }
         }
-        return answers;
+        answers.remove(request.getNode());
+        // A stale seed may lead to another cluster. That is no reason to stop if this cluster responds too.
+        if (mismatch != null && clusterLevel < FeatureLevel.ELASTIC) {
+            throw new ReplicationException(mismatch);
+        }
+        return new ArrayList<>(answers.values());
     }
 
     private ReplicationException duplicate(String witness) {

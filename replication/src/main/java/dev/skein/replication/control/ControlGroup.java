@@ -1,5 +1,8 @@
 package dev.skein.replication.control;
 
+import dev.skein.replication.jraft.Members;
+import dev.skein.core.FeatureLevel;
+import dev.skein.core.Checks;
 import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Error;
@@ -137,9 +140,20 @@ public final class ControlGroup implements GroupMachine {
      */
     public CompletableFuture<Long> propose(ControlCommand command) {
         CommandPlanner present = planner;
+        if (present != null && command.hasRemoveNode() && votes(command.getRemoveNode().getNode())) {
+            return CompletableFuture.failedFuture(new ReplicationException(
+                    Reason.REASON_UNSAFE_CHANGE,
+                    Checks.text("node", command.getRemoveNode().getNode(), "a node that does not vote in the control group")));
+        }
         return present == null
                 ? CompletableFuture.failedFuture(new ReplicationException(notLeader()))
                 : present.propose(command);
+    }
+
+    private boolean votes(String node) {
+        return log().stream()
+                .flatMap(attached -> ShardLog.Status.nodes(attached.status().voters()).stream())
+                .anyMatch(voter -> voter.value().equals(node));
     }
 
     private CompletableFuture<Long> append(ControlCommand command, long term) {
@@ -201,10 +215,13 @@ public final class ControlGroup implements GroupMachine {
 
     /**
      * Whether a command must be in the snapshot, which is all that a starting node knows until a leader is elected: the
-     * voters that a recovery chose, and where they listen, are not in the configuration file.
+     * present voters, and where they listen, are not in the configuration file.
      */
     private boolean isNeededAtStart(ControlCommand command) {
+        boolean elastic = FeatureGate.level(machine.state()) >= FeatureLevel.ELASTIC;
         return command.hasRemoveLostNodes()
+                || command.getRaiseFeatureLevel().getLevel() >= FeatureLevel.ELASTIC
+                || (elastic && (command.hasRegisterNode() || command.hasRemoveNode() || command.hasSetControlVoters()))
                 || command.hasDeleteNamespace()
                 || (command.hasRegisterNode() && machine.state().getControlVotersCount() > 0);
     }

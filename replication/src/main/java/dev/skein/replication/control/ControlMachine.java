@@ -96,7 +96,10 @@ public final class ControlMachine {
         switch (command.getCommandCase()) {
             case REGISTER_NODE ->
                 registerNode(next, index, command.getRegisterNode().getNode());
-            case REMOVE_NODE -> removeNode(next, command.getRemoveNode().getNode());
+            case REMOVE_NODE -> {
+                ControlVoters.checkNoVoter(next, command.getRemoveNode().getNode());
+                removeNode(next, command.getRemoveNode().getNode());
+            }
             case MOVE_REPLICAS -> moveReplicas(next, command);
             case SET_DRAINING -> setDraining(next, command);
             case CREATE_NAMESPACE -> createNamespace(next, command);
@@ -282,7 +285,7 @@ public final class ControlMachine {
                 NamespaceSpec spec = NamespaceRules.alter(present.getSpec(), change, FeatureGate.level(next));
                 refuseIf(NamespaceRules.problem(spec));
                 Namespace.Builder altered = present.toBuilder().setSpec(spec).setVersion(present.getVersion() + 1);
-                if (CarriedPlacements.places(command)) {
+                if (command.hasPlacements() || change.hasSurvivalGoal() || change.hasHomeRegion()) {
                     place(next, command, altered, false);
                 }
                 next.setNamespaces(i, altered);

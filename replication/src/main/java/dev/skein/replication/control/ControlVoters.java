@@ -1,5 +1,7 @@
 package dev.skein.replication.control;
 
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Checks;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
@@ -9,8 +11,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Who votes in the control group: the founding voters, until the first forced recovery. From then on the control
- * state names the voters, and they spread out again as nodes join. Stateless.
+ * Who votes in the control group: the founding voters, until the control state names others. From feature level 5 on
+ * the leader chooses them with {@link VoterChoice}; below, only a forced recovery does. Stateless.
  */
 public final class ControlVoters {
 
@@ -44,6 +46,13 @@ public final class ControlVoters {
             ControlMachine.requireNode(next, voter);
         }
         next.clearControlVoters().addAllControlVoters(voters);
+    }
+
+    static void checkNoVoter(ControlState.Builder next, String node) throws ControlMachine.Refusal {
+        if (FeatureGate.level(next) >= FeatureLevel.ELASTIC && next.getControlVotersList().contains(node)) {
+            throw ControlMachine.refuse(
+                    Reason.REASON_UNSAFE_CHANGE, Checks.text("node", node, "a node that is no voter of the control group"));
+        }
     }
 
     /** The present voters if all are among the nodes and no other choice is better; else the best choice. */

@@ -87,7 +87,7 @@ public final class Fence {
     }
 
     /** Whether a fenced storage has sent the response. */
-    boolean isFromFenced(JoinResponse response) {
+    public boolean isFromFenced(JoinResponse response) {
         return isFromFenced(nodes, response);
     }
 

@@ -1,5 +1,6 @@
 package dev.skein.replication.control;
 
+import dev.skein.proto.replication.v1.NodeAddress;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Error;
@@ -83,11 +84,14 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         self.fence().get().ifPresent(fence -> answer.addAllFenced(fence.nodes())
                 .setStorageIncarnation(fence.incarnation()));
         knownState()
-                .map(MembershipService::membership)
+                .map(KnownMembers::membership)
                 .ifPresentOrElse(answer::setState, () -> answer.setFresh(vouches.getAsBoolean()));
         linked.apply(request.getNode())
                 .filter(live -> isOther(live, request))
                 .ifPresent(live -> answer.setLiveStorageId(live.getStorageId()));
+        self.members().reported(NodeAddress.newBuilder().setNode(request.getNode()).setStorageId(request.getStorageId()).setPeerAddress(request.getPeerAddress()).build());
+        self.address().get().ifPresent(answer::addAddresses);
+        answer.addAllAddresses(self.members().reportedAddresses());
         if (!request.getFresh()) {
             answer.addAllAcknowledged(acknowledged.apply(new NodeId(request.getNode())));
         }
@@ -100,15 +104,6 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         boolean elsewhere =
                 !request.getPeerAddress().isEmpty() && !request.getPeerAddress().equals(live.getPeerAddress());
         return elsewhere || !live.getStorageId().equals(request.getStorageId());
-    }
-
-    /** A joining node needs only the members. The rest could exceed the message size limit, and comes through Raft. */
-    private static ControlState membership(ControlState state) {
-        return state.toBuilder()
-                .clearNamespaces()
-                .clearKeys()
-                .clearTokenRevocations()
-                .build();
     }
 
     private Optional<ControlState> knownState() {
@@ -171,6 +166,8 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
      * @param clusterId its cluster
      * @param configHash hash of its configuration's cluster part
      * @param fence whom it has fenced, once its storage is open
+     * @param address where it listens, once its storage is open
+     * @param members where it knows the others to be
      */
-    public record Self(String node, String clusterId, String configHash, Supplier<Optional<Fence>> fence) {}
+    public record Self(String node, String clusterId, String configHash, Supplier<Optional<Fence>> fence, Supplier<Optional<NodeAddress>> address, KnownMembers members) {}
 }

@@ -66,6 +66,18 @@ public final class Topology {
                 .toList();
     }
 
+    /** @throws IllegalArgumentException if the text cannot name a region */
+    public static void checkName(String field, String region) {
+        String problem = problem(field, region);
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+
+    private static @Nullable String problem(String field, String region) {
+        return REGION_NAME.matcher(region).matches() ? null : Checks.text(field, region, "1 to 32 lower-case letters, digits or '-'");
+    }
+
     /** Why a new node may not join in its region, or null. */
     static @Nullable Error refusalOf(ControlStateOrBuilder state, NodeRecord node, List<String> founding) {
         List<String> regions = stayingRegions(state, founding);
@@ -100,9 +112,7 @@ public final class Topology {
             next.clearLeavingRegions().addAllLeavingRegions(leaving);
             unmarkLeaving(next, nodesIn(next, region));
         } else if (!regions.contains(region)) {
-            if (!REGION_NAME.matcher(region).matches()) {
-                ControlMachine.refuseIf(Checks.text("region", region, "1 to 32 lower-case letters, digits or '-'"));
-            }
+            ControlMachine.refuseIf(problem("region", region));
             if (regions.size() >= REGIONS_MAX) {
                 ControlMachine.refuseIf(Checks.text("regions", regions.size() + 1, "at most " + REGIONS_MAX));
             }

@@ -1,5 +1,13 @@
 package dev.skein.replication.host;
 
+import dev.skein.replication.control.VoterChoice;
+import dev.skein.replication.control.Topology;
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.proto.replication.v1.SetControlVoters;
+import dev.skein.replication.jraft.Members;
+import dev.skein.core.FeatureLevel;
+import java.util.concurrent.CompletableFuture;
+import dev.skein.replication.control.KnownMembers;
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
@@ -19,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the control group while this node leads it: its members follow the registered nodes (its voters keep voting,
+ * Looks after the control group while this node leads it: its members follow the registered nodes (the chosen voters vote,
  * under their newest identity; everyone else learns), and leadership goes to the voter that should have it. On the host thread.
  */
 final class ControlTicker {
@@ -35,6 +43,8 @@ final class ControlTicker {
     private final LeaderChoice choice;
     private final RaftLinks links;
     private final DiskFitness disk;
+    private final VoterHealth health;
+    private CompletableFuture<?> choosing = CompletableFuture.completedFuture(null);
 
     ControlTicker(ControlGroup control, ControlBirth birth, RaftLinks links, ReplicationConfig config) {
         this.control = control;
@@ -43,6 +53,7 @@ final class ControlTicker {
         this.self = new NodeId(config.self().getNode());
         this.choice = new LeaderChoice(self, new PeerFitness(self, links, config.time()));
         this.links = links;
+ this.health = new VoterHealth(self, links, config.time());
         this.disk = links.disk();
     }
 
@@ -51,6 +62,7 @@ final class ControlTicker {
     }
 
     private void tick() {
+        health.observe(control.state());
         Optional<ShardLog> log = control.log();
         if (control.leads() && log.isPresent()) {
             lead(log.get(), control.state());
@@ -59,7 +71,9 @@ final class ControlTicker {
 
     private void lead(ShardLog log, ControlState state) {
         List<String> voters = ControlVoters.of(state, birth);
-        if (ControlVoters.canGrow(state, config.regionOrder())) {
+        if (FeatureGate.level(state) >= FeatureLevel.ELASTIC) {
+            chooseVoters(log, state);
+        } else if (ControlVoters.canGrow(state, config.regionOrder())) {
             // A removal of nobody only chooses the voters again.
             control.propose(config.command()
                     .setRemoveLostNodes(RemoveLostNodes.newBuilder().addAllControlVoters(voters))
@@ -79,6 +93,22 @@ final class ControlTicker {
                     LOG.debug("control leadership transfer failed: {}", refused.getMessage());
                     return null;
                 }));
+    }
+
+    private void chooseVoters(ShardLog log, ControlState state) {
+        List<NodeId> voting = ShardLog.Status.nodes(log.status().voters());
+        List<String> present = ControlVoters.of(state, birth);
+        List<String> chosen = VoterChoice.choose(
+                ControlVoters.records(state, birth),
+                Topology.staying(state),
+                Topology.regions(state, config.regionOrder()),
+                node -> health.of(node, state, voting));
+        if (!chosen.equals(present) && choosing.isDone()) {
+            LOG.info("the voters of the control group change from {} to {}", present, chosen);
+            choosing = control.propose(config.command()
+                    .setSetControlVoters(SetControlVoters.newBuilder().addAllVoters(chosen))
+                    .build());
+        }
     }
 
     /** Hands leadership, if it is here, to the first voter that can take it. May wait for the group's lock; any thread. */

@@ -1,5 +1,9 @@
 package dev.skein.replication.host;
 
+import com.google.protobuf.ByteString;
+import java.util.stream.Collectors;
+import java.util.ArrayList;
+import dev.skein.replication.control.KnownMembers;
 import com.google.common.util.concurrent.Futures;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
@@ -27,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds out whether a forced recovery has fenced this node while it was cut off. Usually a survivor refuses its link
  * and says so. Because TLS may refuse the link first, the node also asks the nodes that it has no response from; and
- * all nodes while it has no control leader, because then it may have tried none. On the host thread.
+ * all nodes while it has no control leader, because then it may have tried none. Without a leader it asks the seeds too,
+ * and the responses tell {@link KnownMembers} of nodes that have joined or moved. On the host thread.
  */
 final class FenceWatch implements LinkFence {
 
@@ -41,7 +46,8 @@ final class FenceWatch implements LinkFence {
     private final RaftLinks links;
     private final Fence fence;
     private final NodeThreads threads;
-    private final JoinRequest request;
+    private final KnownMembers members;
+    private final JoinRequest.Builder request;
     private final Consumer<String> stopNode;
 
     /** One call at a time: an overloaded cluster looks the same, and needs no more connections. */
@@ -56,21 +62,23 @@ final class FenceWatch implements LinkFence {
             ControlGroup control,
             RaftLinks links,
             Fence fence,
+ KnownMembers members,
             NodeThreads threads,
             Consumer<String> stopNode) {
         this.config = config;
         this.control = control;
         this.links = links;
         this.fence = fence;
+ this.members = members;
         this.threads = threads;
         this.stopNode = stopNode;
         // As a new storage, so that nobody collects acknowledgements for it.
         this.request = OpenStorage.joinRequest(config, FeatureLevel.SUPPORTED)
-                .setFresh(true)
-                .build();
+.setFresh(true);
     }
 
-    void start() {
+    void start(ByteString storageId) {
+ request.setStorageId(storageId);
         links.refuse(this);
         control.onState(state -> fence.add(state.getFencedList()));
         threads.repeat(TICK_MILLIS, TICK_MILLIS, "checking for a fence failed", this::tick);
@@ -98,35 +106,42 @@ final class FenceWatch implements LinkFence {
     }
 
     private void tick() {
-        if (stopIfFenced() || asking || FeatureGate.level(control.state()) < FeatureLevel.DELETION) {
+        if (stopIfFenced() || asking || FeatureGate.level(members.state()) < FeatureLevel.DELETION) {
             return;
         }
         boolean leaderless = !control.leads()
                 && control.log()
                         .filter(log -> log.silentNanos() > LEADERLESS_NANOS)
                         .isPresent();
-        List<NodeRecord> suspects = control.state().getNodesList().stream()
+        List<String> suspects = members.state().getNodesList().stream()
                 .filter(node -> !node.getNode().equals(config.self().getNode()))
                 .filter(node -> leaderless
                         ? !links.isUp(new NodeId(node.getNode()))
                         : links.unheard().contains(node.getNode()))
-                .toList();
+                .map(NodeRecord::getPeerAddress)
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (leaderless || (!control.leads() && control.leader().filter(links::isUp).isEmpty())) {
+            suspects.addAll(0, config.seeds().get());
+        }
         if (!suspects.isEmpty()) {
             ask(suspects.get(Math.floorMod(turn++, suspects.size())));
         }
     }
 
-    private void ask(NodeRecord node) {
-        ManagedChannel channel = config.channels().apply(node.getPeerAddress());
+    private void ask(String address) {
+        ManagedChannel channel = config.channels().apply(address);
         var call = MembershipGrpc.newFutureStub(channel)
                 .withDeadlineAfter(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .join(request);
+                .join(request.build());
         Runnable done = () -> {
             try {
                 JoinResponse response = Objects.requireNonNull(Futures.getDone(call));
-                learn(() -> fence.learn(response));
+                learn(() -> {
+ fence.learn(response);
+ if (!fence.isFromFenced(response)) { members.learn(response); }
+ });
             } catch (ExecutionException failed) {
-                LOG.debug("no list of fenced nodes from {}: {}", node.getNode(), failed.toString());
+                LOG.debug("no list of fenced nodes from {}: {}", address, failed.toString());
             } finally {
                 channel.shutdownNow();
                 asking = false;

@@ -1,5 +1,6 @@
 package dev.skein.replication.host;
 
+import dev.skein.replication.control.KnownMembers;
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
@@ -52,9 +53,9 @@ record OpenStorage(
     static final long FOUNDING_INCARNATION = 1;
 
     /** Opens the storage; a damaged one is marked and takes no part. */
-    static OpenStorage open(ReplicationConfig config, ControlBirth birth, boolean fresh, BooleanSupplier stillWanted) {
+    static OpenStorage open(ReplicationConfig config, ControlBirth birth, KnownMembers members, boolean fresh, BooleanSupplier stillWanted) {
         StorageId newId = StorageId.random(config.random());
-        ClusterJoin firstJoin = join(config, birth, newId, true, config.self().getFeatureLevel());
+        ClusterJoin firstJoin = new ClusterJoin(request(config, newId, true, config.self().getFeatureLevel()), birth, config, members, FeatureLevel.INITIAL);
         NodeStorage storage = NodeStorage.open(
                 config.dataDirectory(),
                 config.clusterId(),
@@ -62,7 +63,7 @@ record OpenStorage(
                 () -> joined(firstJoin, newId, stillWanted));
         try {
             ClusterJoin join =
-                    fresh ? firstJoin : join(config, birth, storage.id(), false, reportedLevel(config, storage));
+                    fresh ? firstJoin : new ClusterJoin(request(config, storage.id(), false, reportedLevel(config, storage)), birth, config, members, storage.featureLevel());
             Fence fence = new Fence(storage.directory(), config.self().getNode(), storage.incarnation());
             List<JoinResponse> said = fresh ? List.of() : join.check(fence, stillWanted);
             Optional<String> marked = storage.quarantined();
@@ -163,13 +164,11 @@ record OpenStorage(
                 id, Mutation.SAME_INCARNATION.isOn() ? FOUNDING_INCARNATION : join.incarnation(stillWanted));
     }
 
-    private static ClusterJoin join(
-            ReplicationConfig config, ControlBirth birth, StorageId id, boolean fresh, int level) {
-        JoinRequest request = joinRequest(config, level)
+    private static JoinRequest request(ReplicationConfig config, StorageId id, boolean fresh, int level) {
+        return joinRequest(config, level)
                 .setStorageId(ByteString.copyFrom(id.bytes()))
                 .setFresh(fresh)
                 .build();
-        return new ClusterJoin(request, birth, config);
     }
 
     /** What this node says of itself, without its storage. */

@@ -1,5 +1,7 @@
 package dev.skein.replication.host;
 
+import dev.skein.proto.replication.v1.NodeAddress;
+import dev.skein.replication.control.KnownMembers;
 import static dev.skein.replication.group.ShardLog.Status.nodes;
 
 import com.codahale.metrics.MetricRegistry;
@@ -66,6 +68,7 @@ public final class ReplicationNode implements Replication {
     private final NodeThreads threads;
     private final ControlBirth birth;
     private final ControlGroup control;
+    private final KnownMembers members;
     private final LateLinkService linkService = new LateLinkService();
     private final SurvivorService survivorService;
     private final AtomicBoolean recovering = new AtomicBoolean();
@@ -89,6 +92,7 @@ public final class ReplicationNode implements Replication {
         this.threads = new NodeThreads(config.self().getNode());
         this.birth = ControlBirth.of(config.clusterId(), config.founders(), config.regionOrder());
         this.control = new ControlGroup(new ControlMachine(birth.state(), config.regionOrder()), threads.host);
+        this.members = new KnownMembers(birth.state(), config.time(), this::isLinked);
         this.survivorService =
                 new SurvivorService(() -> Optional.ofNullable(running).flatMap(RunningNode::survivor), threads.host);
         this.fresh = !Files.exists(config.dataDirectory().resolve("identity"));
@@ -102,7 +106,7 @@ public final class ReplicationNode implements Replication {
      * @throws ReplicationException CLUSTER_MISMATCH or DUPLICATE_NODE
      */
     public void start() {
-        RunningNode opened = RunningNode.open(config, threads, birth, fresh, () -> !closed);
+        RunningNode opened = RunningNode.open(config, threads, birth, members, fresh, () -> !closed);
         quarantined = opened.quarantined();
         running = opened;
         if (quarantined.isPresent()) {
@@ -289,7 +293,7 @@ public final class ReplicationNode implements Replication {
                                 config.self().getNode(),
                                 config.clusterId(),
                                 config.configHash(),
-                                () -> Optional.ofNullable(running).map(RunningNode::fence)),
+                                () -> Optional.ofNullable(running).map(RunningNode::fence), this::address, members),
                         () -> controlRuns ? Optional.of(control) : Optional.empty(),
                         this::vouches,
                         this::linked,
@@ -323,13 +327,33 @@ public final class ReplicationNode implements Replication {
         return present == null ? fresh : present.isUntouchedFounder();
     }
 
+    /**
+     * Tells a listener the newest known nodes and regions, now and after each change. They may be ahead of
+     * {@link #control()}, whose updates cannot arrive until their sender is known. The listener must not block.
+     */
+    public void onMembers(Consumer<ControlState> listener) {
+        members.onChange(listener);
+    }
+
+    private Optional<NodeAddress> address() {
+        return Optional.ofNullable(running).map(RunningNode::record).map(self -> NodeAddress.newBuilder()
+                .setNode(self.getNode())
+                .setStorageId(self.getStorageId())
+                .setPeerAddress(self.getPeerAddress())
+                .build());
+    }
+
+    private boolean isLinked(String node) {
+        RunningNode present = running;
+        return present != null && members.addressOf(node).isPresent() && present.hears(new NodeId(node));
+    }
+
     // A live link is proof that another process uses the name now.
     private Optional<NodeRecord> linked(String node) {
-        RunningNode present = running;
-        if (present == null || !present.hears(new NodeId(node))) {
+        if (!isLinked(node)) {
             return Optional.empty();
         }
-        return control.state().getNodesList().stream()
+        return members.state().getNodesList().stream()
                 .filter(record -> record.getNode().equals(node))
                 .findFirst();
     }

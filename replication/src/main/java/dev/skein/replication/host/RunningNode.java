@@ -1,5 +1,6 @@
 package dev.skein.replication.host;
 
+import dev.skein.replication.control.KnownMembers;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
@@ -61,6 +62,7 @@ final class RunningNode {
     private final ReplicationConfig config;
     private final NodeThreads threads;
     private final ControlBirth birth;
+    private final KnownMembers members;
     private final NodeStorage storage;
     private final Fence fence;
     private final Optional<String> quarantined;
@@ -69,15 +71,15 @@ final class RunningNode {
 
     private @Nullable DiskProbe probe;
     private volatile @Nullable DiskWatch disk;
-    private @Nullable RaftLinks links;
+    private volatile @Nullable RaftLinks links;
     private volatile @Nullable Scrubber scrubber;
     private @Nullable JRaftRuntime runtime;
     private volatile @Nullable NodeEraser eraser;
     private volatile @Nullable ShardHost shards;
-    private volatile @Nullable ControlGroup control;
     private volatile @Nullable Survivor survivor;
 
-    private RunningNode(ReplicationConfig config, NodeThreads threads, ControlBirth birth, OpenStorage opened) {
+    private RunningNode(ReplicationConfig config, NodeThreads threads, ControlBirth birth, KnownMembers members, OpenStorage opened) {
+ this.members = members;
         this.config = config;
         this.threads = threads;
         this.birth = birth;
@@ -93,9 +95,10 @@ final class RunningNode {
             ReplicationConfig config,
             NodeThreads threads,
             ControlBirth birth,
+            KnownMembers members,
             boolean fresh,
             BooleanSupplier stillWanted) {
-        return new RunningNode(config, threads, birth, OpenStorage.open(config, birth, fresh, stillWanted));
+        return new RunningNode(config, threads, birth, members, OpenStorage.open(config, birth, members, fresh, stillWanted));
     }
 
     Optional<String> quarantined() {
@@ -204,12 +207,13 @@ final class RunningNode {
     }
 
     void startControl(ControlGroup group) {
-        control = group;
         JRaftRuntime present = requireNonNull(runtime, "links");
         NodeEraser erasure = startEraser(group, present);
         group.useStorage(storage::raiseFeatureLevel, present.onStorageFailure());
         ControlReplica replica = new ControlReplica(config, birth, present, group, member());
         replica.start();
+        members.applied(group.state());
+        group.onState(members::applied);
         DiskWatch watch = requireNonNull(disk, "disk watch");
         ShardHost host =
                 new ShardHost(config, present, requireNonNull(store, "store"), threads, storage, watch, erasure);
@@ -217,6 +221,10 @@ final class RunningNode {
         ControlTicker ticker = new ControlTicker(group, birth, present.links(), config);
         ticker.start(threads);
         host.compareStates();
+        threads.repeat(1_000, 1_000, "forgetting removed nodes failed", () -> {
+            members.expire();
+            present.links().forgetUnless(node -> addressOf(node).isPresent());
+        });
         startRecovery(replica, host, present);
         StoreUpkeep upkeep = new StoreUpkeep(
                 requireNonNull(store, "store"),
@@ -265,17 +273,16 @@ final class RunningNode {
         Survivor local = new Survivor(config, present.nodeLog(), fence, groups);
         threads.repeat(1_000, 1_000, "replicas that a recovery had stopped did not start", local::expire);
         survivor = local;
-        new FenceWatch(config, replica.group(), present.links(), fence, threads, reason -> {
+        new FenceWatch(config, replica.group(), present.links(), fence, members, threads, reason -> {
                     config.onFatal().accept(reason);
                     host.retire();
                     replica.stop();
                 })
-                .start();
+                .start(record().getStorageId());
     }
 
     private List<String> controlVoters() {
-        ControlGroup group = control;
-        return ControlVoters.of(group == null ? birth.state() : group.state(), birth);
+        return ControlVoters.of(members.state(), birth);
     }
 
     private List<NodeId> sources(String group) {
@@ -313,15 +320,8 @@ final class RunningNode {
         return present != null && present.isUp(node);
     }
 
-    /** Where a node is: as the control state says, else as the configuration does. */
     Optional<String> addressOf(NodeId node) {
-        ControlGroup group = control;
-        List<NodeRecord> known =
-                group == null ? config.founders() : group.state().getNodesList();
-        return known.stream()
-                .filter(record -> record.getNode().equals(node.value()))
-                .map(NodeRecord::getPeerAddress)
-                .findFirst();
+        return members.addressOf(node.value());
     }
 
     /** Where the other voters of the control group are. */

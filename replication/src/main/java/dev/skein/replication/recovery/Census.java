@@ -1,5 +1,6 @@
 package dev.skein.replication.recovery;
 
+import dev.skein.replication.control.Topology;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.RecoverRequest;
 import dev.skein.proto.error.v1.Reason;
@@ -53,7 +54,7 @@ record Census(
             reports.entrySet().removeIf(report -> !isMember(report.getKey(), report.getValue(), own));
             state = bestState(reports.values()).orElse(state);
         }
-        checkNames(request, state, own, regions);
+        checkNames(request, state, own, Topology.regions(state, regions));
         return of(state, reports, own, request);
     }
 

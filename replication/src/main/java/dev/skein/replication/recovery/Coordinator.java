@@ -1,5 +1,6 @@
 package dev.skein.replication.recovery;
 
+import dev.skein.replication.control.Topology;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.GroupRecovery;
@@ -114,7 +115,8 @@ public final class Coordinator {
     }
 
     private RecoverResponse run(RecoverRequest request) throws InterruptedException {
-        ControlCommand removal = SurvivorPlacement.attach(removal(request), census.state(), config.regionOrder());
+        List<String> regions = Topology.regions(census.state(), config.regionOrder());
+        ControlCommand removal = SurvivorPlacement.attach(removal(request), census.state(), regions);
         List<String> shards = listGroups(removal);
         List<GroupSurvey> stuck =
                 inspect(shards, false).stream().filter(this::isStuck).toList();
@@ -125,7 +127,7 @@ public final class Coordinator {
                         census.survivors().stream().map(NodeRecord::getNode).toList())
                 .setShardsIntact(shards.size() - stuck.size())
                 .setShardsLeft(stuck.size() - taken.size())
-                .addAllNamespaces(SurvivorPlacement.describe(removal, census.state(), config.regionOrder()));
+                .addAllNamespaces(SurvivorPlacement.describe(removal, census.state(), regions));
         if (request.getDryRun()) {
             if (isStuck(census.control())) {
                 response.setControl(report(census.control()));

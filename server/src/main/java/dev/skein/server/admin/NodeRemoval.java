@@ -1,5 +1,9 @@
 package dev.skein.server.admin;
 
+import dev.skein.proto.replication.v1.SetLeaving;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.DrainRequest;
@@ -36,22 +40,66 @@ final class NodeRemoval {
         this.drain = drain;
     }
 
+    static boolean isMember(ControlState state, String node) {
+        return state.getNodesList().stream().anyMatch(each -> each.getNode().equals(node));
+    }
+
     /** Says how far it has come. */
     CompletableFuture<RemoveNodeResponse> goOn(String node) {
-        boolean isMember = replication.control().getNodesList().stream()
-                .anyMatch(each -> each.getNode().equals(node));
-        if (!isMember) {
+        ControlState state = replication.control();
+        if (!isMember(state, node)) {
             view.checkKnown(node);
             return CompletableFuture.completedFuture(REMOVED);
         }
-        if (replication.controlReport().voters().contains(new NodeId(node))) {
+        if (FeatureGate.level(state) < FeatureLevel.ELASTIC) {
+            return goOnWithoutBalancer(node);
+        }
+        if (!state.getLeavingList().contains(node)) {
+            return control.propose(ControlCommand.newBuilder()
+                            .setSetLeaving(SetLeaving.newBuilder().setNode(node).setLeaving(true)))
+                    .thenApply(leaving -> left(node));
+        }
+        RemoveNodeResponse left = left(node);
+        return isFree(node, left)
+                ? forget(node).exceptionally(notYet -> left)
+                : CompletableFuture.completedFuture(left);
+    }
+
+    /** What is still on a node. */
+    RemoveNodeResponse left(String node) {
+        return RemoveNodeResponse.newBuilder()
+                .setShardsLeft(view.shardsNeeding(node))
+                .setSessionsLeft(view.sessionsOn(node))
+                .build();
+    }
+
+    /** Whether no shard, no session and not the control group needs a node. */
+    boolean isFree(String node, RemoveNodeResponse left) {
+        return left.getShardsLeft() + left.getSessionsLeft() == 0 && !votes(node);
+    }
+
+    private boolean votes(String node) {
+        return replication.controlReport().voters().contains(new NodeId(node));
+    }
+
+    /** Takes the node out of the control state, unless another caller has done so. */
+    CompletableFuture<RemoveNodeResponse> forget(String node) {
+        return control.propose(ControlCommand.newBuilder().setRemoveNode(RemoveNode.newBuilder().setNode(node)))
+                .thenApply(gone -> REMOVED)
+                .exceptionallyCompose(failure -> ControlPlane.errorOf(failure).getReason() == Reason.REASON_NOT_FOUND
+                        ? CompletableFuture.completedFuture(REMOVED)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Below feature level 5, the calls themselves move the replicas, and the control group keeps its voters. */
+    private CompletableFuture<RemoveNodeResponse> goOnWithoutBalancer(String node) {
+        if (votes(node)) {
             throw new ReplicationException(Errors.of(
                     Reason.REASON_INVALID_ARGUMENT,
                     Checks.text(
                             "node",
                             node,
-                            "a node that is not a voter of the control group; to replace a voter, start"
-                                    + " another machine with the same id")));
+                            "a node that is not a voter of the control group; removing a voter needs feature level 5")));
         }
         if (view.isPlaced(node)) {
             return control.propose(ControlCommand.newBuilder()
@@ -59,11 +107,7 @@ final class NodeRemoval {
                     .thenApply(moving -> begun(node));
         }
         RemoveNodeResponse left = begun(node);
-        return left.getShardsLeft() + left.getSessionsLeft() > 0
-                ? CompletableFuture.completedFuture(left)
-                : control.propose(ControlCommand.newBuilder()
-                                .setRemoveNode(RemoveNode.newBuilder().setNode(node)))
-                        .thenApply(gone -> REMOVED);
+        return isFree(node, left) ? forget(node) : CompletableFuture.completedFuture(left);
     }
 
     /** Nothing stands in the way: it sends its sessions away, too. Nobody waits for one that is dead and can't be told. */

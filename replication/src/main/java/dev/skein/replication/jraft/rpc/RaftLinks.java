@@ -1,5 +1,6 @@
 package dev.skein.replication.jraft.rpc;
 
+import java.util.function.Predicate;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.NodeImpl;
@@ -141,6 +142,20 @@ public final class RaftLinks implements AutoCloseable {
      */
     public void connect(NodeId peer) {
         link(peer).want();
+    }
+
+    /**
+     * Closes the links to nodes that are no members, and removes their metrics. A link that is up stays while it is in
+     * use, so that a removed node learns of its removal.
+     */
+    public void forgetUnless(Predicate<NodeId> member) {
+        long now = setup.time().nanoTime();
+        peers.forEach((peer, link) -> {
+            if (!member.test(peer) && (!link.isUp() || !link.isWanted(now)) && peers.remove(peer, link)) {
+                link.close();
+                setup.metrics().forget(peer);
+            }
+        });
     }
 
     /** Whether the stream to a peer is up. */

@@ -20,6 +20,12 @@ public final class LinkMetrics {
         registry.gauge("link.answerMillis", () -> (Gauge<Long>) millis::getAsLong);
     }
 
+    /** Removes the metrics of a node that has left. */
+    public void forget(NodeId peer) {
+        String label = "{peer=" + peer + "}";
+        registry.removeMatching((name, metric) -> name.startsWith("link.") && name.endsWith(label));
+    }
+
     Peer peer(NodeId peer) {
         return new Peer("{peer=" + peer + "}");
     }

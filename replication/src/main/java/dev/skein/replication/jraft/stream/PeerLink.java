@@ -77,9 +77,14 @@ public final class PeerLink implements OutgoingStream.Owner {
         return hearing;
     }
 
+    /** Whether some group has asked for the link lately. */
+    public boolean isWanted(long nowNanos) {
+        return nowNanos - wantedNanos < WANTED_NANOS;
+    }
+
     /** Whether nothing is heard of a peer that somebody wants to hear. */
     public boolean isUnheard(long nowNanos) {
-        return nowNanos - wantedNanos < WANTED_NANOS && hearing.isUnheard(nowNanos);
+        return isWanted(nowNanos) && hearing.isUnheard(nowNanos);
     }
 
     /** Asks for the link; starts to connect in the background if nothing does yet. */

@@ -69,27 +69,6 @@ public final class NodeStorage implements AutoCloseable {
     }
 
     /**
-     * The id of the cluster that a directory belongs to; empty if it has no identity yet. Takes no lock.
-     *
-     * @throws StorageRefusedException if the identity is damaged or unreadable
-     * @throws UnsupportedFormatException if a later release wrote it
-     */
-    public static Optional<String> storedClusterId(Path directory) {
-        try {
-            return Files.exists(directory.resolve(IDENTITY))
-                    ? Optional.of(read(directory).cluster())
-                    : Optional.empty();
-        } catch (IOException failure) {
-            throw notUsable(directory, failure);
-        }
-    }
-
-    private static StorageIdentity read(Path directory) throws IOException {
-        return StorageIdentity.parse(
-                directory, Files.readString(directory.resolve(IDENTITY), StandardCharsets.ISO_8859_1));
-    }
-
-    /**
      * Identity of a new storage.
      *
      * @param id random
@@ -206,7 +185,7 @@ public final class NodeStorage implements AutoCloseable {
             throws IOException {
         Path file = directory.resolve(IDENTITY);
         if (Files.exists(file)) {
-            return read(directory);
+            return StorageIdentity.parse(directory, new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1));
         }
         requireEmpty(directory);
         Fresh made = fresh.get();
