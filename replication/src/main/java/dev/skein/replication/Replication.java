@@ -81,6 +81,11 @@ public interface Replication extends AutoCloseable {
         return DiskReport.WELL;
     }
 
+    /** The balancer; empty until the replicas run, and on a node without working storage. */
+    default Optional<Balancing> balancing() {
+        return Optional.empty();
+    }
+
     /** Stops every replica and closes the storage; blocks until done. */
     @Override
     void close();

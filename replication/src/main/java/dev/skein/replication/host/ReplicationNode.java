@@ -18,6 +18,7 @@ import dev.skein.proto.replication.v1.PrepareFeatureLevelRequest;
 import dev.skein.proto.replication.v1.RegisterNode;
 import dev.skein.proto.replication.v1.SetDraining;
 import dev.skein.proto.replication.v1.SurvivorReport;
+import dev.skein.replication.Balancing;
 import dev.skein.replication.DiskReport;
 import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicaRole;
@@ -26,6 +27,7 @@ import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ScrubReport;
 import dev.skein.replication.ShardReplica;
+import dev.skein.replication.balance.NodeLoadService;
 import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.ControlMachine;
@@ -300,6 +302,7 @@ public final class ReplicationNode implements Replication {
                         this::acknowledged,
                         this::prepare),
                 linkService,
+                new NodeLoadService(() -> host().flatMap(ShardHost::balancer)),
                 survivorService,
                 new NodeErasureService(this::eraser, this::quarantined),
                 new StateCheckService(() -> host().map(ShardHost::groups).orElse(Map.of())));
@@ -356,6 +359,11 @@ public final class ReplicationNode implements Replication {
         return members.state().getNodesList().stream()
                 .filter(record -> record.getNode().equals(node))
                 .findFirst();
+    }
+
+    @Override
+    public Optional<Balancing> balancing() {
+        return host().flatMap(ShardHost::balancer);
     }
 
     @Override

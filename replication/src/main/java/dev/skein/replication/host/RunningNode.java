@@ -225,6 +225,7 @@ final class RunningNode {
             members.expire();
             present.links().forgetUnless(node -> addressOf(node).isPresent());
         });
+        host.startBalancer(group);
         startRecovery(replica, host, present);
         StoreUpkeep upkeep = new StoreUpkeep(
                 requireNonNull(store, "store"),
