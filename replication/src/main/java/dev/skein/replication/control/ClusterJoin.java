@@ -1,5 +1,6 @@
 package dev.skein.replication.control;
 
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import dev.skein.core.FeatureLevel;
@@ -318,7 +319,9 @@ logWaiting(answers);
     /** Founders may have left a cluster at level 5, and their addresses may belong to somebody else. */
     private Set<String> targets() {
         Set<String> targets = new LinkedHashSet<>();
-        config.seeds().get().stream().distinct().limit(SEEDS_MAX).forEach(targets::add);
+        List<String> seeds = new ArrayList<>(config.seeds().get());
+        Collections.shuffle(seeds, config.random());
+        seeds.stream().limit(SEEDS_MAX).forEach(targets::add);
         targets.remove(request.getPeerAddress());
         ControlState known = members.state();
         if (known.getVersion() > 0) {

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The newest membership that this node knows of, for finding and admitting other nodes.
+ * The newest membership that this node knows of, for finding other nodes.
  *
  * <p>The local control state is not enough. It arrives over links, and links need addresses: the leader may have joined
  * while this node was away, or a majority may have moved so that no new address can be committed. So this class also
@@ -33,7 +33,6 @@ public final class KnownMembers {
 
     private final TimeSource time;
     private final Predicate<String> linked;
-    private final List<Consumer<ControlState>> listeners = new ArrayList<>();
     /** At most one for each registered node. */
     private final Map<String, Report> reports = new HashMap<>();
 
@@ -68,12 +67,6 @@ public final class KnownMembers {
     /** A node's peer address; empty if it is no member. */
     public Optional<String> addressOf(String node) {
         return Optional.ofNullable(addresses.get(node));
-    }
-
-    /** Tells a listener the membership, now and after each change. It is called under a lock and must not block. */
-    public synchronized void onChange(Consumer<ControlState> listener) {
-        listeners.add(listener);
-        listener.accept(view);
     }
 
     /** Takes the local control state. It wins over a higher version from before a forced recovery. */
@@ -152,12 +145,8 @@ public final class KnownMembers {
                 node.setPeerAddress(report.address().getPeerAddress());
             }
         }
-        ControlState changed = next.build();
-        if (!changed.equals(view)) {
-            addresses = addressesOf(changed);
-            view = changed;
-            listeners.forEach(listener -> listener.accept(changed));
-        }
+        view = next.build();
+        addresses = addressesOf(view);
     }
 
     private static Map<String, String> addressesOf(ControlState state) {

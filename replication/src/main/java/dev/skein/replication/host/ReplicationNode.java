@@ -330,14 +330,6 @@ public final class ReplicationNode implements Replication {
         return present == null ? fresh : present.isUntouchedFounder();
     }
 
-    /**
-     * Tells a listener the newest known nodes and regions, now and after each change. They may be ahead of
-     * {@link #control()}, whose updates cannot arrive until their sender is known. The listener must not block.
-     */
-    public void onMembers(Consumer<ControlState> listener) {
-        members.onChange(listener);
-    }
-
     private Optional<NodeAddress> address() {
         return Optional.ofNullable(running).map(RunningNode::record).map(self -> NodeAddress.newBuilder()
                 .setNode(self.getNode())
