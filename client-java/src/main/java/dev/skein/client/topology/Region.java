@@ -12,7 +12,8 @@ import java.util.List;
  * @param replicas shard replicas that are placed on its nodes
  * @param leaving whether it is being removed
  */
-public record Region(String name, List<String> nodes, List<String> zones, List<String> homeOf, int replicas, boolean leaving) {
+public record Region(
+        String name, List<String> nodes, List<String> zones, List<String> homeOf, int replicas, boolean leaving) {
 
     /** Copies the lists. */
     public Region {

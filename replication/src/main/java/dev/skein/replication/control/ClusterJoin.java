@@ -1,8 +1,5 @@
 package dev.skein.replication.control;
 
-import java.util.Collections;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -21,10 +18,13 @@ import dev.skein.wire.Errors;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +81,8 @@ public final class ClusterJoin {
      * @param members told what the others respond
      * @param storedLevel the feature level of this node's data directory
      */
-    public ClusterJoin(JoinRequest request, ControlBirth birth, ReplicationConfig config, KnownMembers members, int storedLevel) {
+    public ClusterJoin(
+            JoinRequest request, ControlBirth birth, ReplicationConfig config, KnownMembers members, int storedLevel) {
         this.members = members;
         this.storedLevel = storedLevel;
         this.request = request;
@@ -107,7 +108,7 @@ public final class ClusterJoin {
                     return decided.get();
                 }
                 if (round % LOG_EVERY_ROUNDS == LOG_EVERY_ROUNDS - 1) {
-logWaiting(answers);
+                    logWaiting(answers);
                 }
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
@@ -293,7 +294,8 @@ logWaiting(answers);
                                 .setStorageIncarnation(0)
                                 .setStorageId(request.getStorageId())))
                 .build();
-        List<NodeRecord> voters = newestState(answers).isPresent() ? ControlVoters.records(members.state(), birth) : List.of();
+        List<NodeRecord> voters =
+                newestState(answers).isPresent() ? ControlVoters.records(members.state(), birth) : List.of();
         for (String address : others(voters)) {
             try {
                 MembershipGrpc.newBlockingStub(channel(address))

@@ -1,9 +1,8 @@
 package dev.skein.replication.control;
 
-import dev.skein.replication.jraft.Members;
-import dev.skein.core.FeatureLevel;
-import dev.skein.core.Checks;
 import com.google.protobuf.ByteString;
+import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -140,10 +139,15 @@ public final class ControlGroup implements GroupMachine {
      */
     public CompletableFuture<Long> propose(ControlCommand command) {
         CommandPlanner present = planner;
-        if (present != null && command.hasRemoveNode() && votes(command.getRemoveNode().getNode())) {
+        if (present != null
+                && command.hasRemoveNode()
+                && votes(command.getRemoveNode().getNode())) {
             return CompletableFuture.failedFuture(new ReplicationException(
                     Reason.REASON_UNSAFE_CHANGE,
-                    Checks.text("node", command.getRemoveNode().getNode(), "a node that does not vote in the control group")));
+                    Checks.text(
+                            "node",
+                            command.getRemoveNode().getNode(),
+                            "a node that does not vote in the control group")));
         }
         return present == null
                 ? CompletableFuture.failedFuture(new ReplicationException(notLeader()))

@@ -1,8 +1,8 @@
 package dev.skein.replication.control;
 
-import dev.skein.proto.error.v1.Reason;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.SetControlVoters;
@@ -49,9 +49,11 @@ public final class ControlVoters {
     }
 
     static void checkNoVoter(ControlState.Builder next, String node) throws ControlMachine.Refusal {
-        if (FeatureGate.level(next) >= FeatureLevel.ELASTIC && next.getControlVotersList().contains(node)) {
+        if (FeatureGate.level(next) >= FeatureLevel.ELASTIC
+                && next.getControlVotersList().contains(node)) {
             throw ControlMachine.refuse(
-                    Reason.REASON_UNSAFE_CHANGE, Checks.text("node", node, "a node that is no voter of the control group"));
+                    Reason.REASON_UNSAFE_CHANGE,
+                    Checks.text("node", node, "a node that is no voter of the control group"));
         }
     }
 

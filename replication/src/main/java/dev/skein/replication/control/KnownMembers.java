@@ -5,13 +5,11 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.JoinResponse;
 import dev.skein.proto.replication.v1.NodeAddress;
 import dev.skein.proto.replication.v1.NodeRecord;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -83,7 +81,8 @@ public final class KnownMembers {
         if (state.getVersion() > newest.getVersion() && !fencesMore(newest, state)) {
             newest = state;
         }
-        response.getAddressesList().forEach(address -> note(address, address.getNode().equals(response.getNode())));
+        response.getAddressesList()
+                .forEach(address -> note(address, address.getNode().equals(response.getNode())));
         refresh();
     }
 
@@ -95,7 +94,10 @@ public final class KnownMembers {
 
     /** The unregistered addresses that nodes have reported for themselves. Passing on others would keep them alive. */
     synchronized List<NodeAddress> reportedAddresses() {
-        return reports.values().stream().filter(Report::firstHand).map(Report::address).toList();
+        return reports.values().stream()
+                .filter(Report::firstHand)
+                .map(Report::address)
+                .toList();
     }
 
     /** Drops reports that were neither registered nor repeated in time. */
@@ -118,13 +120,15 @@ public final class KnownMembers {
         boolean disproved = linked.test(node) && !address.getPeerAddress().equals(addresses.get(node));
         recordOf(address)
                 .filter(record -> !disproved)
-                .ifPresent(record -> reports.put(node, new Report(address, record.getPeerAddress(), time.nanoTime(), firstHand)));
+                .ifPresent(record ->
+                        reports.put(node, new Report(address, record.getPeerAddress(), time.nanoTime(), firstHand)));
     }
 
     private Optional<NodeRecord> recordOf(NodeAddress address) {
         return newest.getNodesList().stream()
                 .filter(node -> node.getNode().equals(address.getNode()))
-                .filter(node -> !node.getStorageId().isEmpty() && node.getStorageId().equals(address.getStorageId()))
+                .filter(node ->
+                        !node.getStorageId().isEmpty() && node.getStorageId().equals(address.getStorageId()))
                 .findFirst();
     }
 

@@ -1,6 +1,5 @@
 package dev.skein.replication.control;
 
-import dev.skein.proto.replication.v1.NodeAddress;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Error;
@@ -10,6 +9,7 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.JoinRequest;
 import dev.skein.proto.replication.v1.JoinResponse;
 import dev.skein.proto.replication.v1.MembershipGrpc;
+import dev.skein.proto.replication.v1.NodeAddress;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.PrepareFeatureLevelRequest;
 import dev.skein.proto.replication.v1.PrepareFeatureLevelResponse;
@@ -89,7 +89,12 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         linked.apply(request.getNode())
                 .filter(live -> isOther(live, request))
                 .ifPresent(live -> answer.setLiveStorageId(live.getStorageId()));
-        self.members().reported(NodeAddress.newBuilder().setNode(request.getNode()).setStorageId(request.getStorageId()).setPeerAddress(request.getPeerAddress()).build());
+        self.members()
+                .reported(NodeAddress.newBuilder()
+                        .setNode(request.getNode())
+                        .setStorageId(request.getStorageId())
+                        .setPeerAddress(request.getPeerAddress())
+                        .build());
         self.address().get().ifPresent(answer::addAddresses);
         answer.addAllAddresses(self.members().reportedAddresses());
         if (!request.getFresh()) {
@@ -169,5 +174,11 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
      * @param address where it listens, once its storage is open
      * @param members where it knows the others to be
      */
-    public record Self(String node, String clusterId, String configHash, Supplier<Optional<Fence>> fence, Supplier<Optional<NodeAddress>> address, KnownMembers members) {}
+    public record Self(
+            String node,
+            String clusterId,
+            String configHash,
+            Supplier<Optional<Fence>> fence,
+            Supplier<Optional<NodeAddress>> address,
+            KnownMembers members) {}
 }

@@ -75,7 +75,9 @@ public final class Topology {
     }
 
     private static @Nullable String problem(String field, String region) {
-        return REGION_NAME.matcher(region).matches() ? null : Checks.text(field, region, "1 to 32 lower-case letters, digits or '-'");
+        return REGION_NAME.matcher(region).matches()
+                ? null
+                : Checks.text(field, region, "1 to 32 lower-case letters, digits or '-'");
     }
 
     /** Why a new node may not join in its region, or null. */

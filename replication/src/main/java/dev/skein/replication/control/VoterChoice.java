@@ -50,7 +50,8 @@ public final class VoterChoice {
      */
     public static List<String> choose(
             List<NodeRecord> present, List<NodeRecord> staying, List<String> regions, Function<String, Health> health) {
-        return new VoterChoice(present, regions, health).among(staying).stream().map(NodeRecord::getNode).toList();
+        return new VoterChoice(present, regions, health)
+                .among(staying).stream().map(NodeRecord::getNode).toList();
     }
 
     private List<NodeRecord> among(List<NodeRecord> staying) {
@@ -90,7 +91,8 @@ public final class VoterChoice {
         return Stream.of(kept - 1 + kept % 2, founding)
                 .filter(size -> size > 0)
                 .flatMap(size -> Stream.of(
-                        fill(fill(List.of(), only(pool, present::contains), size), pool, size), fill(List.of(), pool, size)))
+                        fill(fill(List.of(), only(pool, present::contains), size), pool, size),
+                        fill(List.of(), pool, size)))
                 .reduce((first, second) -> QUALITY.compare(second, first) > 0 ? second : first)
                 .orElseThrow();
     }

@@ -1,21 +1,19 @@
 package dev.skein.replication.host;
 
-import dev.skein.replication.control.VoterChoice;
-import dev.skein.replication.control.Topology;
-import dev.skein.replication.control.FeatureGate;
-import dev.skein.proto.replication.v1.SetControlVoters;
-import dev.skein.replication.jraft.Members;
 import dev.skein.core.FeatureLevel;
-import java.util.concurrent.CompletableFuture;
-import dev.skein.replication.control.KnownMembers;
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.RemoveLostNodes;
+import dev.skein.proto.replication.v1.SetControlVoters;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.ControlVoters;
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.replication.control.Topology;
+import dev.skein.replication.control.VoterChoice;
+import dev.skein.replication.control.VoterHealth;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.group.ShardLog;
 import dev.skein.replication.jraft.rpc.RaftLinks;
@@ -23,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +52,7 @@ final class ControlTicker {
         this.self = new NodeId(config.self().getNode());
         this.choice = new LeaderChoice(self, new PeerFitness(self, links, config.time()));
         this.links = links;
- this.health = new VoterHealth(self, links, config.time());
+        this.health = new VoterHealth(self, links, config.time());
         this.disk = links.disk();
     }
 

@@ -1,10 +1,7 @@
 package dev.skein.replication.host;
 
-import com.google.protobuf.ByteString;
-import java.util.stream.Collectors;
-import java.util.ArrayList;
-import dev.skein.replication.control.KnownMembers;
 import com.google.common.util.concurrent.Futures;
+import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.JoinRequest;
@@ -15,9 +12,11 @@ import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.Fence;
+import dev.skein.replication.control.KnownMembers;
 import dev.skein.replication.jraft.rpc.RaftLinks;
 import dev.skein.replication.jraft.stream.LinkFence;
 import io.grpc.ManagedChannel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,23 +62,22 @@ final class FenceWatch implements LinkFence {
             ControlGroup control,
             RaftLinks links,
             Fence fence,
- KnownMembers members,
+            KnownMembers members,
             NodeThreads threads,
             Consumer<String> stopNode) {
         this.config = config;
         this.control = control;
         this.links = links;
         this.fence = fence;
- this.members = members;
+        this.members = members;
         this.threads = threads;
         this.stopNode = stopNode;
         // As a new storage, so that nobody collects acknowledgements for it.
-        this.request = OpenStorage.joinRequest(config, FeatureLevel.SUPPORTED)
-.setFresh(true);
+        this.request = OpenStorage.joinRequest(config, FeatureLevel.SUPPORTED).setFresh(true);
     }
 
     void start(ByteString storageId) {
- request.setStorageId(storageId);
+        request.setStorageId(storageId);
         links.refuse(this);
         control.onState(state -> fence.add(state.getFencedList()));
         threads.repeat(TICK_MILLIS, TICK_MILLIS, "checking for a fence failed", this::tick);
@@ -120,7 +119,8 @@ final class FenceWatch implements LinkFence {
                         : links.unheard().contains(node.getNode()))
                 .map(NodeRecord::getPeerAddress)
                 .collect(Collectors.toCollection(ArrayList::new));
-        if (leaderless || (!control.leads() && control.leader().filter(links::isUp).isEmpty())) {
+        if (leaderless
+                || (!control.leads() && control.leader().filter(links::isUp).isEmpty())) {
             suspects.addAll(0, config.seeds().get());
         }
         if (!suspects.isEmpty()) {
@@ -137,9 +137,11 @@ final class FenceWatch implements LinkFence {
             try {
                 JoinResponse response = Objects.requireNonNull(Futures.getDone(call));
                 learn(() -> {
- fence.learn(response);
- if (!fence.isFromFenced(response)) { members.learn(response); }
- });
+                    fence.learn(response);
+                    if (!fence.isFromFenced(response)) {
+                        members.learn(response);
+                    }
+                });
             } catch (ExecutionException failed) {
                 LOG.debug("no list of fenced nodes from {}: {}", address, failed.toString());
             } finally {

@@ -1,6 +1,5 @@
 package dev.skein.replication.host;
 
-import dev.skein.replication.control.KnownMembers;
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
@@ -12,6 +11,7 @@ import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.control.ClusterJoin;
 import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.Fence;
+import dev.skein.replication.control.KnownMembers;
 import dev.skein.replication.jraft.storage.SavedTerm;
 import dev.skein.replication.nodelog.NodeLogConfig;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
@@ -53,17 +53,33 @@ record OpenStorage(
     static final long FOUNDING_INCARNATION = 1;
 
     /** Opens the storage; a damaged one is marked and takes no part. */
-    static OpenStorage open(ReplicationConfig config, ControlBirth birth, KnownMembers members, boolean fresh, BooleanSupplier stillWanted) {
+    static OpenStorage open(
+            ReplicationConfig config,
+            ControlBirth birth,
+            KnownMembers members,
+            boolean fresh,
+            BooleanSupplier stillWanted) {
         StorageId newId = StorageId.random(config.random());
-        ClusterJoin firstJoin = new ClusterJoin(request(config, newId, true, config.self().getFeatureLevel()), birth, config, members, FeatureLevel.INITIAL);
+        ClusterJoin firstJoin = new ClusterJoin(
+                request(config, newId, true, config.self().getFeatureLevel()),
+                birth,
+                config,
+                members,
+                FeatureLevel.INITIAL);
         NodeStorage storage = NodeStorage.open(
                 config.dataDirectory(),
                 config.clusterId(),
                 new NodeId(config.self().getNode()),
                 () -> joined(firstJoin, newId, stillWanted));
         try {
-            ClusterJoin join =
-                    fresh ? firstJoin : new ClusterJoin(request(config, storage.id(), false, reportedLevel(config, storage)), birth, config, members, storage.featureLevel());
+            ClusterJoin join = fresh
+                    ? firstJoin
+                    : new ClusterJoin(
+                            request(config, storage.id(), false, reportedLevel(config, storage)),
+                            birth,
+                            config,
+                            members,
+                            storage.featureLevel());
             Fence fence = new Fence(storage.directory(), config.self().getNode(), storage.incarnation());
             List<JoinResponse> said = fresh ? List.of() : join.check(fence, stillWanted);
             Optional<String> marked = storage.quarantined();

@@ -1,7 +1,5 @@
 package dev.skein.replication.host;
 
-import dev.skein.proto.replication.v1.NodeAddress;
-import dev.skein.replication.control.KnownMembers;
 import static dev.skein.replication.group.ShardLog.Status.nodes;
 
 import com.codahale.metrics.MetricRegistry;
@@ -13,6 +11,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.AcknowledgedEntries;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.NodeAddress;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.PrepareFeatureLevelRequest;
 import dev.skein.proto.replication.v1.RegisterNode;
@@ -32,6 +31,7 @@ import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.ControlMachine;
 import dev.skein.replication.control.FeatureGate;
+import dev.skein.replication.control.KnownMembers;
 import dev.skein.replication.control.MembershipService;
 import dev.skein.replication.control.ReplicaBudget;
 import dev.skein.replication.erasure.NodeEraser;
@@ -295,7 +295,9 @@ public final class ReplicationNode implements Replication {
                                 config.self().getNode(),
                                 config.clusterId(),
                                 config.configHash(),
-                                () -> Optional.ofNullable(running).map(RunningNode::fence), this::address, members),
+                                () -> Optional.ofNullable(running).map(RunningNode::fence),
+                                this::address,
+                                members),
                         () -> controlRuns ? Optional.of(control) : Optional.empty(),
                         this::vouches,
                         this::linked,

@@ -1,6 +1,5 @@
 package dev.skein.replication.host;
 
-import dev.skein.replication.control.KnownMembers;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
@@ -22,6 +21,7 @@ import dev.skein.replication.control.ControlBirth;
 import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.ControlVoters;
 import dev.skein.replication.control.Fence;
+import dev.skein.replication.control.KnownMembers;
 import dev.skein.replication.disk.DiskWatch;
 import dev.skein.replication.erasure.NodeEraser;
 import dev.skein.replication.group.ShardLog;
@@ -78,8 +78,13 @@ final class RunningNode {
     private volatile @Nullable ShardHost shards;
     private volatile @Nullable Survivor survivor;
 
-    private RunningNode(ReplicationConfig config, NodeThreads threads, ControlBirth birth, KnownMembers members, OpenStorage opened) {
- this.members = members;
+    private RunningNode(
+            ReplicationConfig config,
+            NodeThreads threads,
+            ControlBirth birth,
+            KnownMembers members,
+            OpenStorage opened) {
+        this.members = members;
         this.config = config;
         this.threads = threads;
         this.birth = birth;
@@ -98,7 +103,8 @@ final class RunningNode {
             KnownMembers members,
             boolean fresh,
             BooleanSupplier stillWanted) {
-        return new RunningNode(config, threads, birth, members, OpenStorage.open(config, birth, members, fresh, stillWanted));
+        return new RunningNode(
+                config, threads, birth, members, OpenStorage.open(config, birth, members, fresh, stillWanted));
     }
 
     Optional<String> quarantined() {

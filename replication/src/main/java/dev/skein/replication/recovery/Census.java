@@ -1,6 +1,5 @@
 package dev.skein.replication.recovery;
 
-import dev.skein.replication.control.Topology;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.RecoverRequest;
 import dev.skein.proto.error.v1.Reason;
@@ -10,6 +9,7 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.SurvivorReport;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.LostNodes;
+import dev.skein.replication.control.Topology;
 import dev.skein.replication.jraft.GroupNames;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,5 @@
 package dev.skein.replication.recovery;
 
-import dev.skein.replication.control.Topology;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.GroupRecovery;
@@ -33,6 +32,7 @@ import dev.skein.replication.control.ControlVoters;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.LostNodes;
 import dev.skein.replication.control.SurvivorPlacement;
+import dev.skein.replication.control.Topology;
 import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.Members;
 import java.util.ArrayList;

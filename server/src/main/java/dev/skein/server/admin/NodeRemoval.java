@@ -1,19 +1,19 @@
 package dev.skein.server.admin;
 
-import dev.skein.proto.replication.v1.SetLeaving;
-import dev.skein.proto.replication.v1.ControlState;
-import dev.skein.replication.control.FeatureGate;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.RemoveNodeResponse;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.MoveReplicas;
 import dev.skein.proto.replication.v1.RemoveNode;
+import dev.skein.proto.replication.v1.SetLeaving;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.status.ClusterView;
 import dev.skein.wire.Errors;
 import java.util.concurrent.CompletableFuture;
@@ -84,7 +84,8 @@ final class NodeRemoval {
 
     /** Takes the node out of the control state, unless another caller has done so. */
     CompletableFuture<RemoveNodeResponse> forget(String node) {
-        return control.propose(ControlCommand.newBuilder().setRemoveNode(RemoveNode.newBuilder().setNode(node)))
+        return control.propose(ControlCommand.newBuilder()
+                        .setRemoveNode(RemoveNode.newBuilder().setNode(node)))
                 .thenApply(gone -> REMOVED)
                 .exceptionallyCompose(failure -> ControlPlane.errorOf(failure).getReason() == Reason.REASON_NOT_FOUND
                         ? CompletableFuture.completedFuture(REMOVED)
@@ -94,12 +95,13 @@ final class NodeRemoval {
     /** Below feature level 5, the calls themselves move the replicas, and the control group keeps its voters. */
     private CompletableFuture<RemoveNodeResponse> goOnWithoutBalancer(String node) {
         if (votes(node)) {
-            throw new ReplicationException(Errors.of(
-                    Reason.REASON_INVALID_ARGUMENT,
-                    Checks.text(
-                            "node",
-                            node,
-                            "a node that is not a voter of the control group; removing a voter needs feature level 5")));
+            throw new ReplicationException(
+                    Errors.of(
+                            Reason.REASON_INVALID_ARGUMENT,
+                            Checks.text(
+                                    "node",
+                                    node,
+                                    "a node that is not a voter of the control group; removing a voter needs feature level 5")));
         }
         if (view.isPlaced(node)) {
             return control.propose(ControlCommand.newBuilder()

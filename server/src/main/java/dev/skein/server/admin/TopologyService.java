@@ -1,7 +1,7 @@
 package dev.skein.server.admin;
 
-import dev.skein.core.NodeId;
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.AddRegionRequest;
 import dev.skein.proto.admin.v1.AddRegionResponse;
 import dev.skein.proto.admin.v1.CancelNodeRemovalRequest;
@@ -39,7 +39,8 @@ public final class TopologyService extends TopologyGrpc.TopologyImplBase {
     private final ControlPlane control;
     private final ClusterView view;
 
-    public TopologyService(List<String> foundingRegions, Replication replication, ControlPlane control, ClusterView view) {
+    public TopologyService(
+            List<String> foundingRegions, Replication replication, ControlPlane control, ClusterView view) {
         this.foundingRegions = List.copyOf(foundingRegions);
         this.replication = replication;
         this.control = control;
@@ -60,7 +61,8 @@ public final class TopologyService extends TopologyGrpc.TopologyImplBase {
     public void addRegion(AddRegionRequest request, StreamObserver<AddRegionResponse> caller) {
         Reply.async(caller, () -> {
             Topology.checkName("region", request.getName());
-            return propose(ControlCommand.newBuilder().setAddRegion(AddRegion.newBuilder().setRegion(request.getName())))
+            return propose(ControlCommand.newBuilder()
+                            .setAddRegion(AddRegion.newBuilder().setRegion(request.getName())))
                     .thenApply(added -> AddRegionResponse.getDefaultInstance());
         });
     }

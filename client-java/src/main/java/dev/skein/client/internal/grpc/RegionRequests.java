@@ -29,7 +29,8 @@ public final class RegionRequests implements Regions {
 
     @Override
     public CompletableFuture<List<Region>> list() {
-        return this.<ListRegionsResponse>send((stub, out) -> stub.listRegions(ListRegionsRequest.getDefaultInstance(), out))
+        return this.<ListRegionsResponse>send(
+                        (stub, out) -> stub.listRegions(ListRegionsRequest.getDefaultInstance(), out))
                 .thenApply(response -> response.getRegionsList().stream()
                         .map(each -> new Region(
                                 each.getName(),
@@ -44,7 +45,8 @@ public final class RegionRequests implements Regions {
     @Override
     public CompletableFuture<Void> add(String region) {
         AddRegionRequest request = AddRegionRequest.newBuilder().setName(region).build();
-        return this.<AddRegionResponse>send((stub, out) -> stub.addRegion(request, out)).thenAccept(added -> {});
+        return this.<AddRegionResponse>send((stub, out) -> stub.addRegion(request, out))
+                .thenAccept(added -> {});
     }
 
     @Override
@@ -54,8 +56,10 @@ public final class RegionRequests implements Regions {
 
     @Override
     public CompletableFuture<RegionRemoval> remove(String region, String homeRegion) {
-        RemoveRegionRequest request =
-                RemoveRegionRequest.newBuilder().setName(region).setHomeRegion(homeRegion).build();
+        RemoveRegionRequest request = RemoveRegionRequest.newBuilder()
+                .setName(region)
+                .setHomeRegion(homeRegion)
+                .build();
         return this.<RemoveRegionResponse>send((stub, out) -> stub.removeRegion(request, out))
                 .thenApply(left -> new RegionRemoval(
                         left.getRemoved(), left.getNodesLeftList(), left.getShardsLeft(), left.getSessionsLeft()));
@@ -63,13 +67,16 @@ public final class RegionRequests implements Regions {
 
     @Override
     public CompletableFuture<Void> cancelNodeRemoval(String node) {
-        CancelNodeRemovalRequest request = CancelNodeRemovalRequest.newBuilder().setNode(node).build();
+        CancelNodeRemovalRequest request =
+                CancelNodeRemovalRequest.newBuilder().setNode(node).build();
         return this.<CancelNodeRemovalResponse>send((stub, out) -> stub.cancelNodeRemoval(request, out))
                 .thenAccept(kept -> {});
     }
 
     private <T> CompletableFuture<T> send(BiConsumer<TopologyGrpc.TopologyStub, StreamObserver<T>> call) {
-        return calls.send(true, (channel, millis, response) ->
-                call.accept(TopologyGrpc.newStub(channel).withDeadlineAfter(millis, TimeUnit.MILLISECONDS), response));
+        return calls.send(
+                true,
+                (channel, millis, response) -> call.accept(
+                        TopologyGrpc.newStub(channel).withDeadlineAfter(millis, TimeUnit.MILLISECONDS), response));
     }
 }

@@ -1,10 +1,9 @@
-package dev.skein.replication.host;
+package dev.skein.replication.control;
 
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
-import dev.skein.replication.control.ShardMoves;
 import dev.skein.replication.control.VoterChoice.Health;
 import dev.skein.replication.jraft.rpc.RaftLinks;
 import java.time.Duration;
@@ -16,7 +15,7 @@ import java.util.Map;
  * Which nodes could vote in the control group, judged by this node's links. Every node keeps track, so that a new
  * leader need not start counting again. Owned by the host thread.
  */
-final class VoterHealth {
+public final class VoterHealth {
 
     /** How long a node must be reachable to get a vote, and unreachable to lose one that it has not taken up yet. */
     private static final Duration STABLE = Duration.ofSeconds(5);
@@ -28,26 +27,28 @@ final class VoterHealth {
     private final TimeSource time;
     private Map<String, Period> periods = Map.of();
 
-    VoterHealth(NodeId self, RaftLinks links, TimeSource time) {
+    public VoterHealth(NodeId self, RaftLinks links, TimeSource time) {
         this.self = self.value();
         this.links = links;
         this.time = time;
     }
 
     /** Looks at every registered node; called once a second. */
-    void observe(ControlState state) {
+    public void observe(ControlState state) {
         Map<String, Period> next = new HashMap<>();
         for (NodeRecord node : state.getNodesList()) {
             NodeId id = new NodeId(node.getNode());
             boolean reachable = node.getNode().equals(self) || (links.isUp(id) && links.hears(id));
             Period last = periods.get(node.getNode());
-            next.put(node.getNode(), last != null && last.reachable() == reachable ? last : new Period(reachable, time.nanoTime()));
+            next.put(
+                    node.getNode(),
+                    last != null && last.reachable() == reachable ? last : new Period(reachable, time.nanoTime()));
         }
         periods = next;
     }
 
     /** @param voting the nodes that vote now, which may differ from those that the state names */
-    Health of(String node, ControlState state, List<NodeId> voting) {
+    public Health of(String node, ControlState state, List<NodeId> voting) {
         Period period = periods.get(node);
         if (period == null) {
             return Health.UNSTABLE;
