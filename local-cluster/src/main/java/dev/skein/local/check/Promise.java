@@ -34,7 +34,9 @@ public enum Promise {
     ERASED("G11", "C21", "once erasure is reported, no file of any node holds the payload"),
     RECOVERY_KEEPS_HISTORY("G12", "C22", "a recovery keeps what a survivor had, and all that is acknowledged later"),
     POSITIONS_HOLD("G12", "C23", "a position resumes exactly, or is reported as lost only if it is"),
-    OLD_VOTERS_FENCED("G12", "C24", "a lost node that returns stops, and acknowledges nothing");
+    OLD_VOTERS_FENCED("G12", "C24", "a lost node that returns stops, and acknowledges nothing"),
+    CHANGE_FAILS_NOTHING("G8", "C25", "no publish fails while nodes, regions or gateways change"),
+    CHANGE_MEETS_TARGETS("G8", "C26", "a change ends in time, with few moves and an even result");
 
     private final String guarantee;
     private final String rule;
@@ -51,7 +53,7 @@ public enum Promise {
         return guarantee;
     }
 
-    /** The checker's number, C1 to C24; T for damaged files. */
+    /** The checker's number, C1 to C26; T for damaged files. */
     public String rule() {
         return rule;
     }

@@ -18,6 +18,7 @@ import picocli.CommandLine.ParameterException;
         subcommands = {
             UpCommand.class,
             StatusCommand.class,
+            ScaleCommand.class,
             DownCommand.class,
             LogsCommand.class,
             RouterCommand.class,

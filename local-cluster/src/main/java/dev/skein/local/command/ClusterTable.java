@@ -97,6 +97,7 @@ final class ClusterTable {
         json.put("node", node.id());
         json.put("region", node.region());
         json.put("zone", node.zone());
+        json.put("role", node.gateway() ? "gateway" : "storage");
         json.put("state", stateOf(state, node));
         json.put("pid", node.isAlive() ? node.process().pid() : 0);
         json.put("rssBytes", node.isAlive() ? node.process().residentBytes() : 0);

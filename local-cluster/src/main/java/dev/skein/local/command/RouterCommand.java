@@ -43,15 +43,15 @@ final class RouterCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         LocalCluster running = LocalCluster.attach(DataOption.of(spec), Progress.silent());
         ClusterState state = running.state();
-        String where = region == null ? state.plan().regions().get(0) : region;
+        String where = region == null ? state.regionsWithNodes().get(0) : region;
         PlaceName.region(where).in(state);
         int listen = port == 0 ? Ports.freeBlock(1, new Random()) : port;
         String name = "router-" + where + "-" + listen;
         int proxy = addPlace(running, name, where, "127.0.0.1:" + listen);
         List<String> flags = new ArrayList<>(List.of("-Xmx96m", "-XX:+UseSerialGC", "-Xss512k"));
         flags.addAll(JavaCommand.proxyFlags(proxy));
-        String seeds =
-                String.join(",", state.nodes().stream().map(NodeRecord::peer).toList());
+        String seeds = String.join(
+                ",", state.storageNodes().stream().map(NodeRecord::peer).toList());
         String address = "127.0.0.1:" + listen;
         List<String> arguments =
                 List.of("--plaintext", "--listen", address, "--seeds", seeds, "--region", where, "--name", name);

@@ -98,7 +98,7 @@ final class UpCommand implements Callable<Integer> {
                 "%nevery shard had a leader %.1f s after the start, %.1f s after the last node%n",
                 (System.nanoTime() - start) / 1e9,
                 ledAfterReady.toMillis() / 1e3);
-        for (String region : running.state().plan().regions()) {
+        for (String region : running.state().regionsWithNodes()) {
             running.edges(region).stream()
                     .filter(Objects::nonNull)
                     .findFirst()

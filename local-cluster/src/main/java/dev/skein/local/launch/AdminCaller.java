@@ -5,8 +5,15 @@ import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.DrainResponse;
 import dev.skein.proto.admin.v1.StatusRequest;
 import dev.skein.proto.admin.v1.StatusResponse;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Asks one node's Admin service, past the WAN emulator. */
@@ -32,6 +39,17 @@ final class AdminCaller implements AutoCloseable {
     /** Drains the node asked, or takes it back. */
     DrainResponse drain(boolean undo) {
         return stub().drain(DrainRequest.newBuilder().setUndo(undo).build());
+    }
+
+    /** The connection, with a deadline for each call on it. */
+    Channel channel(Duration timeout) {
+        return ClientInterceptors.intercept(channel, new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return next.newCall(method, options.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
+            }
+        });
     }
 
     private AdminGrpc.AdminBlockingStub stub() {

@@ -29,7 +29,7 @@ public record ClusterPlan(
         NodeLaunch launch) {
 
     private static final int ZONES_MAX = 9;
-    private static final int REGIONS_MAX = 16;
+    static final int REGIONS_MAX = 16;
 
     public ClusterPlan {
         Checks.check(
@@ -38,14 +38,16 @@ public record ClusterPlan(
                 regions,
                 "1 to " + REGIONS_MAX + " names");
         Checks.check(new HashSet<>(regions).size() == regions.size(), "regions", regions, "different names");
-        for (String region : regions) {
-            Checks.check(region.matches("[a-z][a-z0-9-]{0,31}"), "region", region, "lower-case letters, digits or '-'");
-        }
+        regions.forEach(ClusterPlan::checkRegion);
         Checks.check(zones >= 1 && zones <= ZONES_MAX, "zones", zones, "1 to " + ZONES_MAX);
         Checks.check(basePort >= 0 && basePort <= 60_000, "base-port", basePort, "0 to 60000");
         WanProfile.named(wan);
         regions = List.copyOf(regions);
         namespaces = List.copyOf(namespaces);
+    }
+
+    static void checkRegion(String region) {
+        Checks.check(region.matches("[a-z][a-z0-9-]{0,31}"), "region", region, "lower-case letters, digits or '-'");
     }
 
     /** Three regions with one namespace {@code default}, survival goal by the number of regions. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.random.RandomGenerator;
 
 /** From a plan to addresses and files. */
@@ -37,7 +38,7 @@ public final class Layout {
             clients.put(region, port++);
         }
         List<NodeRecord> nodes = nodes(plan, port);
-        return new ClusterState(plan, OwnedProcess.NONE, base, clients, nodes, List.of());
+        return new ClusterState(plan, OwnedProcess.NONE, base, clients, nodes, List.of(), nodes, plan.regions());
     }
 
     /** How many it takes, in a row. */
@@ -50,37 +51,79 @@ public final class Layout {
         int port = firstPort;
         for (String region : plan.regions()) {
             for (int index = 0; index < plan.zones(); index++) {
-                String zone = ClusterPlan.zoneName(index);
-                String id = ClusterPlan.node(region, index);
-                String host = plan.launch().lodging(id).host() + ":";
-                nodes.add(new NodeRecord(
-                        id,
-                        region,
-                        zone,
-                        host + port,
-                        host + (port + 1),
-                        host + (port + 2),
-                        host + (port + 3),
-                        port + 4,
-                        OwnedProcess.NONE,
-                        false,
-                        false));
+                Position position = new Position(region, ClusterPlan.zoneName(index), false);
+                nodes.add(node(plan, ClusterPlan.node(region, index), position, port));
                 port += PORTS_A_NODE;
             }
         }
         return nodes;
     }
 
+    /** A node that is to join, on free ports. Add it with {@link ClusterState#with} before writing its file. */
+    public static NodeRecord joining(ClusterState state, String id, Position position) throws IOException {
+        return node(state.plan(), id, position, freePorts(state, PORTS_A_NODE));
+    }
+
+    /** The first port of a block that is neither open now nor reserved for a stopped node. */
+    static int freePorts(ClusterState state, int size) throws IOException {
+        while (true) {
+            int first = Ports.freeBlock(size, new Random());
+            boolean isReserved = state.nodes().stream()
+                    .anyMatch(node -> first <= node.proxyPort() && node.proxyPort() - PORTS_A_NODE + 1 < first + size);
+            if (!isReserved) {
+                return first;
+            }
+        }
+    }
+
+    private static NodeRecord node(ClusterPlan plan, String id, Position position, int port) {
+        String host = plan.launch().lodging(id).host() + ":";
+        return new NodeRecord(
+                id,
+                position.region(),
+                position.zone(),
+                host + port,
+                host + (port + 1),
+                host + (port + 2),
+                host + (port + 3),
+                port + 4,
+                OwnedProcess.NONE,
+                false,
+                false,
+                position.gateway());
+    }
+
     /** Writes every node's configuration and the emulator's plan. */
     public static void write(ClusterState state, ClusterDirectory directory) throws IOException {
-        YAMLMapper yaml = new YAMLMapper();
         for (NodeRecord node : state.nodes()) {
-            Map<String, Object> config = new LinkedHashMap<>();
-            config.put("cluster", clusterPart(state));
-            config.put("node", nodePart(state, node, directory));
-            yaml.writeValue(directory.config(node.id()).toFile(), config);
+            write(state, node, directory);
         }
         new ObjectMapper().writeValue(directory.wanPlan().toFile(), wanPlan(state));
+    }
+
+    /** Writes one node's configuration. A founder's describes the first cluster; any other has only seeds. */
+    public static void write(ClusterState state, NodeRecord node, ClusterDirectory directory) throws IOException {
+        boolean isFounder = state.isUnmovedFounder(node);
+        Map<String, Object> nodePart = nodePart(state, node, directory);
+        if (!isFounder) {
+            nodePart.putAll(member(node));
+        }
+        Map<String, Object> config = new LinkedHashMap<>();
+        config.put("cluster", isFounder ? clusterPart(state) : seedsPart(state, node));
+        config.put("node", nodePart);
+        new YAMLMapper().writeValue(directory.config(node.id()).toFile(), config);
+    }
+
+    private static Map<String, Object> seedsPart(ClusterState state, NodeRecord node) {
+        Map<String, Object> cluster = new LinkedHashMap<>();
+        cluster.put("name", state.plan().name());
+        cluster.put(
+                "seeds",
+                state.storageNodes().stream()
+                        .filter(other -> !other.id().equals(node.id()))
+                        .map(NodeRecord::peer)
+                        .toList());
+        return cluster;
     }
 
     private static Map<String, Object> clusterPart(ClusterState state) {
@@ -89,7 +132,7 @@ public final class Layout {
         cluster.put("name", plan.name());
         cluster.put("regions", plan.regions());
         cluster.put("timing", plan.wan().equals("none") ? "lan" : plan.wan());
-        cluster.put("nodes", state.nodes().stream().map(Layout::member).toList());
+        cluster.put("nodes", state.founders().stream().map(Layout::member).toList());
         cluster.put(
                 "namespaces",
                 plan.namespaces().stream().map(NamespacePlan::toConfig).toList());
@@ -110,7 +153,11 @@ public final class Layout {
         Map<String, Object> part = new LinkedHashMap<>();
         part.put("id", node.id());
         part.put("transport", "plaintext");
-        part.put("dataDirectory", directory.data(node.id()).toString());
+        if (node.gateway()) {
+            part.put("role", "gateway");
+        } else {
+            part.put("dataDirectory", directory.data(node.id()).toString());
+        }
         part.put("metrics", node.metrics());
         if (node.edge() != null) {
             // The console of one node opens a chat at another.
@@ -124,11 +171,13 @@ public final class Layout {
 
     private static WanPlan wanPlan(ClusterState state) {
         List<Place> places = new ArrayList<>();
-        for (NodeRecord node : state.nodes()) {
-            List<String> addresses = List.of(node.peer(), node.client());
-            places.add(new Place(node.id(), PlaceKind.NODE, node.region(), node.zone(), addresses, node.proxyPort()));
-        }
+        state.nodes().forEach(node -> places.add(place(node)));
         state.clientProxies().forEach((region, port) -> places.add(Place.clients(region, port)));
-        return new WanPlan(state.plan().regions(), state.plan().wan(), null, 0, 1, places);
+        return new WanPlan(state.regions(), state.plan().wan(), null, 0, 1, places);
+    }
+
+    static Place place(NodeRecord node) {
+        List<String> addresses = List.of(node.peer(), node.client());
+        return new Place(node.id(), PlaceKind.NODE, node.region(), node.zone(), addresses, node.proxyPort());
     }
 }

@@ -151,7 +151,7 @@ public final class LocalCluster implements AutoCloseable {
         return started;
     }
 
-    private void startNodes(List<NodeRecord> nodes) throws IOException {
+    void startNodes(List<NodeRecord> nodes) throws IOException {
         if (isEnding) {
             throw new ClusterException("the cluster in " + directory.root() + " is about to end");
         }
@@ -208,7 +208,7 @@ public final class LocalCluster implements AutoCloseable {
     /** The HTTP CONNECT proxy through which clients of a region reach the nodes. */
     public InetSocketAddress clientProxy(String region) throws IOException {
         Integer port = state().clientProxies().get(region);
-        Checks.check(port != null, "region", region, "one of " + state().plan().regions());
+        Checks.check(port != null, "region", region, "one of " + state().regions());
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
@@ -302,6 +302,16 @@ public final class LocalCluster implements AutoCloseable {
         return state().nodes().stream()
                 .filter(node -> nodes.contains(node.id()))
                 .toList();
+    }
+
+    /** Adds, moves and removes nodes and regions. */
+    public Scaling scaling() {
+        return new Scaling(this, directory, progress);
+    }
+
+    /** Sends admin requests. */
+    public AnyNode anyNode() {
+        return new AnyNode(directory, node -> false);
     }
 
     private Outages outages() {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param proxyPort where its process finds its way out through the WAN emulator
  * @param paused stopped by SIGSTOP
  * @param draining told to take no sessions
+ * @param gateway holds connections and no replicas
  */
 public record NodeRecord(
         String id,
@@ -25,18 +26,21 @@ public record NodeRecord(
         int proxyPort,
         OwnedProcess process,
         boolean paused,
-        boolean draining) {
+        boolean draining,
+        boolean gateway) {
 
     NodeRecord withProcess(OwnedProcess process) {
-        return new NodeRecord(id, region, zone, peer, client, metrics, edge, proxyPort, process, false, false);
+        return new NodeRecord(id, region, zone, peer, client, metrics, edge, proxyPort, process, false, false, gateway);
     }
 
     NodeRecord withPaused(boolean paused) {
-        return new NodeRecord(id, region, zone, peer, client, metrics, edge, proxyPort, process, paused, draining);
+        return new NodeRecord(
+                id, region, zone, peer, client, metrics, edge, proxyPort, process, paused, draining, gateway);
     }
 
     NodeRecord withDraining(boolean draining) {
-        return new NodeRecord(id, region, zone, peer, client, metrics, edge, proxyPort, process, paused, draining);
+        return new NodeRecord(
+                id, region, zone, peer, client, metrics, edge, proxyPort, process, paused, draining, gateway);
     }
 
     public boolean isAlive() {

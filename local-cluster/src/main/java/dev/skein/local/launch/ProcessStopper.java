@@ -35,9 +35,21 @@ final class ProcessStopper {
         awaitExit(state.nodes());
     }
 
+    /** Asks the nodes to stop, and kills those that take longer than the timeout. */
+    void terminate(List<NodeRecord> nodes, Duration timeout) throws IOException {
+        List<OwnedProcess> processes = nodes.stream().map(NodeRecord::process).toList();
+        OwnedProcess.signal("CONT", processes);
+        OwnedProcess.signal("TERM", processes);
+        awaitExit(nodes, timeout);
+    }
+
     /** Waits for all of them, and kills those that take too long. */
     void awaitExit(List<NodeRecord> nodes) throws IOException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        awaitExit(nodes, TIMEOUT);
+    }
+
+    private void awaitExit(List<NodeRecord> nodes, Duration timeout) throws IOException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         for (NodeRecord node : nodes) {
             awaitExit(node.process(), node.id(), Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
         }

@@ -27,7 +27,7 @@ final class StatusPoll {
         ClusterState state = directory.require();
         List<NodeRecord> order = new ArrayList<>(
                 state.nodes().stream().filter(NodeRecord::isServing).toList());
-        order.sort(Comparator.comparing(state::isPartitioned));
+        order.sort(Comparator.comparing(state::isPartitioned).thenComparing(NodeRecord::gateway));
         String last = "no node is up";
         for (NodeRecord node : order) {
             try (AdminCaller admin = new AdminCaller(node.client())) {

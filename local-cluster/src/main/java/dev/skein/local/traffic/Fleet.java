@@ -5,10 +5,12 @@ import dev.skein.client.SkeinClientBuilder;
 import dev.skein.local.history.Client;
 import dev.skein.local.history.History;
 import dev.skein.local.launch.LocalCluster;
+import dev.skein.local.launch.NodeRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,12 +79,10 @@ public final class Fleet implements AutoCloseable {
 
     /** A client in a region. */
     private SkeinClient client(String region) throws IOException {
-        List<String> endpoints = new ArrayList<>(cluster.endpoints(region));
-        for (String endpoint : cluster.endpoints()) {
-            if (!endpoints.contains(endpoint)) {
-                endpoints.add(endpoint);
-            }
-        }
+        List<String> endpoints = cluster.state().nodes().stream()
+                .sorted(Comparator.comparing(node -> !node.region().equals(region)))
+                .map(NodeRecord::client)
+                .toList();
         return builder(endpoints)
                 .region(region)
                 .agent("test in " + region)

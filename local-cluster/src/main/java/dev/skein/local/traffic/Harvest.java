@@ -183,7 +183,7 @@ public final class Harvest {
 
     private void replicas(Leaders leaders, List<String> channels) throws IOException {
         List<CompletableFuture<Void>> nodes = new ArrayList<>();
-        for (NodeRecord node : cluster.state().nodes()) {
+        for (NodeRecord node : cluster.state().storageNodes()) {
             // Each node has its own threads for it; one after the other would take as many times as long.
             nodes.add(CompletableFuture.runAsync(() -> replicas(node, leaders, channels), NODE_AT_A_THREAD));
         }

@@ -31,6 +31,17 @@ public final class Homes {
         }
     }
 
+    /** The same with further namespaces, which get neither chat nor probes. */
+    public Homes(List<String> regions, int shards, List<NamespacePlan> unprobed) {
+        this(regions, shards);
+        unprobed.forEach(namespace -> namespaces.put(namespace.name(), namespace));
+    }
+
+    /** The names of those further namespaces. */
+    public List<String> unprobed() {
+        return namespaces.keySet().stream().skip(1L + others.size()).toList();
+    }
+
     private void add(String name, String home, int shards, Map<String, Object> more) {
         namespaces.put(name, new NamespacePlan(name, shards, "REGION", home, more));
     }
@@ -71,6 +82,9 @@ public final class Homes {
     public List<String> probeChannels() {
         List<String> channels = new ArrayList<>();
         for (NamespacePlan namespace : namespaces.values()) {
+            if (unprobed().contains(namespace.name())) {
+                continue;
+            }
             int wanted = namespace.name().equals("default") ? PROBES_OF_DEFAULT : 1;
             channels.addAll(spread(namespace, "drill.probe", Math.min(wanted, namespace.shards())));
         }
@@ -83,9 +97,10 @@ public final class Homes {
         return spread(namespace, "drill.retry", namespace.shards());
     }
 
-    /** A channel in every shard of every namespace. */
+    /** A channel in every shard of every namespace that gets probes. */
     public List<String> everyShard(String word) {
         return namespaces.values().stream()
+                .filter(namespace -> !unprobed().contains(namespace.name()))
                 .flatMap(namespace -> spread(namespace, word, namespace.shards()).stream())
                 .toList();
     }

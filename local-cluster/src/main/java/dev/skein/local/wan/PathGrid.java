@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
 /** Every path by its two places, and the cuts that silence them. Paths are made on first use. Owned by the emulator's loop. */
 final class PathGrid {
 
-    private final WanPlan plan;
+    private WanPlan plan;
     private final LongSupplier clock;
     private final Map<Place, Map<Place, Path>> paths = new HashMap<>();
     private final Set<Cut> cuts = new LinkedHashSet<>();
@@ -43,6 +43,18 @@ final class PathGrid {
                 }
             }
         }
+    }
+
+    /** Gives a new region the next site of the profile. */
+    void include(String region) {
+        plan = plan.including(region);
+    }
+
+    /** Forgets a place's paths, and the cuts that name it. */
+    void remove(Place place) {
+        paths.remove(place);
+        paths.values().forEach(row -> row.remove(place));
+        cuts.removeIf(cut -> cut.from().equals(place.name()) || cut.to().equals(place.name()));
     }
 
     void cut(Cut cut) {

@@ -28,6 +28,15 @@ final class Places {
         place.addresses().forEach(address -> byAddress.put(address, place));
     }
 
+    Place remove(String name) {
+        Place place = byName.remove(name);
+        if (place == null) {
+            throw new IllegalArgumentException(Checks.text("place", name, "a place of this emulator"));
+        }
+        place.addresses().forEach(byAddress::remove);
+        return place;
+    }
+
     Collection<Place> all() {
         return byName.values();
     }

@@ -9,6 +9,9 @@ public interface Wan extends AutoCloseable {
     /** Adds a place and listens for it; answers where. */
     InetSocketAddress add(Place place) throws IOException;
 
+    /** Removes a place and breaks its connections. Its name and addresses can be used again. */
+    void remove(String placeName) throws IOException;
+
     /** Where a place's own process finds its way out. */
     InetSocketAddress proxy(String placeName) throws IOException;
 

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code POST /reset}: {@code {from, to, both}}; back to the profile's settings
  *   <li>{@code POST /sever}: {@code {from, to}}; breaks the connections that there are
  *   <li>{@code POST /places}: a {@link Place}; answers its proxy port
+ *   <li>{@code POST /remove}: {@code {name}}; removes a place
  *   <li>{@code GET /paths}: paths, and the cuts in force; {@code GET /proxy?NAME}: a place's proxy port
  * </ul>
  */
@@ -53,6 +54,10 @@ final class WanControl implements AutoCloseable {
         control.route("POST", "/reset", exchange -> control.reset(cut(body(exchange))));
         control.route("POST", "/sever", exchange -> Map.of("severed", wan.sever(cut(body(exchange)))));
         control.route("POST", "/places", exchange -> control.add(place(body(exchange))));
+        control.route(
+                "POST",
+                "/remove",
+                exchange -> control.remove(body(exchange).path("name").asText()));
         control.route("GET", "/paths", exchange -> Map.of("paths", wan.paths(), "cuts", wan.cuts()));
         control.route("GET", "/proxy", exchange -> control.proxy(exchange));
         server.start();
@@ -83,6 +88,11 @@ final class WanControl implements AutoCloseable {
 
     private Object add(Place place) throws IOException {
         return Map.of("port", wan.add(place).getPort());
+    }
+
+    private Object remove(String place) {
+        wan.remove(place);
+        return Map.of("removed", place);
     }
 
     private Object proxy(HttpExchange exchange) {

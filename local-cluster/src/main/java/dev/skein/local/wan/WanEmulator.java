@@ -97,6 +97,7 @@ public final class WanEmulator implements Wan {
         plan.between(place, place);
         onLoop(() -> {
             places.add(place);
+            grid.include(place.region());
             grid.cover(places.all());
             return place;
         });
@@ -108,6 +109,24 @@ public final class WanEmulator implements Wan {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while listening for " + place.name(), e);
         }
+    }
+
+    @Override
+    public void remove(String placeName) {
+        onLoop(() -> {
+            Place place = places.remove(placeName);
+            List<Connection> connections = open.entrySet().stream()
+                    .filter(each -> place.equals(each.getValue().source) || place.equals(each.getValue().destination))
+                    .map(Map.Entry::getKey)
+                    .toList();
+            connections.forEach(Connection::sever);
+            Channel listener = listeners.remove(placeName);
+            if (listener != null) {
+                listener.close();
+            }
+            grid.remove(place);
+            return place;
+        });
     }
 
     private Channel listen(Place place) throws IOException, InterruptedException {

@@ -3,6 +3,7 @@ package dev.skein.local.wan;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.skein.core.Checks;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,13 @@ public record WanPlan(
         bufferBytes = bufferBytes == 0 ? BUFFER_BYTES_DEFAULT : bufferBytes;
         regions = List.copyOf(regions);
         places = List.copyOf(places);
+    }
+
+    /** The same plan, with this region last unless it is known. */
+    WanPlan including(String region) {
+        List<String> all =
+                Stream.concat(regions.stream(), Stream.of(region)).distinct().toList();
+        return new WanPlan(all, wan, zoneDelayMicros, bufferBytes, seed, places);
     }
 
     PathSettings between(Place from, Place to) {

@@ -38,6 +38,11 @@ public final class WanRemote implements Wan {
     }
 
     @Override
+    public void remove(String placeName) throws IOException {
+        post("/remove", Map.of("name", placeName));
+    }
+
+    @Override
     public InetSocketAddress proxy(String placeName) throws IOException {
         String query = URLEncoder.encode(placeName, StandardCharsets.UTF_8);
         HttpRequest request = request("/proxy?" + query).GET().build();

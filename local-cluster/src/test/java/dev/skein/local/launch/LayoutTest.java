@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +69,39 @@ class LayoutTest {
         assertEquals(6, us.get("cluster").get("namespaces").get(0).get("shards").asInt());
         assertEquals("ap-a", ap.get("node").get("id").asText());
         assertEquals(50, ap.get("node").get("snapshotEntries").asInt());
+    }
+
+    @Test
+    void givesAJoiningNodeOnlySeedsAndLeavesTheFoundersFilesAlone() throws IOException {
+        ClusterDirectory directory = new ClusterDirectory(data);
+        directory.create();
+        ClusterState founded = assigned(ClusterPlan.of(List.of("us"), 2, "none", 4));
+        Layout.write(founded, directory);
+        String before = Files.readString(directory.config("us-a"));
+
+        NodeRecord added = Layout.joining(founded, "us-b2", Position.storage("us", "b"));
+        Layout.write(founded.with(added).without("us-b"), directory);
+
+        JsonNode file = new YAMLMapper().readTree(directory.config("us-b2").toFile());
+        assertEquals(
+                "{\"name\":\"local\",\"seeds\":[\"" + founded.nodes().get(0).peer() + "\"]}",
+                file.get("cluster").toString());
+        assertEquals(added.peer(), file.at("/node/peer").asText());
+        assertEquals(before, Files.readString(directory.config("us-a")));
+    }
+
+    @Test
+    void readsAStateFileFromBeforeClustersCouldChange() throws IOException {
+        ClusterDirectory directory = new ClusterDirectory(data);
+        ClusterState state = assigned(ClusterPlan.of(List.of("us"), 2, "none", 4));
+        directory.write(state);
+        File file = data.resolve("cluster.json").toFile();
+        ObjectNode json = (ObjectNode) new ObjectMapper().readTree(file);
+        json.remove(List.of("founders", "regions"));
+        json.get("nodes").forEach(node -> ((ObjectNode) node).remove("gateway"));
+        new ObjectMapper().writeValue(file, json);
+
+        assertEquals(state, directory.require());
     }
 
     @Test

@@ -100,6 +100,23 @@ class WanEmulatorIT {
     }
 
     @Test
+    void aRemovedPlaceCanComeBackInANewRegion() throws IOException {
+        connect().close();
+        wan.cut(Cut.off("eu-a"));
+        wan.remove("eu-a");
+        assertEquals(List.of(), wan.paths());
+        assertEquals(List.of(), wan.cuts());
+        assertThrows(IllegalArgumentException.class, () -> wan.remove("eu-a"));
+
+        wan.add(new Place("eu-a", PlaceKind.NODE, "sa", "a", List.of(echo.address()), 0));
+
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(1);
+            assertEquals(1, socket.getInputStream().read());
+        }
+    }
+
+    @Test
     void connectsHangDuringACut() throws IOException {
         wan.cut(new Cut("us", "eu", false));
         try (Socket socket = request(echo.address())) {
