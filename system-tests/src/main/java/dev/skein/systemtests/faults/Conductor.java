@@ -4,6 +4,7 @@ import dev.skein.client.SkeinClient;
 import dev.skein.local.check.MembersKnown;
 import dev.skein.local.check.Quiet;
 import dev.skein.local.check.Quiet.NodeInTheEnd;
+import dev.skein.local.check.Target;
 import dev.skein.local.check.Trouble;
 import dev.skein.local.check.Verdict;
 import dev.skein.local.history.History;
@@ -31,6 +32,8 @@ import dev.skein.local.traffic.Settling;
 import dev.skein.local.traffic.Tally;
 import dev.skein.proto.admin.v1.NodeStatus;
 import dev.skein.proto.admin.v1.StatusResponse;
+import dev.skein.systemtests.faults.change.Changes;
+import dev.skein.systemtests.faults.change.PublisherChanges;
 import dev.skein.systemtests.faults.deletion.Deleting;
 import dev.skein.systemtests.faults.environment.Ground;
 import dev.skein.systemtests.faults.environment.IsolationRecord;
@@ -43,6 +46,7 @@ import dev.skein.systemtests.faults.environment.Processes;
 import dev.skein.systemtests.faults.environment.StorageVerdicts;
 import dev.skein.systemtests.faults.environment.UpgradeClients;
 import dev.skein.systemtests.faults.environment.Workload;
+import dev.skein.systemtests.faults.plan.ChangeScenarios;
 import dev.skein.systemtests.faults.plan.FaultKind;
 import dev.skein.systemtests.faults.plan.FaultPlan;
 import dev.skein.systemtests.faults.plan.Mutant;
@@ -109,12 +113,19 @@ final class Conductor {
     private final List<PlannedRound> rounds = new ArrayList<>();
     private final List<Episode> episodes = new ArrayList<>();
     private final List<Trouble> troubles = new ArrayList<>();
+    private final List<Trouble> changes = new ArrayList<>();
+    private final List<Target> targets = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
 
     Conductor(FaultPlan plan, Progress progress) {
         this.plan = plan;
         this.progress = progress;
-        this.homes = new Homes(plan.regions(), plan.shards());
+        this.homes = new Homes(
+                plan.regions(),
+                plan.shards(),
+                plan.scenarios().stream().anyMatch(Scenario::movesPublishers)
+                        ? PublisherChanges.namespaces(plan.regions(), plan.zones())
+                        : List.of());
     }
 
     FaultRun run() throws IOException, InterruptedException {
@@ -278,6 +289,8 @@ final class Conductor {
                     disquiet,
                     roll,
                     deletions,
+                    changes,
+                    targets,
                     nodes,
                     left,
                     problems,
@@ -288,8 +301,14 @@ final class Conductor {
     }
 
     private void rounds(Ground ground, Deleting deleting, long deadline) throws InterruptedException {
+        if (plan.isChange()) {
+            inOrder(
+                    ground,
+                    ChangeScenarios.rounds(plan.scenarios(), wanted().nodes().size(), plan.seed()));
+            return;
+        }
         if (plan.released().isPresent()) {
-            upgrade(ground);
+            inOrder(ground, UpgradeSchedule.rounds(wanted().nodes().size(), plan.seed()));
             return;
         }
         Schedule schedule = new Schedule(plan.scenarios(), plan.seed());
@@ -304,12 +323,33 @@ final class Conductor {
         }
     }
 
-    /** Runs every step, however long that takes. A step builds on those before it, so a problem ends the upgrade. */
-    private void upgrade(Ground ground) throws InterruptedException {
-        for (PlannedRound planned : UpgradeSchedule.rounds(wanted().nodes().size(), plan.seed())) {
+    /** Runs every step, however long that takes. A step builds on those before it, so a problem ends the run. */
+    private void inOrder(Ground ground, List<PlannedRound> steps) throws InterruptedException {
+        for (PlannedRound planned : steps) {
             if (problems.isEmpty() && (plan.rounds() == 0 || planned.number() <= plan.rounds())) {
-                round(ground, planned);
+                if (planned.faults().get(0).kind().family() == FaultKind.Family.CHANGE) {
+                    change(ground, planned);
+                } else {
+                    round(ground, planned);
+                }
             }
+        }
+    }
+
+    private void change(Ground ground, PlannedRound planned) throws InterruptedException {
+        progress.say("round " + planned.number() + ", " + planned.scenario() + ": "
+                + planned.faults().get(0).kind().line());
+        rounds.add(planned);
+        try {
+            Changes.Outcome outcome = new Changes(ground, tally, plan.slack()).run(planned);
+            troubles.add(outcome.trouble());
+            changes.add(outcome.trouble());
+            episodes.addAll(outcome.episodes());
+            targets.addAll(outcome.targets());
+            problems.addAll(outcome.problems());
+            outcome.problems().forEach(problem -> progress.say("  PROBLEM: " + problem));
+        } catch (IOException e) {
+            problems.add("round " + planned.number() + " was aborted: " + e.getMessage());
         }
     }
 
@@ -361,6 +401,7 @@ final class Conductor {
         channels.addAll(homes.probeChannels());
         channels.addAll(homes.retryChannels());
         channels.addAll(Workload.channels());
+        channels.addAll(PublisherChanges.channels(homes));
         channels.addAll(ExpiringMessages.channels(homes));
         return List.copyOf(channels);
     }

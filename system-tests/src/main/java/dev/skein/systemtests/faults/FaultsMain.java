@@ -6,6 +6,7 @@ import dev.skein.local.check.Recovers;
 import dev.skein.local.process.Progress;
 import dev.skein.local.run.RunOptions;
 import dev.skein.local.run.Runs;
+import dev.skein.systemtests.faults.plan.ChangeScenarios;
 import dev.skein.systemtests.faults.plan.FaultPlan;
 import dev.skein.systemtests.faults.plan.MachineScenarios;
 import dev.skein.systemtests.faults.plan.Scenario;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -66,8 +68,8 @@ public final class FaultsMain implements Callable<Integer> {
     @Option(
             names = "--wan",
             paramLabel = "PROFILE",
-            description = "none, close, atlantic or global (${DEFAULT-VALUE}).")
-    private String wan = "close";
+            description = "none, close, atlantic or global (close; global for follow).")
+    private @Nullable String wan;
 
     @Option(
             names = "--zones",
@@ -107,6 +109,12 @@ public final class FaultsMain implements Callable<Integer> {
             paramLabel = "N",
             description = "Allowed pause under a fault that publishing has to survive (${DEFAULT-VALUE}).")
     private long standstillMax = 10_000;
+
+    @Option(
+            names = "--slack",
+            paramLabel = "FACTOR",
+            description = "Multiplies the time limits of changes, for a busy machine (${DEFAULT-VALUE}).")
+    private double slack = 1;
 
     @Option(
             names = "--released-build",
@@ -201,6 +209,11 @@ public final class FaultsMain implements Callable<Integer> {
                         scenario.zones() > 1 ? " (" + scenario.zones() + " zones)" : "")));
         text.append(String.format("%n%-16s %s%n", Scenario.UPGRADE.name(), Scenario.UPGRADE.line()));
         text.append(String.format("%-16s %s%n", Scenario.RECOVERY.name(), Scenario.RECOVERY.line()));
+        text.append(String.format(
+                "%nchanges under load, alone or in this order; NAME%s also kills nodes and cuts links (not new-addresses):%n",
+                ChangeScenarios.WITH_FAULTS));
+        ChangeScenarios.calm()
+                .forEach(scenario -> text.append(String.format("%-16s %s%n", scenario.name(), scenario.line())));
         text.append(String.format("%nthese need support from the machine, mostly root:%n"));
         Scenario.ofTheMachine()
                 .forEach(scenario -> text.append(String.format(
@@ -250,7 +263,8 @@ public final class FaultsMain implements Callable<Integer> {
                 options.seed(),
                 Duration.ofMillis((long) (minutes * 60_000)),
                 rounds,
-                wan,
+                Objects.requireNonNullElse(
+                        wan, possible.stream().anyMatch(Scenario::movesPublishers) ? "global" : "close"),
                 options.regions(),
                 zones == 0 ? possible.stream().mapToInt(Scenario::zones).max().orElse(1) : zones,
                 shards,
@@ -261,19 +275,21 @@ public final class FaultsMain implements Callable<Integer> {
                 new Recovers.Bounds(recoveryMax, standstillMax),
                 disks ? Set.of(Need.DISKS) : Set.of(),
                 messages,
-                released(possible));
+                released(possible),
+                slack);
     }
 
     private Optional<ReleasedBuild> released(List<Scenario> possible) throws IOException, InterruptedException {
-        if (!possible.contains(Scenario.UPGRADE)) {
+        if (possible.stream().noneMatch(Scenario::startsReleased)) {
             Checks.check(
                     releasedBuild == null,
                     "released-build",
                     String.valueOf(releasedBuild),
-                    "only with --scenario upgrade");
+                    "only with --scenario upgrade or upgraded");
             return Optional.empty();
         }
-        Checks.check(possible.size() == 1, "scenario", scenarios, "upgrade alone");
+        Checks.check(
+                possible.size() == 1 || !possible.contains(Scenario.UPGRADE), "scenario", scenarios, "upgrade alone");
         Checks.check(options.mutation().isEmpty(), "mutation", options.mutation(), "none with --scenario upgrade");
         Path repository = Path.of(System.getenv().getOrDefault("SKEIN_ROOT", "."));
         return Optional.of(

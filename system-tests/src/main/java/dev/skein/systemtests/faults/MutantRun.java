@@ -87,7 +87,8 @@ record MutantRun(Mutant mutant, List<Promise> broken, long millis, String failur
                 PATIENT,
                 Set.of(),
                 MESSAGES,
-                Optional.empty());
+                Optional.empty(),
+                1);
     }
 
     private static long since(long startNanos) {

@@ -12,13 +12,16 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Asks every node itself, past the WAN emulator, where channels end. Clients leave a node that is cut off or stands still; these stay, since
@@ -26,14 +29,18 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class NodeQuestions implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(NodeQuestions.class);
     private static final long PERIOD_MILLIS = 100;
     private static final long DEADLINE_MILLIS = 2_000;
     private static final int UNANSWERED_MAX = 16;
 
+    private final LocalCluster cluster;
     private final History history;
     private final List<String> channels;
     private final Random random;
-    private final List<Asked> nodes = new ArrayList<>();
+    /** By client address. */
+    private final Map<String, Asked> nodes = new ConcurrentHashMap<>();
+
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(work -> {
         Thread thread = new Thread(work, "node-questions");
         thread.setDaemon(true);
@@ -46,13 +53,30 @@ public final class NodeQuestions implements AutoCloseable {
         this.history = history;
         this.channels = List.copyOf(channels);
         this.random = random;
-        for (NodeRecord node : cluster.state().nodes()) {
-            nodes.add(new Asked(node, history));
+        this.cluster = cluster;
+        follow(cluster.state().nodes());
+    }
+
+    private void follow(List<NodeRecord> present) {
+        present.forEach(node -> nodes.computeIfAbsent(node.client(), address -> new Asked(node, history)));
+        for (String address : nodes.keySet()) {
+            if (present.stream().noneMatch(node -> node.client().equals(address))) {
+                nodes.remove(address).way.shutdownNow();
+            }
+        }
+    }
+
+    private void followChanges() {
+        try {
+            follow(cluster.state().nodes());
+        } catch (IOException e) {
+            LOG.debug("reading the cluster's nodes failed", e);
         }
     }
 
     public void start() {
-        timer.scheduleAtFixedRate(() -> nodes.forEach(this::ask), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleAtFixedRate(() -> nodes.values().forEach(this::ask), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleAtFixedRate(this::followChanges, 1, 1, TimeUnit.SECONDS);
     }
 
     private void ask(Asked node) {
@@ -106,6 +130,6 @@ public final class NodeQuestions implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
-        nodes.forEach(node -> node.way.shutdownNow());
+        nodes.values().forEach(node -> node.way.shutdownNow());
     }
 }

@@ -30,6 +30,7 @@ public final class Faults {
             case STORAGE -> storageFault(kind, ground, random);
             case LONG -> longFault(kind, ground, random);
             case UPGRADE -> new UpgradeStep(kind, ground, random);
+            case CHANGE -> throw new IllegalArgumentException("kind: " + kind + " (expected: a fault, not a change)");
             case MACHINE -> machineFault(kind, ground, random);
             case CLIENT -> clientFault(kind, ground, random);
         };

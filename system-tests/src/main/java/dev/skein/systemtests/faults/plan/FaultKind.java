@@ -80,6 +80,15 @@ public enum FaultKind {
     WIPE_RELEASED_NODE(Family.UPGRADE, true, "a node of the released build loses its data and installs snapshots"),
     WIPE_UPGRADED_NODE(Family.UPGRADE, true, "a node of this build loses its data and installs snapshots"),
 
+    ADD_NODE(Family.CHANGE, true, "a storage node joins"),
+    REPLACE_FOUNDER(Family.CHANGE, true, "a storage node joins, and a founder is removed"),
+    CHANGE_ADDRESS(Family.CHANGE, true, "a founder restarts at a new address"),
+    ADD_REGION(Family.CHANGE, true, "a region and its nodes are added"),
+    REMOVE_REGION(Family.CHANGE, true, "the first region is removed"),
+    MOVE_PUBLISHERS(Family.CHANGE, true, "publishers move from the first region to the last"),
+    SPLIT_PUBLISHERS(Family.CHANGE, true, "the first and the last region publish equally"),
+    SCALE_GATEWAYS(Family.CHANGE, true, "gateways join and leave"),
+
     POWER_CUT_NODE(Family.MACHINE, true, "a node loses its power, and what it had not synced"),
     POWER_CUT_REGION(Family.MACHINE, true, "all nodes of a region lose their power at once"),
     POWER_CUT_ALL(Family.MACHINE, false, "all nodes lose their power at once"),
@@ -104,6 +113,8 @@ public enum FaultKind {
         LONG,
         /** A step of a rolling upgrade. */
         UPGRADE,
+        /** A planned change of the topology or the traffic. */
+        CHANGE,
         /** Needs root. */
         MACHINE
     }

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
  * @param bounds what a trouble may cost
  * @param needs of the machine, with what the scenarios need
  * @param messages held before a blackout
- * @param released the build that the cluster starts on; present exactly for the upgrade scenario
+ * @param released the build that the cluster starts on; present exactly for scenarios that upgrade
+ * @param slack multiplies the time limits of changes
  */
 public record FaultPlan(
         List<Scenario> scenarios,
@@ -51,7 +52,8 @@ public record FaultPlan(
         Recovers.Bounds bounds,
         Set<Need> needs,
         int messages,
-        Optional<ReleasedBuild> released) {
+        Optional<ReleasedBuild> released,
+        double slack) {
 
     private static final int MINUTES_MAX = 24 * 60;
 
@@ -67,6 +69,10 @@ public record FaultPlan(
                 "scenario",
                 scenarios.stream().map(Scenario::name).toList(),
                 "recovery alone");
+        if (scenarios.stream().anyMatch(Scenario::isChange)) {
+            ChangeScenarios.checkOrder(scenarios);
+        }
+        Checks.check(slack >= 1 && slack <= 100, "slack", slack, "1 to 100");
         Checks.check(rounds >= 0 && rounds <= 10_000, "rounds", rounds, "0 to 10000");
         Checks.check(rate >= 1 && rate <= 10_000, "rate", rate, "1 to 10000 messages a second");
         Checks.check(regions.size() >= 3, "regions", regions, "at least three, so that one can be lost");
@@ -97,6 +103,10 @@ public record FaultPlan(
 
     public boolean hasBlackouts() {
         return scenarios.stream().anyMatch(scenario -> scenario.kinds().contains(FaultKind.BLACKOUT));
+    }
+
+    public boolean isChange() {
+        return scenarios.get(0).isChange();
     }
 
     public boolean isRecovery() {

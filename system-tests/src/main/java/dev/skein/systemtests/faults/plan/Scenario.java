@@ -233,6 +233,7 @@ public record Scenario(
                         && kind.family() != FaultKind.Family.MACHINE
                         && kind.family() != FaultKind.Family.LONG
                         && kind.family() != FaultKind.Family.UPGRADE
+                        && kind.family() != FaultKind.Family.CHANGE
                         && kind != ROLLING_RESTART
                         && kind != KILL_TWO_NODES
                         && kind != SLOW_CONSUMERS)
@@ -257,12 +258,28 @@ public record Scenario(
     }
 
     private static Stream<Scenario> known() {
-        return Stream.of(ALL, List.of(UPGRADE, RECOVERY), MachineScenarios.ALL).flatMap(List::stream);
+        return Stream.of(ALL, List.of(UPGRADE, RECOVERY), ChangeScenarios.all(), MachineScenarios.ALL)
+                .flatMap(List::stream);
     }
 
     /** Whether each of its rounds takes minutes. */
     public boolean isLong() {
         return kinds.stream().allMatch(kind -> kind.family() == FaultKind.Family.LONG);
+    }
+
+    /** Whether it is one of the {@link ChangeScenarios}. */
+    public boolean isChange() {
+        return kinds.stream().anyMatch(kind -> kind.family() == FaultKind.Family.CHANGE);
+    }
+
+    /** Whether its cluster starts on the released build. */
+    public boolean startsReleased() {
+        return kinds.contains(FaultKind.UPGRADE_NODE);
+    }
+
+    /** Whether it needs namespaces with an automatic home, and distances that make moving them worthwhile. */
+    public boolean movesPublishers() {
+        return kinds.contains(FaultKind.MOVE_PUBLISHERS);
     }
 
     boolean isRandom() {
@@ -286,7 +303,9 @@ public record Scenario(
 
     private static Stream<Scenario> single() {
         return Arrays.stream(FaultKind.values())
-                .filter(kind -> kind.family() != FaultKind.Family.MACHINE && kind.family() != FaultKind.Family.UPGRADE)
+                .filter(kind -> kind.family() != FaultKind.Family.MACHINE
+                        && kind.family() != FaultKind.Family.UPGRADE
+                        && kind.family() != FaultKind.Family.CHANGE)
                 .map(Scenario::of);
     }
 

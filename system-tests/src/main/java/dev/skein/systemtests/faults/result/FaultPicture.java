@@ -15,6 +15,7 @@ public final class FaultPicture {
             FaultKind.Family.CONTROL, "#7a6fb0",
             FaultKind.Family.CLIENT, "#4f9da6",
             FaultKind.Family.STORAGE, "#6b4226",
+            FaultKind.Family.CHANGE, "#4c9a5b",
             FaultKind.Family.MACHINE, "#2f3e5c");
 
     private FaultPicture() {}

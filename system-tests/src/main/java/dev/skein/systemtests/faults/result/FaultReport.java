@@ -1,6 +1,7 @@
 package dev.skein.systemtests.faults.result;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.skein.local.check.ChangesHold;
 import dev.skein.local.check.Checkers;
 import dev.skein.local.check.DamageRefused;
 import dev.skein.local.check.Isolated;
@@ -8,6 +9,7 @@ import dev.skein.local.check.MembersKnown;
 import dev.skein.local.check.Promise;
 import dev.skein.local.check.Quiet;
 import dev.skein.local.check.Recovers;
+import dev.skein.local.check.Target;
 import dev.skein.local.check.Trouble;
 import dev.skein.local.check.Verdict;
 import dev.skein.systemtests.faults.environment.PowerBack;
@@ -60,6 +62,10 @@ public final class FaultReport {
             verdicts.add(Isolated.check(run.history(), run.slowReasons(), slow, ISOLATION_FLOOR_MILLIS));
         }
         verdicts.addAll(run.deletions());
+        if (!run.changes().isEmpty()) {
+            verdicts.add(ChangesHold.noPublishFails(run.history(), run.changes()));
+            verdicts.add(ChangesHold.targetsMet(run.targets()));
+        }
         verdicts.add(MembersKnown.check(run.members()));
         verdicts.add(Quiet.check(run.groups(), run.disquiet(), run.nodes(), run.left()));
         if (!run.damages().isEmpty()) {
@@ -158,6 +164,7 @@ public final class FaultReport {
                 + " --zones " + plan.zones() + " --shards " + plan.shards() + " --rate " + plan.rate()
                 + (plan.needs().contains(Need.DISKS) ? " --disks" : "")
                 + (plan.hasBlackouts() ? " --messages " + plan.messages() : "")
+                + (plan.slack() == 1 ? "" : " --slack " + plan.slack())
                 + (plan.mutation().isEmpty() ? "" : " --mutation " + plan.mutation());
     }
 
@@ -198,6 +205,7 @@ public final class FaultReport {
         json.put("powerBacks", run.powerBacks().stream().map(FaultReport::json).toList());
         json.put("episodes", run.episodes().stream().map(this::json).toList());
         json.put("roundDetails", run.troubles().stream().map(this::json).toList());
+        json.put("targets", run.targets().stream().map(Target::toJson).toList());
         json.put("verdicts", verdicts.stream().map(Verdict::toJson).toList());
         json.put("problems", run.problems());
         json.put("replay", replay());

@@ -4,6 +4,7 @@ import dev.skein.local.check.Damage;
 import dev.skein.local.check.MembersKnown;
 import dev.skein.local.check.Quiet;
 import dev.skein.local.check.Quiet.NodeInTheEnd;
+import dev.skein.local.check.Target;
 import dev.skein.local.check.Trouble;
 import dev.skein.local.check.Verdict;
 import dev.skein.local.history.History;
@@ -28,6 +29,8 @@ import java.util.Map;
  * @param disquiet why they are not
  * @param members who was in a channel in the end
  * @param deletions the verdicts on deletions; empty if the run had none
+ * @param changes the rounds that changed the cluster
+ * @param targets what they measured
  * @param nodes in the end
  * @param left what may be left of them
  * @param problems what could not be done or read; a run with one has not been proved
@@ -48,6 +51,8 @@ public record FaultRun(
         List<String> disquiet,
         MembersKnown.Roll members,
         List<Verdict> deletions,
+        List<Trouble> changes,
+        List<Target> targets,
         List<NodeInTheEnd> nodes,
         Quiet.Bounds left,
         List<String> problems,

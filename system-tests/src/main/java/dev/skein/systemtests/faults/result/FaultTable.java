@@ -37,6 +37,7 @@ public final class FaultTable {
                     report.longestMillis(trouble),
                     trouble.survivable() ? "" : "  (unavailability allowed)");
         }
+        report.run().targets().forEach(target -> line("%s", target));
         report.run().powerBacks().forEach(back -> back.lines().forEach(each -> line("%s", each)));
         for (Damage damage : report.run().damages()) {
             line(

@@ -43,6 +43,8 @@ class ScheduleTest {
                 .forEach(round -> round.faults().forEach(fault -> planned.add(fault.kind())));
 
         UpgradeSchedule.rounds(3, 1).forEach(round -> round.faults().forEach(fault -> planned.add(fault.kind())));
+        ChangeScenarios.rounds(ChangeScenarios.calm(), 3, 1)
+                .forEach(round -> planned.add(round.faults().get(0).kind()));
         assertEquals(EnumSet.allOf(FaultKind.class), planned);
     }
 
