@@ -8,6 +8,7 @@ import dev.skein.server.console.ConsoleDrain;
 import dev.skein.server.health.Draining;
 import dev.skein.server.health.NodeFacts;
 import dev.skein.server.locate.PeerChannels;
+import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.runtime.House;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.status.ClusterView;
@@ -30,7 +31,8 @@ interface RoleServices {
             ControlPlane control,
             Draining draining,
             ClusterView view,
-            NodeFacts facts) {
+            NodeFacts facts,
+            PublisherCounts publisherCounts) {
 
         /** For the client port. */
         AuditInterceptor auditInterceptor() {

@@ -142,7 +142,17 @@ public final class SkeinServer implements AutoCloseable {
                     new ControlPlane(id(), replication, peers, router::leaderOf, house.timed(), time, context.random());
             ClusterView view = new ClusterView(id(), config.cluster(), context.clusterId(), replication, router, facts);
             RoleServices.Shared shared = new RoleServices.Shared(
-                    context, house, access, router, peers, audit, control, draining, view, facts);
+                    context,
+                    house,
+                    access,
+                    router,
+                    peers,
+                    audit,
+                    control,
+                    draining,
+                    view,
+                    facts,
+                    messaging.publisherCounts());
             role = replication instanceof ControlFollower follower
                     ? new GatewayServices(shared, follower)
                     : new StorageServices(shared, (ReplicationNode) replication);

@@ -14,6 +14,8 @@ import dev.skein.server.audit.log.AuditLog;
 import dev.skein.server.backup.BackupServices;
 import dev.skein.server.console.ConsoleDrain;
 import dev.skein.server.erasure.ErasureService;
+import dev.skein.server.home.HomeLoop;
+import dev.skein.server.home.SurveyService;
 import dev.skein.server.locate.Neighbours;
 import dev.skein.server.locate.RouterNeighbours;
 import dev.skein.server.recovery.RecoveryService;
@@ -39,6 +41,7 @@ final class StorageServices implements RoleServices {
     private final ReplicationNode node;
     private final ControlFeed feed;
     private final RemoteDrain drain;
+    private final SurveyService survey;
     private final List<ServerServiceDefinition> forClients;
     private final List<ServerServiceDefinition> forPeers = new ArrayList<>();
 
@@ -47,6 +50,7 @@ final class StorageServices implements RoleServices {
         this.context = shared.context();
         this.node = node;
         feed = new ControlFeed(context, node, this::regions, shared.house());
+        survey = StandardParts.survey(context, shared.publisherCounts());
         drain = new RemoteDrain(context.id(), shared.draining(), shared.view(), shared.peers());
         ServerServiceDefinition admin = adminService();
         Neighbours neighbours =
@@ -64,6 +68,7 @@ final class StorageServices implements RoleServices {
 
         node.services().stream().map(BindableService::bindService).forEach(forPeers::add);
         forPeers.add(shared.audit().peerService().bindService());
+        forPeers.add(survey.bindService());
         forPeers.add(backup.forPeers().bindService());
         forPeers.add(ServerInterceptors.intercept(admin, new AuditInterceptor(shared.audit(), context.time(), true)));
         forPeers.add(new GatewaysService(feed, node, forClients).bindService());
@@ -90,6 +95,16 @@ final class StorageServices implements RoleServices {
         shared.audit().start();
         shared.house().every(AuditLog.MAINTAIN_MILLIS, shared.audit()::maintain);
         shared.house().every(ReplicaGrowth.CHECK_MILLIS, new ReplicaGrowth(node, shared.control()));
+        shared.house()
+                .every(
+                        HomeLoop.SURVEY_MILLIS,
+                        new HomeLoop(
+                                context,
+                                node,
+                                shared.router(),
+                                shared.peers(),
+                                survey,
+                                shared.house().timed()));
         feed.open();
     }
 
