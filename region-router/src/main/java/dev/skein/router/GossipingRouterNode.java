@@ -1,5 +1,6 @@
 package dev.skein.router;
 
+import java.util.Set;
 import dev.skein.proto.client.v1.ResolveRequest;
 import dev.skein.proto.client.v1.RouteTable;
 import dev.skein.proto.gossip.v1.ExchangeRequest;
@@ -141,6 +142,11 @@ final class GossipingRouterNode implements RouterNode {
     @Override
     public void factsChanged() {
         loop.offer(core::hurry);
+    }
+
+    @Override
+    public void follow(List<String> seeds, Set<String> storageNodes) {
+        loop.post(() -> core.follow(seeds, storageNodes));
     }
 
     @Override

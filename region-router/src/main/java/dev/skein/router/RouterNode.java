@@ -1,5 +1,6 @@
 package dev.skein.router;
 
+import java.util.Set;
 import dev.skein.proto.client.v1.ResolveRequest;
 import dev.skein.proto.client.v1.RouteTable;
 import dev.skein.proto.gossip.v1.MemberRecord;
@@ -54,6 +55,15 @@ public interface RouterNode extends AutoCloseable {
 
     /** This node's facts changed in a way that others should know soon (leadership, draining): gossips them at once. */
     void factsChanged();
+
+    /**
+     * Tells the router the cluster's present topology. Without this call it keeps its first seeds, and remembers a
+     * stopped node for hours.
+     *
+     * @param seeds replace the configured ones
+     * @param storageNodes the ids of all storage nodes; any other is forgotten soon after it stops
+     */
+    void follow(List<String> seeds, Set<String> storageNodes);
 
     /** For the node-to-node port: gossip. */
     BindableService gossipService();

@@ -1,5 +1,6 @@
 package dev.skein.server;
 
+import dev.skein.server.startup.DnsCache;
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.server.access.keys.AccessFileException;
 import dev.skein.server.config.ConfigException;
@@ -75,6 +76,7 @@ public final class SkeinServerMain implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        DnsCache.shorten();
         try {
             SkeinConfig read = SkeinConfig.read(Objects.requireNonNull(config));
             if (printConfig) {

@@ -50,7 +50,9 @@ final class Transports {
 
     private static PeerIdentity identity(SkeinConfig config) {
         NodeEntry self = config.node().self();
-        return PeerIdentity.node(
-                config.cluster().name(), self.region(), self.id().value());
+        String cluster = config.cluster().name();
+        return config.node().isGateway()
+                ? PeerIdentity.gateway(cluster, self.region())
+                : PeerIdentity.node(cluster, self.region(), self.id().value());
     }
 }

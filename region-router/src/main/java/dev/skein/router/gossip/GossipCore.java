@@ -116,6 +116,12 @@ public final class GossipCore {
         farDueNanos = lastTurnNanos;
     }
 
+    /** Takes the cluster's present topology: where to look for others, and which storage nodes belong to it. */
+    public void follow(List<String> seeds, Set<String> storageNodes) {
+        chooser.seeds(seeds);
+        table.storageNodes(storageNodes);
+    }
+
     /** A peer's request. */
     public ExchangeAnswer onRequest(ExchangeRequest request, long nowNanos) {
         ExchangeAnswer.@Nullable Refused refusal = refuse(request, nowNanos);

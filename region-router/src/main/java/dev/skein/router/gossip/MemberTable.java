@@ -1,5 +1,6 @@
 package dev.skein.router.gossip;
 
+import java.util.Set;
 import dev.skein.proto.gossip.v1.MemberDigest;
 import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.router.detect.Verdict;
@@ -22,6 +23,9 @@ final class MemberTable {
      */
     private static final long HEARSAY_NANOS = Duration.ofHours(1).toNanos();
 
+    /** A node that was removed from the cluster is kept this long after it stops, so that its goodbye spreads. */
+    private static final long REMOVED_NANOS = Duration.ofSeconds(5).toNanos();
+
     private final GossipConfig config;
     private final LeaderIndex leaders;
     private final Map<String, Member> members = new TreeMap<>();
@@ -34,6 +38,9 @@ final class MemberTable {
         }
     };
 
+    /** Empty: not known. */
+    private Set<String> storageNodes = Set.of();
+
     MemberTable(GossipConfig config, LeaderIndex leaders) {
         this.config = config;
         this.leaders = leaders;
@@ -41,6 +48,10 @@ final class MemberTable {
 
     Optional<Member> find(String node) {
         return Optional.ofNullable(members.get(node));
+    }
+
+    void storageNodes(Set<String> nodes) {
+        storageNodes = Set.copyOf(nodes);
     }
 
     Collection<Member> all() {
@@ -95,7 +106,7 @@ final class MemberTable {
             if (member.judge(nowNanos)) {
                 index(member);
             }
-            if (isOver(member, nowNanos)) {
+            if (isOver(member, nowNanos) || isRemoved(member, nowNanos)) {
                 it.remove();
                 leaders.claims(member.node(), List.of());
                 forgotten.put(member.node(), member.digest());
@@ -124,6 +135,15 @@ final class MemberTable {
         return last != null
                 && (incarnation < last.getIncarnation()
                         || incarnation == last.getIncarnation() && version <= last.getVersion());
+    }
+
+    private boolean isRemoved(Member member, long nowNanos) {
+        return (member.verdict() == Verdict.DEAD || member.verdict() == Verdict.LEFT)
+                && nowNanos - member.verdictSinceNanos() >= REMOVED_NANOS
+                && !member.record().getRouterOnly()
+                && !member.record().getGateway()
+                && !storageNodes.isEmpty()
+                && !storageNodes.contains(member.node());
     }
 
     private boolean isOver(Member member, long nowNanos) {

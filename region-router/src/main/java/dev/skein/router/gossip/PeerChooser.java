@@ -23,19 +23,20 @@ final class PeerChooser {
 
     private final SelfIdentity self;
     private final GossipConfig config;
-    private final List<String> seeds;
+    private List<String> seeds = List.of();
     private final MemberTable table;
     private final Random random;
 
     PeerChooser(SelfIdentity self, GossipConfig config, List<String> seeds, MemberTable table, Random random) {
         this.self = self;
         this.config = config;
-        this.seeds = seeds.stream()
-                .filter(s -> !s.equals(self.peerAddress()))
-                .distinct()
-                .toList();
         this.table = table;
         this.random = random;
+        seeds(seeds);
+    }
+
+    void seeds(List<String> addresses) {
+        seeds = addresses.stream().filter(s -> !s.equals(self.peerAddress())).distinct().toList();
     }
 
     /** Peers of an intra-region round. */

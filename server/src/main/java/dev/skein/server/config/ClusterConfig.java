@@ -106,7 +106,12 @@ public record ClusterConfig(
 
     /** Name of the cluster with enough of the hash to tell two clusters of one name apart. */
     public String id() {
-        return name + "-" + hash().substring(0, 12);
+        return id(name, hash());
+    }
+
+    /** The id of the cluster with that name and hash. */
+    public static String id(String name, String hash) {
+        return name + "-" + hash.substring(0, Math.min(12, hash.length()));
     }
 
     private void checkCounts(Section section) {

@@ -33,7 +33,7 @@ public final class ChannelFactory implements Function<String, ManagedChannel> {
                 .eventLoopGroup(loops.peers())
                 .channelType(NioSocketChannel.class)
                 .executor(loops.services())
-                .offloadExecutor(loops.services())
+                .offloadExecutor(loops.connects())
                 .maxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX)
                 .keepAliveTime(KEEP_ALIVE_MILLIS, TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class EventLoops implements AutoCloseable {
 
     private static final int SERVICE_THREADS = 4;
+    private static final int CONNECT_THREADS_MAX = 8;
 
     private final EventLoopGroup acceptor;
     private final EventLoopGroup io;
@@ -28,6 +29,7 @@ public final class EventLoops implements AutoCloseable {
     private final EventLoopGroup edgeAcceptor;
     private final EventLoopGroup edge;
     private final ThreadPoolExecutor services;
+    private final ThreadPoolExecutor connects;
 
     public EventLoops(String node, int threads) {
         acceptor = new IoThreads(1, "skein-accept-" + node);
@@ -43,6 +45,8 @@ public final class EventLoops implements AutoCloseable {
                 new LinkedBlockingQueue<>(),
                 named("skein-grpc-" + node));
         services.allowCoreThreadTimeOut(true);
+        connects = new ThreadPoolExecutor(CONNECT_THREADS_MAX, CONNECT_THREADS_MAX, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named("skein-connect-" + node));
+        connects.allowCoreThreadTimeOut(true);
     }
 
     EventLoopGroup acceptor() {
@@ -83,6 +87,11 @@ public final class EventLoops implements AutoCloseable {
         return services;
     }
 
+    /** Runs DNS lookups and outgoing TLS handshakes, so that a slow name server does not hold up handlers. */
+    ThreadPoolExecutor connects() {
+        return connects;
+    }
+
     @Override
     public void close() {
         acceptor.shutdownGracefully(0, 1, TimeUnit.SECONDS);
@@ -91,6 +100,7 @@ public final class EventLoops implements AutoCloseable {
         edgeAcceptor.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         edge.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         services.shutdown();
+connects.shutdown();
     }
 
     /** Daemon threads of one name, numbered. */

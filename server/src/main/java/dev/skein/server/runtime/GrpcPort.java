@@ -1,5 +1,7 @@
 package dev.skein.server.runtime;
 
+import dev.skein.server.tls.NodeTransport;
+import dev.skein.server.config.NodeConfig;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.proto.gossip.v1.GossipGrpc;
@@ -60,6 +62,23 @@ public final class GrpcPort implements AutoCloseable {
 
     private GrpcPort(Server server) {
         this.server = server;
+    }
+
+    /** Opens the port for other nodes. */
+    public static GrpcPort peer(
+            NodeConfig node, List<ServerServiceDefinition> services, EventLoops loops, NodeTransport transport) {
+        String option = node.peerListen().equals(node.self().peer()) ? "node.peer" : "node.listen.peer";
+        return open(option, node.peerListen(), services, loops, loops.peers(), transport::protectPeerPort);
+    }
+
+    /** Opens the port for clients. */
+    public static GrpcPort client(
+            NodeConfig node,
+            List<ServerServiceDefinition> services,
+            EventLoops loops,
+            Consumer<NettyServerBuilder> protection) {
+        String option = node.clientListen().equals(node.self().client()) ? "node.client" : "node.listen.client";
+        return open(option, node.clientListen(), services, loops, loops.io(), protection);
     }
 
     /**
