@@ -1,6 +1,5 @@
 package dev.skein.router;
 
-import java.util.Set;
 import dev.skein.proto.client.v1.ResolveRequest;
 import dev.skein.proto.client.v1.RouteTable;
 import dev.skein.proto.gossip.v1.ExchangeRequest;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,6 +1,5 @@
 package dev.skein.router;
 
-import java.util.Set;
 import dev.skein.proto.client.v1.ResolveRequest;
 import dev.skein.proto.client.v1.RouteTable;
 import dev.skein.proto.gossip.v1.MemberRecord;
@@ -9,6 +8,7 @@ import dev.skein.router.gossip.SelfFacts;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 

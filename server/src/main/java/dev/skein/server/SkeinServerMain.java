@@ -1,11 +1,11 @@
 package dev.skein.server;
 
-import dev.skein.server.startup.DnsCache;
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.server.access.keys.AccessFileException;
 import dev.skein.server.config.ConfigException;
 import dev.skein.server.config.ConfigPrinter;
 import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.startup.DnsCache;
 import dev.skein.server.startup.ExitCode;
 import dev.skein.server.startup.LayoutWarnings;
 import dev.skein.server.startup.SoftwareVersion;

@@ -95,7 +95,7 @@ class SkeinServerMainTest {
 
         assertTrue(err.toString().startsWith("feature level of data directory " + data + ": 99 (expected: at most"));
         assertEquals(identity, Files.readString(data.resolve("identity")));
-        assertEquals(Set.of("identity", "lock"), Set.of(data.toFile().list()));
+        assertEquals(Set.of("identity"), Set.of(data.toFile().list()));
     }
 
     @Test

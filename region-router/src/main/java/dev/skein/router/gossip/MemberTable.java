@@ -1,6 +1,5 @@
 package dev.skein.router.gossip;
 
-import java.util.Set;
 import dev.skein.proto.gossip.v1.MemberDigest;
 import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.router.detect.Verdict;
@@ -12,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** All other members, and for a while the names of those forgotten. Keeps the leader index up to date. */

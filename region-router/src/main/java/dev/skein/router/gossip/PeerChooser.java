@@ -36,7 +36,10 @@ final class PeerChooser {
     }
 
     void seeds(List<String> addresses) {
-        seeds = addresses.stream().filter(s -> !s.equals(self.peerAddress())).distinct().toList();
+        seeds = addresses.stream()
+                .filter(s -> !s.equals(self.peerAddress()))
+                .distinct()
+                .toList();
     }
 
     /** Peers of an intra-region round. */

@@ -180,8 +180,11 @@ public record ClusterConfig(
         for (int i = 0; i < namespaces.size(); i++) {
             NamespaceConfig namespace = namespaces.get(i);
             refuseSecond(sections.get(i), names, namespace.name(), Options.NAMESPACE);
-            if (namespace.survivalGoal() == NamespaceConfig.Goal.REGION && regionsWithNodes < 3) {
-                String expected = "nodes in at least 3 regions, have " + regionsWithNodes;
+            long usable = namespace.regions().isEmpty()
+                    ? regionsWithNodes
+                    : Math.min(regionsWithNodes, namespace.regions().size());
+            if (namespace.survivalGoal() == NamespaceConfig.Goal.REGION && usable < 3) {
+                String expected = "nodes in at least 3 regions, have " + usable;
                 sections.get(i).refuse(Options.SURVIVAL_GOAL, "region", expected);
             }
         }

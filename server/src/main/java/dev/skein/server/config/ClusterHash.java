@@ -93,6 +93,10 @@ final class ClusterHash {
         if (namespace.payload() != NamespaceConfig.Payload.ANY) {
             line(out, "payload", namespace.payload());
         }
+        if (namespace.autoHome()) {
+            line(out, "autoHome", true);
+        }
+        namespace.regions().forEach(region -> line(out, "residency", region));
         PresenceConfig presence = namespace.presence();
         if (!presence.equals(PresenceConfig.OFF)) {
             line(

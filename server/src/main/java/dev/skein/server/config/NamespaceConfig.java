@@ -28,6 +28,8 @@ import java.util.List;
  * @param presence whether its channels know who is in them
  * @param edge what clients of the edge may do
  * @param payload what every publisher must send
+ * @param autoHome whether each shard's leader follows its publishers
+ * @param regions the only regions that may store it; empty: all
  */
 public record NamespaceConfig(
         String name,
@@ -45,7 +47,9 @@ public record NamespaceConfig(
         long messageSizeMax,
         PresenceConfig presence,
         EdgeOptions edge,
-        Payload payload) {
+        Payload payload,
+        boolean autoHome,
+        List<String> regions) {
 
     /** What every publisher must send. */
     public enum Payload {
@@ -66,7 +70,9 @@ public record NamespaceConfig(
         INTERVAL
     }
 
-    static NamespaceConfig read(Section section, List<String> regions) {
+    static NamespaceConfig read(Section section, List<String> clusterRegions) {
+        List<String> residency = residency(section, clusterRegions);
+        List<String> regions = residency.isEmpty() ? clusterRegions : residency;
         Goal goal = section.get(Options.SURVIVAL_GOAL, regions.size() >= 3 ? Goal.REGION : Goal.ZONE);
         Section retention = section.section(Options.RETENTION);
         return new NamespaceConfig(
@@ -85,7 +91,9 @@ public record NamespaceConfig(
                 section.get(Options.MESSAGE_SIZE),
                 PresenceConfig.read(section),
                 EdgeRuleWords.read(section.section(Options.EDGE_RULES)),
-                section.get(Options.PAYLOAD));
+                section.get(Options.PAYLOAD),
+                section.get(Options.AUTO_HOME),
+                residency);
     }
 
     /** The same as the control group's command wants it. */
@@ -98,6 +106,8 @@ public record NamespaceConfig(
                                 ? SurvivalGoal.SURVIVAL_GOAL_REGION
                                 : SurvivalGoal.SURVIVAL_GOAL_ZONE)
                 .setHomeRegion(homeRegion)
+                .setAutoHome(autoHome)
+                .addAllRegions(regions)
                 .setVoters(voters)
                 .setFsync(fsync == Fsync.ALWAYS ? FsyncMode.FSYNC_MODE_ALWAYS : FsyncMode.FSYNC_MODE_INTERVAL)
                 .setRetention(Retention.newBuilder()
@@ -115,6 +125,16 @@ public record NamespaceConfig(
         return presence.equals(PresenceConfig.OFF)
                 ? spec.build()
                 : spec.setPresence(presence.toProto()).build();
+    }
+
+    private static List<String> residency(Section section, List<String> regions) {
+        if (!section.has(Options.RESIDENCY)) {
+            return List.of();
+        }
+        String expected = "one of " + String.join(", ", regions);
+        return section.texts(Options.RESIDENCY.restricted(regions::contains, expected)).stream()
+                .distinct()
+                .toList();
     }
 
     private static String homeRegion(Section section, List<String> regions) {

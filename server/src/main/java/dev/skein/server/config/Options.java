@@ -118,6 +118,11 @@ final class Options {
     static final Option<String> HOME_REGION = NAMESPACES.text("homeRegion", PLACE).values("one of `cluster.regions`")
             .byDefault("the first")
             .help("Where leaders prefer to be: publishing is fastest there.");
+    static final Option<Boolean> AUTO_HOME = NAMESPACES.value("autoHome", false, ValueType.FLAG)
+            .help("Each shard's leader follows its publishers, starting in the home region.");
+    static final Option<String> RESIDENCY = NAMESPACES.text("regions", PLACE).list().values("one of `cluster.regions`")
+            .byDefault("all, also those added later")
+            .help("Data residency: the only regions that may store the namespace.");
     static final Option<Long> VOTERS = NAMESPACES.number("voters", 0, 0, 5).values("0, 3, or 5 with the goal `region`")
             .help("3 or 5; 0: what goal and nodes suggest. More: survives more, costs disk and traffic.");
     static final Option<Fsync> FSYNC = NAMESPACES.word("fsync", Fsync.ALWAYS)

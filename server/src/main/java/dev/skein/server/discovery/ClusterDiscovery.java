@@ -1,13 +1,13 @@
 package dev.skein.server.discovery;
 
-import dev.skein.router.RouterNode;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.DiscoverResponse;
 import dev.skein.replication.Replication;
 import dev.skein.replication.UnsupportedFormatException;
-import dev.skein.replication.nodelog.datadir.NodeStorage;
 import dev.skein.replication.nodelog.StorageRefusedException;
+import dev.skein.replication.nodelog.datadir.NodeStorage;
+import dev.skein.router.RouterNode;
 import dev.skein.server.config.ClusterConfig;
 import dev.skein.server.config.ConfigException;
 import dev.skein.server.config.Founding;
@@ -79,8 +79,10 @@ public final class ClusterDiscovery {
             directory.learn(found.getKnown());
             founding = found;
             if (!file.cluster().nodes().isEmpty() && !isDescribedByFile()) {
-                log.info("the file's cluster part differs from the one that {} was founded with; its regions, nodes and"
-                        + " namespaces do not change the cluster", config.cluster().id());
+                log.info(
+                        "the file's cluster part differs from the one that {} was founded with; its regions, nodes and"
+                                + " namespaces do not change the cluster",
+                        config.cluster().id());
             }
             return config;
         } catch (ConfigException invalid) {
@@ -103,8 +105,10 @@ public final class ClusterDiscovery {
         // An unchanged file needs no copy, and below this level the directory must stay as earlier releases write it.
         boolean needed = !isDescribedByFile();
         PeerUpkeep upkeep = new PeerUpkeep(file.cluster().name(), directory, channels, memory, this::known);
-        upkeep.start(house, () -> !file.node().isGateway()
-                && (needed || replication.control().getFeatureLevel() >= FeatureLevel.ELASTIC));
+        upkeep.start(
+                house,
+                () -> !file.node().isGateway()
+                        && (needed || replication.control().getFeatureLevel() >= FeatureLevel.ELASTIC));
         house.every(ROUTER_MILLIS, () -> router.follow(directory.seeds(), directory.storageNodes()));
         return upkeep;
     }
@@ -124,8 +128,9 @@ public final class ClusterDiscovery {
         if (storedId.isPresent() && !storedId.get().matches(cluster.name() + "-[0-9a-f]{12}")) {
             throw search.otherCluster(describes ? cluster.id() : cluster.name());
         }
-        Optional<DiscoverResponse> stored =
-                storedId.isPresent() || search.isFirstFounder() ? memory.read().filter(search::accepts) : Optional.empty();
+        Optional<DiscoverResponse> stored = storedId.isPresent() || search.isFirstFounder()
+                ? memory.read().filter(search::accepts)
+                : Optional.empty();
         if (stored.isPresent()) {
             return stored.get();
         }
@@ -145,7 +150,8 @@ public final class ClusterDiscovery {
     @SuppressWarnings("try") // the port only has to be open
     private DiscoverResponse foundOrJoin(FoundingSearch search) throws InterruptedException {
         DiscoverResponse found;
-        try (GrpcPort port = GrpcPort.peer(file.node(), transport.guarded(List.of(service())), loops, transport)) {
+        try (GrpcPort port =
+                GrpcPort.peer(file.node(), transport.guarded(List.of(service())), loops, transport::protectPeerPort)) {
             found = search.await(service::waiting);
         }
         new Founding(found.getHash(), found.getFounding()).cluster();
@@ -154,7 +160,8 @@ public final class ClusterDiscovery {
         } catch (IOException failure) {
             throw new StartException(
                     ExitCode.DATA_DIRECTORY_REFUSED,
-                    "node.dataDirectory: " + file.node().dataDirectory() + " (expected: a writable directory): " + failure,
+                    "node.dataDirectory: " + file.node().dataDirectory() + " (expected: a writable directory): "
+                            + failure,
                     failure);
         }
         return found;

@@ -75,8 +75,9 @@ final class FoundingSearch {
                     .setPeerAddress(self.peer())
                     .setClientAddress(self.client()));
         }
-        List<String> seeds =
-                cluster.contacts().stream().filter(seed -> !seed.equals(self.peer())).toList();
+        List<String> seeds = cluster.contacts().stream()
+                .filter(seed -> !seed.equals(self.peer()))
+                .toList();
         return SeedRound.run(seeds, channels, request.build(), this::accepts);
     }
 
@@ -109,7 +110,8 @@ final class FoundingSearch {
         byte[] hash = new byte[32];
         new SecureRandom().nextBytes(hash);
         log.info("founding cluster {} with {}", cluster.name(), String.join(", ", cluster.founders()));
-        return ClusterDiscovery.describe(Founding.of(file, founders, HexFormat.of().formatHex(hash)));
+        return ClusterDiscovery.describe(
+                Founding.of(file, founders, HexFormat.of().formatHex(hash)));
     }
 
     private void refuseOtherCluster(SeedRound round) {
@@ -119,7 +121,8 @@ final class FoundingSearch {
         if (round.refusal().isPresent()) {
             throw new StartException(
                     ExitCode.BAD_CONFIGURATION,
-                    "the cluster refuses this node: CLUSTER_MISMATCH: " + round.refusal().get());
+                    "the cluster refuses this node: CLUSTER_MISMATCH: "
+                            + round.refusal().get());
         }
     }
 
@@ -135,7 +138,8 @@ final class FoundingSearch {
         }
         loggedNanos = time.nanoTime();
         List<String> absent = cluster.founders().stream()
-                .filter(id -> present.stream().noneMatch(node -> node.id().value().equals(id)))
+                .filter(id ->
+                        present.stream().noneMatch(node -> node.id().value().equals(id)))
                 .toList();
         String founders = isFirstFounder() && !absent.isEmpty()
                 ? ", or for " + String.join(", ", absent) + " to call this node to found it"

@@ -99,8 +99,11 @@ final class PeerUpkeep implements AutoCloseable {
             SeedRound.run(
                             seeds.subList(0, Math.min(ASKED_MAX, seeds.size())),
                             channels,
-                            DiscoverRequest.newBuilder().setClusterName(clusterName).build(),
-                            response -> response.getHash().equals(hash) && response.getKnown().getVersion() > version)
+                            DiscoverRequest.newBuilder()
+                                    .setClusterName(clusterName)
+                                    .build(),
+                            response -> response.getHash().equals(hash)
+                                    && response.getKnown().getVersion() > version)
                     .found()
                     .ifPresent(response -> directory.learn(response.getKnown()));
         } catch (InterruptedException stopping) {

@@ -3,13 +3,13 @@ package dev.skein.server.discovery;
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
-import dev.skein.wire.Errors;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.DiscoverRequest;
 import dev.skein.proto.replication.v1.DiscoverResponse;
 import dev.skein.proto.replication.v1.DiscoveryGrpc;
 import dev.skein.server.config.Address;
+import dev.skein.wire.Errors;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import java.net.InetAddress;
@@ -59,12 +59,15 @@ final class SeedRound {
         List<ManagedChannel> open = new ArrayList<>();
         BlockingQueue<Call> ended = new LinkedBlockingQueue<>();
         try {
-            for (String address : seeds.stream().flatMap(SeedRound::expand).distinct().toList()) {
+            for (String address :
+                    seeds.stream().flatMap(SeedRound::expand).distinct().toList()) {
                 ManagedChannel channel = channels.apply(address);
                 open.add(channel);
-                Call call = new Call(address, DiscoveryGrpc.newFutureStub(channel)
-                        .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
-                        .discover(request));
+                Call call = new Call(
+                        address,
+                        DiscoveryGrpc.newFutureStub(channel)
+                                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+                                .discover(request));
                 call.response.addListener(() -> ended.add(call), MoreExecutors.directExecutor());
             }
             for (int i = 0; i < open.size() && round.found.isEmpty(); i++) {

@@ -45,7 +45,13 @@ public final class EventLoops implements AutoCloseable {
                 new LinkedBlockingQueue<>(),
                 named("skein-grpc-" + node));
         services.allowCoreThreadTimeOut(true);
-        connects = new ThreadPoolExecutor(CONNECT_THREADS_MAX, CONNECT_THREADS_MAX, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named("skein-connect-" + node));
+        connects = new ThreadPoolExecutor(
+                CONNECT_THREADS_MAX,
+                CONNECT_THREADS_MAX,
+                5,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                named("skein-connect-" + node));
         connects.allowCoreThreadTimeOut(true);
     }
 
@@ -100,7 +106,7 @@ public final class EventLoops implements AutoCloseable {
         edgeAcceptor.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         edge.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         services.shutdown();
-connects.shutdown();
+        connects.shutdown();
     }
 
     /** Daemon threads of one name, numbered. */

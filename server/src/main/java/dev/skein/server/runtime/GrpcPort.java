@@ -1,13 +1,12 @@
 package dev.skein.server.runtime;
 
-import dev.skein.server.tls.NodeTransport;
-import dev.skein.server.config.NodeConfig;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.proto.gossip.v1.GossipGrpc;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.server.config.Address;
+import dev.skein.server.config.NodeConfig;
 import dev.skein.server.startup.PortInUse;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -66,9 +65,12 @@ public final class GrpcPort implements AutoCloseable {
 
     /** Opens the port for other nodes. */
     public static GrpcPort peer(
-            NodeConfig node, List<ServerServiceDefinition> services, EventLoops loops, NodeTransport transport) {
+            NodeConfig node,
+            List<ServerServiceDefinition> services,
+            EventLoops loops,
+            Consumer<NettyServerBuilder> protection) {
         String option = node.peerListen().equals(node.self().peer()) ? "node.peer" : "node.listen.peer";
-        return open(option, node.peerListen(), services, loops, loops.peers(), transport::protectPeerPort);
+        return open(option, node.peerListen(), services, loops, loops.peers(), protection);
     }
 
     /** Opens the port for clients. */

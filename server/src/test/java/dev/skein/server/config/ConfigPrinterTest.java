@@ -38,7 +38,7 @@ class ConfigPrinterTest {
 
     @Test
     void printsEveryKeyAndNoSecret() {
-        SkeinConfig config = SkeinConfig.parse(ConfigText.RICH, "rich.yaml");
+        SkeinConfig config = SkeinConfig.parse(ConfigText.RICHEST, "rich.yaml");
         String printed = ConfigPrinter.print(config);
 
         assertTrue(!printed.contains("hunter") && !config.toString().contains("hunter"), printed);

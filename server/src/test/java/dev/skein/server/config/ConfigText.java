@@ -112,6 +112,10 @@ final class ConfigText {
               shedding: {takesPerSecond: 50, tolerancePercent: 20, settled: 1m}
             """;
 
+    /** The same with the namespace keys that were added after its hash was recorded. */
+    static final String RICHEST =
+            RICH.replace("homeRegion: ap\n", "homeRegion: ap\n      autoHome: true\n      regions: [ap, us, eu]\n");
+
     private ConfigText() {}
 
     /** The good text with one part replaced, which must be there. */

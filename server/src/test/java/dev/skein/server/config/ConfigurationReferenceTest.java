@@ -35,7 +35,7 @@ class ConfigurationReferenceTest {
     void theReaderReadsEveryKeyOfTheTable() {
         Set<String> unread = new TreeSet<>();
         PARTS.forEach(part -> keys(part.key, part, unread));
-        removeRead("", SkeinConfig.parse(ConfigText.RICH, "rich.yaml").effective(), unread);
+        removeRead("", SkeinConfig.parse(ConfigText.RICHEST, "rich.yaml").effective(), unread);
 
         assertEquals(Set.of("cluster.timing.preset"), unread, "only the preset is replaced by its values");
     }
