@@ -310,6 +310,7 @@ public final class GossipCore {
 
     private void answerWithNews(Map<String, MemberDigest> known, ExchangeResponse.Builder response) {
         List<Member> members = new ArrayList<>(table.all());
+        members.removeIf(member -> member.isGoneGateway() && !known.containsKey(member.node()));
         // A random start, so that a full answer doesn't leave out the same members each time.
         Collections.rotate(members, random.nextInt(members.size() + 1));
         News news = new News(known, response);
@@ -337,7 +338,9 @@ public final class GossipCore {
                         .setIncarnation(self.record().getIncarnation())
                         .setVersion(self.record().getVersion())
                         .setFactsVersion(self.record().getFactsVersion()));
-        table.all().forEach(member -> request.addKnown(member.digest()));
+        table.all().stream()
+                .filter(member -> !member.isGoneGateway())
+                .forEach(member -> request.addKnown(member.digest()));
         List<String> wanted = wantedBy.remove(peer);
         if (wanted != null) {
             RecordBudget budget = new RecordBudget();

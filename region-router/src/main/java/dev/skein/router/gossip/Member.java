@@ -122,6 +122,11 @@ final class Member {
         return !heard;
     }
 
+    /** Such a member is not passed on to nodes that do not know it: each new gateway would revive it for a while. */
+    boolean isGoneGateway() {
+        return record.getGateway() && (verdict == Verdict.DEAD || verdict == Verdict.LEFT);
+    }
+
     long lastHeardNanos() {
         return watch.lastHeardNanos();
     }

@@ -26,6 +26,9 @@ final class MemberTable {
     /** A node that was removed from the cluster is kept this long after it stops, so that its goodbye spreads. */
     private static final long REMOVED_NANOS = Duration.ofSeconds(5).toNanos();
 
+    /** Gateways come and go under new names, and nobody waits for one to return. */
+    private static final long GONE_GATEWAY_NANOS = Duration.ofSeconds(30).toNanos();
+
     private final GossipConfig config;
     private final LeaderIndex leaders;
     private final Map<String, Member> members = new TreeMap<>();
@@ -148,6 +151,9 @@ final class MemberTable {
 
     private boolean isOver(Member member, long nowNanos) {
         long goneNanos = nowNanos - member.verdictSinceNanos();
+        if (member.isGoneGateway()) {
+            return goneNanos >= GONE_GATEWAY_NANOS;
+        }
         return switch (member.verdict()) {
             case ALIVE, SUSPECT -> false;
             case DEAD ->

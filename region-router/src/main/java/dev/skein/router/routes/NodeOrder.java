@@ -6,7 +6,8 @@ import java.util.Set;
 
 /**
  * Orders a region's nodes for one client by weighted rendezvous hashing: each client gets its own stable order, nodes come first
- * in proportion to their spare capacity, and a change at one node moves only that node in the orders.
+ * in proportion to their spare capacity, and a change at one node moves only that node in the orders. Gateways come before
+ * storage nodes that are equally healthy.
  */
 final class NodeOrder {
 
@@ -21,6 +22,7 @@ final class NodeOrder {
                 .filter(node -> node.standing() != NodeView.Standing.GONE)
                 .sorted(Comparator.comparing((NodeView node) -> failed.contains(node.node()))
                         .thenComparing(NodeView::standing)
+                        .thenComparing(node -> !node.gateway())
                         .thenComparingDouble(node -> distance(node, client))
                         .thenComparing(NodeView::node))
                 .toList();

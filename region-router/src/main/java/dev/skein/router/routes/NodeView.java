@@ -7,6 +7,7 @@ import dev.skein.router.detect.Verdict;
  *
  * @param endpoint host:port for clients
  * @param draining on its way out, or quarantined: either way no place for a session
+ * @param gateway whether it is a gateway-only node
  */
 record NodeView(
         String node,
@@ -15,7 +16,8 @@ record NodeView(
         int loadPercent,
         boolean overloaded,
         boolean draining,
-        Verdict verdict) {
+        Verdict verdict,
+        boolean gateway) {
 
     /** Whether new sessions are welcome. */
     boolean usable() {

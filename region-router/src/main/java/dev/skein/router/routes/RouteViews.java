@@ -93,7 +93,8 @@ public final class RouteViews {
                 record.getLoadPercent(),
                 record.getOverloaded(),
                 record.getDraining() || !record.getQuarantined().isEmpty(),
-                member.verdict());
+                member.verdict(),
+                record.getGateway());
     }
 
     /** The region's health follows from its living nodes, unless it is condemned. */

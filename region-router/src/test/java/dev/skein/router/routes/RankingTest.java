@@ -29,6 +29,18 @@ class RankingTest {
     }
 
     @Test
+    void gatewaysComeBeforeStorageNodesUnlessTheyDrain() {
+        cluster.change("us-b", r -> r.setGateway(true).setLoadPercent(90));
+        cluster.change("us-c", r -> r.setGateway(true).setDraining(true));
+
+        List<String> nodes = resolve(from("us")).getRegions(0).getNodesList().stream()
+                .map(NodeRoute::getNode)
+                .toList();
+
+        assertEquals(List.of("us-b", "us-a", "us-c"), nodes);
+    }
+
+    @Test
     void aClientThatSaysNothingIsTakenToBeWhereItAsks() {
         assertEquals(List.of("us", "eu", "ap"), regions(ResolveRequest.newBuilder()));
         assertEquals(List.of("us", "eu", "ap"), regions(from("atlantis")));
