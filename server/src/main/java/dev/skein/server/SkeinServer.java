@@ -15,6 +15,7 @@ import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.console.Console;
 import dev.skein.server.console.Vitals;
+import dev.skein.server.discovery.ClusterDiscovery;
 import dev.skein.server.health.ClockWatch;
 import dev.skein.server.health.Draining;
 import dev.skein.server.health.IsolationWatch;
@@ -77,6 +78,7 @@ public final class SkeinServer implements AutoCloseable {
     private final Readiness readiness = new Readiness();
     private final EventLoops loops;
     private final House house;
+    private final ClusterDiscovery discovery;
     private final Replication replication;
     private final RouterNode router;
     private final RoleServices role;
@@ -100,16 +102,17 @@ public final class SkeinServer implements AutoCloseable {
         return new SkeinServer(config, time);
     }
 
-    private SkeinServer(SkeinConfig config, TimeSource time) {
-        this.config = config;
-        this.self = config.node().self();
+    private SkeinServer(SkeinConfig file, TimeSource time) {
+        this.self = file.node().self();
         boolean started = false;
         try {
-            loops = cleanup.add(new EventLoops(id().value(), config.node().eventLoopThreads()));
+            loops = cleanup.add(new EventLoops(id().value(), file.node().eventLoopThreads()));
             house = cleanup.add(new House(id().value()));
             cleanup.add(ProcessMetrics.register(metrics, id()));
-            PeerDirectory directory = new PeerDirectory(config.cluster());
-            NodeTransport transport = cleanup.add(Transports.start(config, directory, time, metrics));
+            PeerDirectory directory = new PeerDirectory(file.cluster());
+            NodeTransport transport = cleanup.add(Transports.start(file, directory, time, metrics));
+            discovery = new ClusterDiscovery(file, directory, loops, transport, time);
+            config = discovery.find();
             NodeContext context = context(time, directory, transport);
 
             replication = cleanup.add(
@@ -172,12 +175,13 @@ public final class SkeinServer implements AutoCloseable {
             metricsAddress = ProcessMetrics.serve(config.node().metrics(), metrics, replication, readiness, cleanup);
 
             List<ServerServiceDefinition> forPeers = transport.guarded(peerServices());
-            cleanup.add(GrpcPort.open("node.peer", config.node().peerListen(), forPeers, loops, loops.peers(), port -> {
+            cleanup.add(GrpcPort.peer(config.node(), forPeers, loops, port -> {
                 transport.protectPeerPort(port);
                 // Admin calls that gateways relay pass the client port's guard.
                 access.count(port);
             }));
             role.join();
+            cleanup.add(discovery.follow(replication, router, house));
             Bootstrap bootstrap = new Bootstrap(config.cluster(), replication, control, house.timed());
             bootstrap.start();
 
@@ -191,12 +195,11 @@ public final class SkeinServer implements AutoCloseable {
                 throw failed.join();
             }
             List<ServerServiceDefinition> forClients = clientServices(shared);
-            cleanup.add(
-                    GrpcPort.open("node.client", config.node().clientListen(), forClients, loops, loops.io(), port -> {
-                        transport.protectClientPort(port);
-                        access.count(port);
-                        role.configure(port);
-                    }));
+            cleanup.add(GrpcPort.client(config.node(), forClients, loops, port -> {
+                transport.protectClientPort(port);
+                access.count(port);
+                role.configure(port);
+            }));
             edgeAddress = config.node().edge().map(edge -> openEdge(edge, view, time));
             config.node()
                     .edge()
@@ -295,6 +298,7 @@ public final class SkeinServer implements AutoCloseable {
 
     private List<ServerServiceDefinition> peerServices() {
         List<ServerServiceDefinition> services = new ArrayList<>(role.forPeers());
+        services.add(discovery.service());
         services.add(router.gossipService().bindService());
         services.add(messaging.nodeService().bindService());
         return services;

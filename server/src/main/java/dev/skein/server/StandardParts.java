@@ -28,7 +28,6 @@ import dev.skein.server.startup.SoftwareVersion;
 import dev.skein.server.startup.StartException;
 import dev.skein.server.startup.TwinWatch;
 import dev.skein.wire.Errors;
-import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -54,9 +53,8 @@ final class StandardParts {
      * @param refused told when the cluster won't have this node
      */
     static RouterNode router(NodeContext context, Supplier<MemberRecord> self, Consumer<StartException> refused) {
-        List<String> seeds =
-                context.config().cluster().nodes().stream().map(NodeEntry::peer).toList();
-        RouterConfig config = RouterConfig.of(identity(context.self()), seeds);
+        RouterConfig config =
+                RouterConfig.of(identity(context.self()), context.peers().seeds());
         ChannelCache channels = context.cleanup().add(new ChannelCache(context.channels()));
         RouterSeams seams = new RouterSeams(
                 channels, context.time(), new Random(context.random().nextLong()), context.metrics());
@@ -125,7 +123,8 @@ final class StandardParts {
                 context.time(),
                 new Random(context.random().nextLong()),
                 reason -> failed.accept(new StartException(ExitCode.STORAGE_FAILED, reason)),
-                reason -> failed.accept(new StartException(ExitCode.UNSUPPORTED_FORMAT, reason)));
+                reason -> failed.accept(new StartException(ExitCode.UNSUPPORTED_FORMAT, reason)),
+                context.peers()::seeds);
     }
 
     private static NodeRecord record(NodeEntry node, String hash) {

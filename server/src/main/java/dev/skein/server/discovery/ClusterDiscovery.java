@@ -1,12 +1,13 @@
 package dev.skein.server.discovery;
 
+import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.DiscoverResponse;
 import dev.skein.replication.Replication;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.nodelog.StorageRefusedException;
-import dev.skein.replication.nodelog.datadir.NodeStorage;
+import dev.skein.replication.nodelog.datadir.StorageIdentity;
 import dev.skein.router.RouterNode;
 import dev.skein.server.config.ClusterConfig;
 import dev.skein.server.config.ConfigException;
@@ -22,6 +23,9 @@ import dev.skein.server.startup.StartException;
 import dev.skein.server.tls.NodeTransport;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -158,25 +162,32 @@ public final class ClusterDiscovery {
         try {
             memory.write(found);
         } catch (IOException failure) {
-            throw new StartException(
-                    ExitCode.DATA_DIRECTORY_REFUSED,
-                    "node.dataDirectory: " + file.node().dataDirectory() + " (expected: a writable directory): "
-                            + failure,
-                    failure);
+            throw unusable(failure);
         }
         return found;
     }
 
     private Optional<String> storedId() {
+        Path data = file.node().dataDirectory();
+        Path identity = data.resolve("identity");
+        if (file.node().isGateway() || !Files.exists(identity)) {
+            return Optional.empty();
+        }
         try {
-            return file.node().isGateway()
-                    ? Optional.empty()
-                    : NodeStorage.storedClusterId(file.node().dataDirectory());
+            return Optional.of(StorageIdentity.parse(data, Files.readString(identity, StandardCharsets.ISO_8859_1))
+                    .cluster());
+        } catch (IOException failure) {
+            throw unusable(failure);
         } catch (StorageRefusedException refused) {
             throw new StartException(ExitCode.DATA_DIRECTORY_REFUSED, "node." + refused.getMessage(), refused);
         } catch (UnsupportedFormatException later) {
             throw new StartException(ExitCode.UNSUPPORTED_FORMAT, later.advice(), later);
         }
+    }
+
+    private StartException unusable(IOException failure) {
+        String text = Checks.text("node.dataDirectory", file.node().dataDirectory(), "a writable directory");
+        return new StartException(ExitCode.DATA_DIRECTORY_REFUSED, text + ": " + failure, failure);
     }
 
     private boolean isDescribedByFile() {

@@ -115,8 +115,7 @@ public final class ControlFollower implements Replication {
         Collections.shuffle(nodes, random);
         nodes.sort(Comparator.comparing(
                 node -> !node.getRegion().equals(context.self().region())));
-        return Stream.concat(
-                        nodes.stream().map(NodeRecord::getPeerAddress), context.config().cluster().contacts().stream())
+        return Stream.concat(nodes.stream().map(NodeRecord::getPeerAddress), context.peers().seeds().stream())
                 .distinct()
                 .toList();
     }

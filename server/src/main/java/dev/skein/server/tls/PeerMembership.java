@@ -12,6 +12,11 @@ public interface PeerMembership {
     /** The nodes whose peer address this is; empty when it is nobody's. */
     Set<String> nodesAt(String address);
 
+    /** Whether nodes may be in a region that the configuration does not name. */
+    default boolean admitsRegion(String region) {
+        return false;
+    }
+
     /** Whether the control group has been heard of: before that, a node that is unknown may be a member all the same. */
     boolean isComplete();
 }

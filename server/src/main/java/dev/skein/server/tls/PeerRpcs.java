@@ -8,6 +8,8 @@ import dev.skein.proto.gossip.v1.ExchangeResponse;
 import dev.skein.proto.gossip.v1.GossipGrpc;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.node.v1.ProposeControlRequest;
+import dev.skein.proto.replication.v1.DiscoverRequest;
+import dev.skein.proto.replication.v1.DiscoveryGrpc;
 import dev.skein.proto.replication.v1.JoinRequest;
 import dev.skein.proto.replication.v1.JoinResponse;
 import dev.skein.proto.replication.v1.LinkFrames;
@@ -66,6 +68,10 @@ final class PeerRpcs {
                         Says.of(ProposeControlRequest.class, propose -> Claim.of(propose.getCommand()).stream()
                                 .toList()),
                         Says.NOTHING));
+        put(
+                all,
+                DiscoveryGrpc.getDiscoverMethod(),
+                PeerRpc.joining(Says.of(DiscoverRequest.class, PeerRpcs::founder), Says.NOTHING));
         put(all, MembershipGrpc.getPrepareFeatureLevelMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getForwardMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getFollowMethod(), PeerRpc.ANONYMOUS);
@@ -95,6 +101,11 @@ final class PeerRpcs {
     /** Only the first message has one, and only that one is looked at by who receives it. */
     private static List<Claim> hello(LinkFrames frames) {
         return frames.hasHello() ? List.of(Claim.node("hello", frames.getHello().getNode())) : List.of();
+    }
+
+    private static List<Claim> founder(DiscoverRequest request) {
+        var founder = request.getFounder();
+        return request.hasFounder() ? List.of(new Claim("founder", founder.getNode(), founder.getRegion())) : List.of();
     }
 
     private static List<Claim> gossip(ExchangeRequest request) {

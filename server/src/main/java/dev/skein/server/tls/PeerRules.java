@@ -55,7 +55,7 @@ public record PeerRules(String cluster, List<String> regions, PeerMembership mem
                     ? Optional.empty()
                     : problem("region of " + peer.name(), peer.region(), known.get());
         }
-        return regions.contains(peer.region())
+        return regions.contains(peer.region()) || members.admitsRegion(peer.region())
                 ? Optional.empty()
                 : problem("region of " + nameOf(peer), peer.region(), "one of " + String.join(", ", regions));
     }

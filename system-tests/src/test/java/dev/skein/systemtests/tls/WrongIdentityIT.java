@@ -13,6 +13,7 @@ import dev.skein.client.HistoryQuery;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
+import dev.skein.proto.replication.v1.DiscoveryGrpc;
 import dev.skein.proto.replication.v1.MembershipGrpc;
 import dev.skein.server.SkeinServer;
 import dev.skein.systemtests.tls.Caller.Outcome;
@@ -42,6 +43,7 @@ class WrongIdentityIT {
 
     /** What a node that isn't a member yet may call on the peer port. */
     private static final Set<String> JOINING = Set.of(
+            DiscoveryGrpc.getDiscoverMethod().getFullMethodName(),
             MembershipGrpc.getJoinMethod().getFullMethodName(),
             MembershipGrpc.getProposeMethod().getFullMethodName());
 
