@@ -1,5 +1,6 @@
 package dev.skein.cli.operate;
 
+import dev.skein.cli.balancer.BalancerFormat;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
@@ -7,6 +8,7 @@ import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.admin.ClusterStatus;
 import dev.skein.client.admin.SurvivalGoal;
+import dev.skein.client.balancer.BalancerStatus;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -77,6 +79,9 @@ public final class StatusCommand implements Callable<Integer> {
                 .filter(node -> node.catchUp().shards() > 0)
                 .map(StatusCommand::catchUpLine)
                 .forEach(output::line);
+        status.balancer()
+                .filter(balancer -> balancer.state() != BalancerStatus.State.OFF)
+                .ifPresent(balancer -> BalancerFormat.lines(balancer).forEach(output::line));
         output.line("");
         namespaces(status).lines().forEach(output::line);
         for (ClusterStatus.NamespaceHealth namespace : status.namespaces()) {
@@ -119,9 +124,6 @@ public final class StatusCommand implements Callable<Integer> {
                 "LEVEL",
                 "NOTE");
         for (ClusterStatus.Node node : status.nodes()) {
-            String note = !node.quarantined().isEmpty()
-                    ? "quarantined: " + node.quarantined()
-                    : !node.disk().isEmpty() ? "disk: " + node.disk() : node.draining() ? "draining" : node.scrub();
             table.row(
                     node.node(),
                     node.region(),
@@ -134,9 +136,25 @@ public final class StatusCommand implements Callable<Integer> {
                     node.rssBytes() / MIB,
                     node.version().isEmpty() ? "-" : node.version(),
                     node.featureLevel() == 0 ? "-" : node.featureLevel(),
-                    note);
+                    note(node));
         }
         return table;
+    }
+
+    private static String note(ClusterStatus.Node node) {
+        if (node.gateway()) {
+            return node.draining() ? "gateway, draining" : "gateway, " + node.utilizationPercent() + "% utilized";
+        }
+        if (!node.quarantined().isEmpty()) {
+            return "quarantined: " + node.quarantined();
+        }
+        if (!node.disk().isEmpty()) {
+            return "disk: " + node.disk();
+        }
+        if (node.leaving()) {
+            return "being removed";
+        }
+        return node.draining() ? "draining" : node.scrub();
     }
 
     private static String catchUpLine(ClusterStatus.Node node) {
@@ -171,7 +189,7 @@ public final class StatusCommand implements Callable<Integer> {
                     namespace.shards(),
                     namespace.shardsLed(),
                     namespace.shardsLedAtHome(),
-                    namespace.homeRegion(),
+                    namespace.autoHome() ? "auto" : namespace.homeRegion(),
                     namespace.fsync(),
                     losses(namespace, true),
                     losses(namespace, false));
@@ -229,7 +247,9 @@ public final class StatusCommand implements Callable<Integer> {
                 "available",
                 StatusFindings.outages(status).isEmpty(),
                 "problems",
-                StatusFindings.all(status));
+                StatusFindings.all(status),
+                "balancer",
+                status.balancer().map(BalancerFormat::json).orElse(Map.of()));
     }
 
     private static Map<String, Object> node(ClusterStatus.Node node) {
@@ -267,7 +287,13 @@ public final class StatusCommand implements Callable<Integer> {
                 "version",
                 node.version(),
                 "featureLevel",
-                node.featureLevel());
+                node.featureLevel(),
+                "gateway",
+                node.gateway(),
+                "utilizationPercent",
+                node.utilizationPercent(),
+                "leaving",
+                node.leaving());
     }
 
     private static Map<String, Object> catchUp(ClusterStatus.CatchUp catchUp) {
@@ -284,6 +310,7 @@ public final class StatusCommand implements Callable<Integer> {
                 "survivalGoal", namespace.survivalGoal().name(),
                 "fsync", namespace.fsync().name(),
                 "homeRegion", namespace.homeRegion(),
+                "autoHome", namespace.autoHome(),
                 "shards", namespace.shards(),
                 "shardsLed", namespace.shardsLed(),
                 "shardsLedAtHome", namespace.shardsLedAtHome(),

@@ -28,6 +28,10 @@ final class StatusFindings {
     static List<String> all(ClusterStatus status) {
         List<String> findings = outages(status);
         for (ClusterStatus.Node node : status.nodes()) {
+            if (node.gateway()) {
+                // Gateways come and go with the load, and hold no data.
+                continue;
+            }
             if (!node.state().equals("alive")) {
                 findings.add("node " + node.node() + " is not alive (state: " + node.state() + ")");
             } else if (!node.quarantined().isEmpty()) {

@@ -1,6 +1,8 @@
 package dev.skein.client.admin;
 
+import dev.skein.client.balancer.BalancerStatus;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The cluster as one node knows it.
@@ -12,6 +14,7 @@ import java.util.List;
  * @param namespaces all namespaces
  * @param control the control group, as a shard
  * @param featureLevel the committed feature level of the cluster
+ * @param balancer what the balancer is doing; empty if the node that answered runs none
  */
 public record ClusterStatus(
         String clusterId,
@@ -20,11 +23,24 @@ public record ClusterStatus(
         List<Node> nodes,
         List<NamespaceHealth> namespaces,
         Shard control,
-        int featureLevel) {
+        int featureLevel,
+        Optional<BalancerStatus> balancer) {
 
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         namespaces = List.copyOf(namespaces);
+    }
+
+    /** A cluster without a balancer. */
+    public ClusterStatus(
+            String clusterId,
+            String clusterName,
+            String answeredBy,
+            List<Node> nodes,
+            List<NamespaceHealth> namespaces,
+            Shard control,
+            int featureLevel) {
+        this(clusterId, clusterName, answeredBy, nodes, namespaces, control, featureLevel, Optional.empty());
     }
 
     /** A cluster at feature level 1. */
@@ -58,6 +74,9 @@ public record ClusterStatus(
      * @param version the release that it last registered with; empty: the first release, or unknown
      * @param featureLevel the highest feature level that it last reported; 0: unknown to the node that answered
      * @param catchUp progress of its replicas that are fetching older entries
+     * @param gateway it holds connections and no replicas
+     * @param utilizationPercent how much of its capacity it uses, 0 to 100
+     * @param leaving it is being removed
      */
     public record Node(
             String node,
@@ -76,7 +95,52 @@ public record ClusterStatus(
             String scrub,
             String version,
             int featureLevel,
-            CatchUp catchUp) {
+            CatchUp catchUp,
+            boolean gateway,
+            int utilizationPercent,
+            boolean leaving) {
+
+        /** A storage node that is not being removed. */
+        public Node(
+                String node,
+                String region,
+                String zone,
+                String endpoint,
+                String state,
+                boolean draining,
+                String quarantined,
+                int shardsLed,
+                int replicas,
+                int sessions,
+                long incarnation,
+                long rssBytes,
+                String disk,
+                String scrub,
+                String version,
+                int featureLevel,
+                CatchUp catchUp) {
+            this(
+                    node,
+                    region,
+                    zone,
+                    endpoint,
+                    state,
+                    draining,
+                    quarantined,
+                    shardsLed,
+                    replicas,
+                    sessions,
+                    incarnation,
+                    rssBytes,
+                    disk,
+                    scrub,
+                    version,
+                    featureLevel,
+                    catchUp,
+                    false,
+                    0,
+                    false);
+        }
 
         /** A node of unknown version and feature level. */
         public Node(
@@ -148,6 +212,7 @@ public record ClusterStatus(
      * @param regions what the loss of each region would mean
      * @param zones what the loss of each zone would mean, written region/zone
      * @param shardStatus shards asked for, and always those without a leader
+     * @param autoHome each shard has its own home region, which follows its publishers
      */
     public record NamespaceHealth(
             String name,
@@ -161,7 +226,38 @@ public record ClusterStatus(
             String goalText,
             List<LossForecast> regions,
             List<LossForecast> zones,
-            List<Shard> shardStatus) {
+            List<Shard> shardStatus,
+            boolean autoHome) {
+
+        /** A namespace with a fixed home region. */
+        public NamespaceHealth(
+                String name,
+                SurvivalGoal survivalGoal,
+                FsyncMode fsync,
+                String homeRegion,
+                int shards,
+                int shardsLed,
+                int shardsLedAtHome,
+                boolean goalMet,
+                String goalText,
+                List<LossForecast> regions,
+                List<LossForecast> zones,
+                List<Shard> shardStatus) {
+            this(
+                    name,
+                    survivalGoal,
+                    fsync,
+                    homeRegion,
+                    shards,
+                    shardsLed,
+                    shardsLedAtHome,
+                    goalMet,
+                    goalText,
+                    regions,
+                    zones,
+                    shardStatus,
+                    false);
+        }
 
         public NamespaceHealth {
             regions = List.copyOf(regions);

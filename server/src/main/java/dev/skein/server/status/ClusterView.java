@@ -14,6 +14,7 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.Placement;
+import dev.skein.replication.control.Topology;
 import dev.skein.router.RouterNode;
 import dev.skein.router.RouterNode.MemberState;
 import dev.skein.server.config.ClusterConfig;
@@ -56,11 +57,14 @@ public final class ClusterView {
     public StatusResponse status(boolean everyShard) {
         Snapshot snapshot = snapshot();
         ReplicaReport control = replication.controlReport();
-        StatusReport report =
-                new StatusReport(snapshot, cluster.regions(), control.shard().group());
+        StatusReport report = new StatusReport(
+                snapshot,
+                Topology.regions(snapshot.control(), cluster.regions()),
+                control.shard().group());
         List<String> voters = control.voters().stream().map(NodeId::value).toList();
-        return StatusResponse.newBuilder()
-                .setClusterId(clusterId)
+        StatusResponse.Builder status = StatusResponse.newBuilder();
+        replication.balancing().ifPresent(balancer -> status.setBalancer(balancer.status()));
+        return status.setClusterId(clusterId)
                 .setClusterName(cluster.name())
                 .setAnsweredBy(self.value())
                 .addAllNodes(report.nodes())

@@ -1,10 +1,12 @@
 package dev.skein.server.status;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.ReplicaStatus;
 import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.proto.gossip.v1.ReplicaSummary;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.router.RouterNode.MemberState;
 import dev.skein.router.RouterNode.MemberView;
 import java.util.Comparator;
@@ -149,6 +151,14 @@ final class Snapshot {
 
     private long committedAtLeader(String group, ReplicaSummary otherwise) {
         return leader(group).map(entry -> entry.getValue().getCommittedIndex()).orElse(otherwise.getCommittedIndex());
+    }
+
+    /** Whether a storage node has been removed and stopped. Gossip remembers it for a day. */
+    boolean wasRemoved(String node) {
+        return FeatureGate.level(control) >= FeatureLevel.ELASTIC
+                && !nodes.containsKey(node)
+                && isGone(node)
+                && member(node).filter(member -> member.record().getGateway()).isEmpty();
     }
 
     boolean isGone(String node) {

@@ -36,7 +36,10 @@ final class StatusReport {
     }
 
     List<NodeStatus> nodes() {
-        return snapshot.nodeNames().stream().map(this::node).toList();
+        return snapshot.nodeNames().stream()
+                .filter(node -> !snapshot.wasRemoved(node))
+                .map(this::node)
+                .toList();
     }
 
     List<NamespaceStatus> namespaces(boolean everyShard) {
@@ -50,7 +53,7 @@ final class StatusReport {
         ShardPlacement placement = ShardPlacement.newBuilder()
                 .addAllVoters(voters)
                 .addAllLearners(snapshot.replicas(controlGroup).keySet().stream()
-                        .filter(node -> !voters.contains(node))
+                        .filter(node -> !voters.contains(node) && !snapshot.wasRemoved(node))
                         .toList())
                 .build();
         return shard(controlGroup, placement);
@@ -62,6 +65,7 @@ final class StatusReport {
                 .setRegion(snapshot.regionOf(name))
                 .setZone(snapshot.zoneOf(name))
                 .setState("unknown")
+                .setLeaving(snapshot.control().getLeavingList().contains(name))
                 .setDraining(snapshot.control().getDrainingList().contains(name));
         snapshot.node(name).ifPresent(node -> status.setEndpoint(node.getClientAddress())
                 .setVersion(node.getSoftwareVersion())
@@ -87,6 +91,7 @@ final class StatusReport {
                 .setReplicas(record.getReplicasCount())
                 .setIncarnation(record.getIncarnation())
                 .setScrub(record.getScrub())
+                .setGateway(record.getGateway())
                 .setEdge(record.getEdgeAddress());
         if (snapshot.isGone(record.getNode())) {
             // Its last heartbeat describes a process that no longer runs.
@@ -124,12 +129,14 @@ final class StatusReport {
     private NamespaceStatus namespace(Namespace namespace, boolean everyShard) {
         NamespaceSpec spec = namespace.getSpec();
         SurvivalForecast forecast = new SurvivalForecast(votersOf(namespace), regions);
-        SurvivalForecast.Verdict verdict = forecast.verdict(spec.getSurvivalGoal(), spec.getHomeRegion());
+        SurvivalForecast.Verdict verdict =
+                forecast.verdict(spec.getSurvivalGoal(), spec.getAutoHome() ? "a home region" : spec.getHomeRegion());
         NamespaceStatus.Builder status = NamespaceStatus.newBuilder()
                 .setName(spec.getName())
                 .setSurvivalGoal(spec.getSurvivalGoal())
                 .setFsync(spec.getFsync())
                 .setHomeRegion(spec.getHomeRegion())
+                .setAutoHome(spec.getAutoHome())
                 .setShards(spec.getShards())
                 .setGoalMet(verdict.met())
                 .setGoalText(verdict.text())
@@ -146,7 +153,8 @@ final class StatusReport {
             ShardStatus shard = shard(group(namespace, placement), placement);
             if (!shard.getLeader().isEmpty()) {
                 led++;
-                boolean atHome = snapshot.regionOf(shard.getLeader()).equals(status.getHomeRegion());
+                String home = placement.getHomeRegion().isEmpty() ? status.getHomeRegion() : placement.getHomeRegion();
+                boolean atHome = snapshot.regionOf(shard.getLeader()).equals(home);
                 ledAtHome += atHome ? 1 : 0;
             }
             boolean fenced = shard.getReplicasList().stream()
@@ -166,7 +174,7 @@ final class StatusReport {
         Map<String, Boolean> members = members(group, placement);
         members.forEach((node, voter) -> status.addReplicas(snapshot.status(group, node, voter)));
         snapshot.replicas(group).keySet().stream()
-                .filter(node -> !members.containsKey(node))
+                .filter(node -> !members.containsKey(node) && !snapshot.wasRemoved(node))
                 .map(node -> snapshot.status(group, node, false).toBuilder().setRole(LEAVING))
                 .forEach(status::addReplicas);
         return status.build();

@@ -24,6 +24,7 @@ import dev.skein.proto.admin.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Translates the admin values between the API and the wire. */
 final class AdminValues {
@@ -97,7 +98,10 @@ final class AdminValues {
                 status.getNodesList().stream().map(AdminValues::node).toList(),
                 status.getNamespacesList().stream().map(AdminValues::health).toList(),
                 shard(status.getControl()),
-                Math.max(1, status.getFeatureLevel()));
+                Math.max(1, status.getFeatureLevel()),
+                status.hasBalancer()
+                        ? Optional.of(BalancerRequests.translate(status.getBalancer()))
+                        : Optional.empty());
     }
 
     static ReplicaRow row(ReplicaDump row) {
@@ -133,7 +137,10 @@ final class AdminValues {
                 node.getScrub(),
                 node.getVersion(),
                 node.getFeatureLevel(),
-                catchUp(node.getCatchUp()));
+                catchUp(node.getCatchUp()),
+                node.getGateway(),
+                node.getUtilizationPercent(),
+                node.getLeaving());
     }
 
     private static ClusterStatus.CatchUp catchUp(CatchUpStatus status) {
@@ -154,7 +161,8 @@ final class AdminValues {
                 namespace.getGoalText(),
                 forecasts(namespace.getRegionsList()),
                 forecasts(namespace.getZonesList()),
-                namespace.getShardStatusList().stream().map(AdminValues::shard).toList());
+                namespace.getShardStatusList().stream().map(AdminValues::shard).toList(),
+                namespace.getAutoHome());
     }
 
     private static List<ClusterStatus.LossForecast> forecasts(List<LossForecast> forecasts) {

@@ -1,0 +1,158 @@
+package dev.skein.cli.balancer;
+
+import dev.skein.cli.options.ClusterOptions;
+import dev.skein.cli.output.Output;
+import dev.skein.client.BlockingClient;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.balancer.Balancer;
+import dev.skein.client.balancer.BalancerChange;
+import dev.skein.client.balancer.BalancerStatus;
+import dev.skein.core.Checks;
+import dev.skein.core.text.Durations;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Shows, pauses and configures the balancer. */
+@Command(
+        name = "balancer",
+        description = "Shows, pauses and configures the balancer, which moves replicas and leaders between nodes.",
+        synopsisSubcommandLabel = "COMMAND")
+public final class BalancerCommand implements Runnable {
+
+    private static final long POLL_MILLIS = 500;
+
+    /** A status from before a change may still be shown for two rounds of the balancer. */
+    private static final Duration STEADY = Duration.ofSeconds(3);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
+    private boolean help;
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(), "COMMAND: none given (expected: status, pause, resume or set)");
+    }
+
+    @Command(name = "status", description = "Prints the settings, the moves under way and the unreachable nodes.")
+    int status(
+            @Mixin ClusterOptions cluster,
+            @Option(
+                            names = "--wait",
+                            arity = "0..1",
+                            fallbackValue = "1h",
+                            paramLabel = "DURATION",
+                            description = "Wait until the cluster is balanced, and exit with 1 if that takes longer"
+                                    + " (default: 1h).")
+                    @Nullable
+                    String wait)
+            throws InterruptedException {
+        if (wait == null) {
+            call(cluster, Balancer::status);
+            return ExitCode.OK;
+        }
+        Duration timeout = Durations.parse("--wait", wait);
+        try (SkeinClient client = cluster.connect()) {
+            BalancerStatus last = awaitBalance(client.balancer(), timeout, cluster.output());
+            print(cluster.output(), last);
+            if (last.state() == BalancerStatus.State.BALANCED) {
+                return ExitCode.OK;
+            }
+            cluster.output().note("skein: the cluster is not balanced");
+            return ExitCode.SOFTWARE;
+        }
+    }
+
+    /** Returns the last status. Does not wait for a balancer that is off or paused. */
+    private static BalancerStatus awaitBalance(Balancer balancer, Duration timeout, Output output)
+            throws InterruptedException {
+        long start = System.nanoTime();
+        long unbalanced = start;
+        String shown = "";
+        while (true) {
+            BalancerStatus status = BlockingClient.await(balancer.status());
+            long now = System.nanoTime();
+            if (status.state() != BalancerStatus.State.BALANCED) {
+                unbalanced = now;
+            }
+            if (now - unbalanced >= STEADY.toNanos()
+                    || Duration.ofNanos(now - start).compareTo(timeout) >= 0
+                    || status.state() == BalancerStatus.State.OFF
+                    || status.state() == BalancerStatus.State.PAUSED) {
+                return status;
+            }
+            String summary = BalancerFormat.summary(status);
+            if (unbalanced == now && !summary.equals(shown)) {
+                shown = summary;
+                output.note(summary);
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    @Command(
+            name = "pause",
+            description = "Starts no more moves, except for the removal of a node or region. Moves under way finish.")
+    void pause(@Mixin ClusterOptions cluster) {
+        call(cluster, Balancer::pause);
+    }
+
+    @Command(name = "resume", description = "Ends a pause.")
+    void resume(@Mixin ClusterOptions cluster) {
+        call(cluster, Balancer::resume);
+    }
+
+    @Command(name = "set", description = "Changes settings for the whole cluster.")
+    void set(
+            @Mixin ClusterOptions cluster,
+            @Option(
+                            names = "--moves-max",
+                            paramLabel = "N",
+                            description = "The most shards that move at a time, 1 to 256. Initially 8.")
+                    @Nullable
+                    Integer movesMax,
+            @Option(
+                            names = "--dead-after",
+                            paramLabel = "DURATION",
+                            description = "Replace the replicas of a node that has been unreachable for so long, 5s to"
+                                    + " 30d. Initially 10m.")
+                    @Nullable
+                    String deadAfter) {
+        Checks.check(movesMax != null || deadAfter != null, "options", "none given", "--moves-max or --dead-after");
+        BalancerChange change = new BalancerChange(
+                movesMax == null ? OptionalInt.empty() : OptionalInt.of(movesMax),
+                Optional.ofNullable(deadAfter).map(text -> Durations.parse("--dead-after", text)));
+        call(cluster, balancer -> balancer.configure(change));
+    }
+
+    private static void call(ClusterOptions cluster, Function<Balancer, CompletableFuture<BalancerStatus>> request) {
+        try (SkeinClient client = cluster.connect()) {
+            print(cluster.output(), BlockingClient.await(request.apply(client.balancer())));
+        }
+    }
+
+    private static void print(Output output, BalancerStatus status) {
+        if (output.json()) {
+            output.print(BalancerFormat.json(status), "");
+            return;
+        }
+        output.line(BalancerFormat.settings(status.settings()));
+        BalancerFormat.lines(status).forEach(output::line);
+    }
+}
