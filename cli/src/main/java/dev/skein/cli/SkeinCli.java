@@ -1,6 +1,7 @@
 package dev.skein.cli;
 
 import dev.skein.cli.backup.BackupCommand;
+import dev.skein.cli.balancer.BalancerCommand;
 import dev.skein.cli.messages.ChannelsCommand;
 import dev.skein.cli.messages.DeleteCommand;
 import dev.skein.cli.messages.HistoryCommand;
@@ -56,6 +57,7 @@ import picocli.CommandLine.Spec;
             RoutesCommand.class,
             DrainCommand.class,
             RemoveCommand.class,
+            BalancerCommand.class,
             RecoverCommand.class,
             TransferCommand.class,
             DumpCommand.class,

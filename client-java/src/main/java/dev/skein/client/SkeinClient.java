@@ -2,6 +2,7 @@ package dev.skein.client;
 
 import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
+import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.recovery.Recovery;
 import java.util.List;
@@ -103,6 +104,11 @@ public interface SkeinClient extends AutoCloseable {
     /** Waiting until deleted data has left the files of every node. */
     default Erasure erasure() {
         throw new UnsupportedOperationException("erasure");
+    }
+
+    /** The balancer, which moves replicas and leaders between nodes. */
+    default Balancer balancer() {
+        throw new UnsupportedOperationException("balancer");
     }
 
     /** Forced recovery from the permanent loss of a quorum. */

@@ -12,6 +12,7 @@ import dev.skein.server.admin.ReplicaGrowth;
 import dev.skein.server.audit.log.AuditInterceptor;
 import dev.skein.server.audit.log.AuditLog;
 import dev.skein.server.backup.BackupServices;
+import dev.skein.server.balancer.BalancerService;
 import dev.skein.server.console.ConsoleDrain;
 import dev.skein.server.erasure.ErasureService;
 import dev.skein.server.home.HomeLoop;
@@ -60,6 +61,7 @@ final class StorageServices implements RoleServices {
 
         List<ServerServiceDefinition> clientServices = new ArrayList<>();
         clientServices.add(admin);
+        clientServices.add(new BalancerService(node, shared.control()).bindService());
         clientServices.add(new RecoveryService(node).bindService());
         clientServices.add(new ErasureService(node, shared.peers()).bindService());
         clientServices.add(shared.audit().clientService().bindService());

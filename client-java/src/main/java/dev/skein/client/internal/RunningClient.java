@@ -24,6 +24,7 @@ import dev.skein.client.SubscriptionEvent;
 import dev.skein.client.SubscriptionListener;
 import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
+import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.internal.backup.RunningBackups;
 import dev.skein.client.internal.core.AttachMachine;
@@ -42,6 +43,7 @@ import dev.skein.client.internal.core.SubscriptionState;
 import dev.skein.client.internal.core.Timers;
 import dev.skein.client.internal.grpc.AdminCalls;
 import dev.skein.client.internal.grpc.AdminRequests;
+import dev.skein.client.internal.grpc.BalancerRequests;
 import dev.skein.client.internal.grpc.DeletionRequests;
 import dev.skein.client.internal.grpc.ErasureRequests;
 import dev.skein.client.internal.grpc.PresenceLink;
@@ -355,6 +357,11 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     @Override
     public Admin adminAt(String endpoint) {
         return new AdminRequests(requests, callbacks, settings.requestTimeout(), Optional.of(endpoint));
+    }
+
+    @Override
+    public Balancer balancer() {
+        return new BalancerRequests(adminCalls());
     }
 
     @Override

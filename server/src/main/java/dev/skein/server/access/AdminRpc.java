@@ -10,6 +10,7 @@ import static dev.skein.proto.admin.v1.Permission.PERMISSION_RESTORE;
 
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AuditGrpc;
+import dev.skein.proto.admin.v1.BalancerGrpc;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.DeletionGrpc;
 import dev.skein.proto.admin.v1.ErasureGrpc;
@@ -72,6 +73,8 @@ public record AdminRpc(List<Permission> anyOf, String action, boolean polled) {
         table.accept(AdminGrpc.getRevokeKeyMethod(), action("key.revoke", PERMISSION_ADMIN));
         table.accept(AdminGrpc.getRevokeTokensMethod(), action("token.revoke", PERMISSION_ADMIN));
         table.accept(AuditGrpc.getReadAuditMethod(), unrecorded(PERMISSION_AUDIT));
+        table.accept(BalancerGrpc.getGetBalancerMethod(), unrecorded(PERMISSION_ADMIN));
+        table.accept(BalancerGrpc.getConfigureBalancerMethod(), action("balancer.configure", PERMISSION_ADMIN));
         table.accept(BackupGrpc.getBeginBackupMethod(), action("backup.create", PERMISSION_BACKUP));
         table.accept(BackupGrpc.getExportMethod(), unrecorded(PERMISSION_BACKUP));
         table.accept(BackupGrpc.getExportKeysMethod(), action("backup.keys", PERMISSION_BACKUP));

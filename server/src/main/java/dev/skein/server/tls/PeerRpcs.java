@@ -16,6 +16,7 @@ import dev.skein.proto.replication.v1.LinkFrames;
 import dev.skein.proto.replication.v1.MembershipGrpc;
 import dev.skein.proto.replication.v1.NodeErasureGrpc;
 import dev.skein.proto.replication.v1.NodeSurveyGrpc;
+import dev.skein.proto.replication.v1.NodeLoadGrpc;
 import dev.skein.proto.replication.v1.ProposeRequest;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.proto.replication.v1.StateCheckGrpc;
@@ -45,6 +46,7 @@ final class PeerRpcs {
         put(all, RaftLinkGrpc.getFetchEntriesMethod(), PeerRpc.ANONYMOUS);
         put(all, StateCheckGrpc.getGetStatesMethod(), PeerRpc.ANONYMOUS);
         put(all, StateCheckGrpc.getGetReplicaMethod(), PeerRpc.ANONYMOUS);
+        put(all, NodeLoadGrpc.getReportLoadMethod(), PeerRpc.ANONYMOUS);
         put(
                 all,
                 MembershipGrpc.getJoinMethod(),
