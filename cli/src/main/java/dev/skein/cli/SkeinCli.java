@@ -1,5 +1,6 @@
 package dev.skein.cli;
 
+import dev.skein.cli.operate.RegionsCommand;
 import dev.skein.cli.backup.BackupCommand;
 import dev.skein.cli.balancer.BalancerCommand;
 import dev.skein.cli.messages.ChannelsCommand;
@@ -58,6 +59,7 @@ import picocli.CommandLine.Spec;
             DrainCommand.class,
             RemoveCommand.class,
             BalancerCommand.class,
+            RegionsCommand.class,
             RecoverCommand.class,
             TransferCommand.class,
             DumpCommand.class,

@@ -1,5 +1,6 @@
 package dev.skein.client;
 
+import dev.skein.client.topology.Regions;
 import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
 import dev.skein.client.balancer.Balancer;
@@ -109,6 +110,11 @@ public interface SkeinClient extends AutoCloseable {
     /** The balancer, which moves replicas and leaders between nodes. */
     default Balancer balancer() {
         throw new UnsupportedOperationException("balancer");
+    }
+
+    /** Adding and removing regions. */
+    default Regions regions() {
+        throw new UnsupportedOperationException("regions");
     }
 
     /** Forced recovery from the permanent loss of a quorum. */

@@ -37,12 +37,20 @@ public final class RemoveCommand implements Callable<Integer> {
             description = "How long to wait. The move continues afterwards. Default: 1h.")
     private String wait = "";
 
+    @Option(names = "--cancel", description = "Keep a node whose removal has not finished.")
+    private boolean cancel;
+
     @Override
     public Integer call() throws InterruptedException {
         Duration patience = Durations.parse("--wait", wait);
         long start = System.nanoTime();
         Output output = cluster.output();
         try (SkeinClient client = cluster.connect()) {
+            if (cancel) {
+                BlockingClient.await(client.regions().cancelNodeRemoval(node));
+                output.print(Json.of("node", node, "removed", false), node + " stays in the cluster");
+                return 0;
+            }
             Admin admin = client.admin();
             Admin.RemovalProgress told = null;
             while (true) {

@@ -1,5 +1,7 @@
 package dev.skein.client.internal;
 
+import dev.skein.client.internal.grpc.RegionRequests;
+import dev.skein.client.topology.Regions;
 import com.google.protobuf.ByteString;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.ChannelExtent;
@@ -362,6 +364,11 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     @Override
     public Balancer balancer() {
         return new BalancerRequests(adminCalls());
+    }
+
+    @Override
+    public Regions regions() {
+        return new RegionRequests(adminCalls());
     }
 
     @Override

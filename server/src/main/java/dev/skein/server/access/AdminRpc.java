@@ -1,5 +1,6 @@
 package dev.skein.server.access;
 
+import dev.skein.proto.admin.v1.TopologyGrpc;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_ADMIN;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_AUDIT;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_BACKUP;
@@ -84,6 +85,10 @@ public record AdminRpc(List<Permission> anyOf, String action, boolean polled) {
         table.accept(BackupGrpc.getImportKeysMethod(), action("restore.keys", PERMISSION_RESTORE));
         table.accept(DeletionGrpc.getDeleteMessagesMethod(), action("channel.delete", PERMISSION_DELETE));
         table.accept(ErasureGrpc.getEraseMethod(), unrecorded(PERMISSION_DELETE, PERMISSION_DELETE_NAMESPACE));
+        table.accept(TopologyGrpc.getListRegionsMethod(), unrecorded(PERMISSION_ADMIN));
+        table.accept(TopologyGrpc.getAddRegionMethod(), action("region.add", PERMISSION_ADMIN));
+        table.accept(TopologyGrpc.getRemoveRegionMethod(), polled("region.remove", PERMISSION_ADMIN));
+        table.accept(TopologyGrpc.getCancelNodeRemovalMethod(), action("node.keep", PERMISSION_ADMIN));
         table.accept(RecoveryGrpc.getRecoverMethod(), action("cluster.recover", PERMISSION_RECOVER));
         return Map.copyOf(all);
     }

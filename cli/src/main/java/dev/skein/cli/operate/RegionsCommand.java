@@ -1,0 +1,145 @@
+package dev.skein.cli.operate;
+
+import dev.skein.cli.options.ClusterOptions;
+import dev.skein.cli.output.Json;
+import dev.skein.cli.output.Output;
+import dev.skein.client.BlockingClient;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.admin.Admin;
+import dev.skein.core.text.Durations;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import dev.skein.client.topology.Region;
+import dev.skein.client.topology.RegionRemoval;
+import dev.skein.core.Checks;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Lists, adds and removes regions. */
+@Command(name = "regions", description = "Lists, adds and removes regions.", synopsisSubcommandLabel = "COMMAND")
+public final class RegionsCommand implements Runnable {
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
+    private boolean help;
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "COMMAND: none given (expected: list, add or remove)");
+    }
+
+    @Command(name = "list", description = "Prints the regions in order of preference.")
+    void list(@Mixin ClusterOptions cluster) {
+        try (SkeinClient client = cluster.connect()) {
+            print(BlockingClient.await(client.regions().list()), cluster.output());
+        }
+    }
+
+    @Command(name = "add", description = "Adds a region, so that its nodes can join, or cancels its removal.")
+    void add(@Mixin ClusterOptions cluster, @Parameters(paramLabel = "REGION", description = "The region.") String region) {
+        try (SkeinClient client = cluster.connect()) {
+            BlockingClient.await(client.regions().add(region));
+            cluster.output().print(Json.of("added", region), region + " is a region of the cluster; its nodes can join");
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = "Moves homes and replicas out of a region, then removes its nodes and the region. Stop its"
+                    + " processes after this command has exited with 0.")
+    int remove(
+            @Mixin ClusterOptions cluster,
+            @Parameters(paramLabel = "REGION", description = "The region.") String region,
+            @Option(
+                            names = "--home-region",
+                            paramLabel = "REGION",
+                            defaultValue = "",
+                            description = "The new home of namespaces that have their home in the region. Default: the"
+                                    + " first remaining region that can hold each.")
+                    String home,
+            @Option(
+                            names = "--wait",
+                            paramLabel = "DURATION",
+                            defaultValue = "1h",
+                            description = "How long to wait. The removal continues afterwards. Default: 1h.")
+                    String wait)
+            throws InterruptedException {
+        Duration patience = Durations.parse("--wait", wait);
+        long start = System.nanoTime();
+        Output output = cluster.output();
+        try (SkeinClient client = cluster.connect()) {
+            List<String> known = BlockingClient.await(client.regions().list()).stream().map(Region::name).toList();
+            Checks.check(known.contains(region), "REGION", region, "one of " + String.join(", ", known));
+            RegionRemoval told = null;
+            while (true) {
+                RegionRemoval now = BlockingClient.await(client.regions().remove(region, home));
+                if (!now.equals(told)) {
+                    told = now;
+                    print(region, now, output);
+                }
+                if (now.removed()) {
+                    return ExitCode.OK;
+                }
+                if (Duration.ofNanos(System.nanoTime() - start).compareTo(patience) > 0) {
+                    output.note("skein: " + region + " is not removed yet; follow it with skein regions list");
+                    return ExitCode.SOFTWARE;
+                }
+                Thread.sleep(PAUSE.toMillis());
+            }
+        }
+    }
+
+    private static void print(String region, RegionRemoval now, Output output) {
+        output.print(
+                Json.of(
+                        "region", region,
+                        "removed", now.removed(),
+                        "nodesLeft", now.nodesLeft(),
+                        "shardsLeft", now.shardsLeft(),
+                        "sessionsLeft", now.sessionsLeft()),
+                now.removed()
+                        ? region + " is removed; stop its processes"
+                        : "still in " + region + ": " + now.nodesLeft().size() + " nodes, " + now.shardsLeft()
+                                + " shards, " + now.sessionsLeft() + " sessions");
+    }
+
+    private static void print(List<Region> regions, Output output) {
+        var table = new Output.Table("REGION", "STATE", "NODES", "ZONES", "REPLICAS", "HOME OF");
+        for (Region region : regions) {
+            table.row(
+                    region.name(),
+                    region.leaving() ? "leaving" : "active",
+                    region.nodes().size(),
+                    region.zones().size(),
+                    region.replicas(),
+                    region.homeOf().isEmpty() ? "-" : String.join(",", region.homeOf()));
+        }
+        output.print(Json.of("regions", regions.stream().map(RegionsCommand::json).toList()), table);
+    }
+
+    private static Map<String, Object> json(Region region) {
+        return Json.of(
+                "name", region.name(),
+                "nodes", region.nodes(),
+                "zones", region.zones(),
+                "homeOf", region.homeOf(),
+                "replicas", region.replicas(),
+                "leaving", region.leaving());
+    }
+}
