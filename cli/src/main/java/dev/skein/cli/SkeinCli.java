@@ -1,6 +1,5 @@
 package dev.skein.cli;
 
-import dev.skein.cli.operate.RegionsCommand;
 import dev.skein.cli.backup.BackupCommand;
 import dev.skein.cli.balancer.BalancerCommand;
 import dev.skein.cli.messages.ChannelsCommand;
@@ -14,6 +13,7 @@ import dev.skein.cli.operate.DrainCommand;
 import dev.skein.cli.operate.DumpCommand;
 import dev.skein.cli.operate.KeysCommand;
 import dev.skein.cli.operate.NamespacesCommand;
+import dev.skein.cli.operate.RegionsCommand;
 import dev.skein.cli.operate.RemoveCommand;
 import dev.skein.cli.operate.RoutesCommand;
 import dev.skein.cli.operate.StatusCommand;

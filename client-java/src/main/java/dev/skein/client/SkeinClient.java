@@ -1,11 +1,11 @@
 package dev.skein.client;
 
-import dev.skein.client.topology.Regions;
 import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
 import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.recovery.Recovery;
+import dev.skein.client.topology.Regions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;

@@ -4,11 +4,13 @@ import dev.skein.replication.control.Topology;
 import dev.skein.replication.host.ReplicationNode;
 import dev.skein.server.access.KeyMint;
 import dev.skein.server.admin.AdminService;
+import dev.skein.server.admin.Departures;
 import dev.skein.server.admin.Forwarded;
 import dev.skein.server.admin.LeadershipTransfer;
 import dev.skein.server.admin.NamespaceSize;
 import dev.skein.server.admin.RemoteDrain;
 import dev.skein.server.admin.ReplicaGrowth;
+import dev.skein.server.admin.TopologyService;
 import dev.skein.server.audit.log.AuditInterceptor;
 import dev.skein.server.audit.log.AuditLog;
 import dev.skein.server.backup.BackupServices;
@@ -62,6 +64,9 @@ final class StorageServices implements RoleServices {
         List<ServerServiceDefinition> clientServices = new ArrayList<>();
         clientServices.add(admin);
         clientServices.add(new BalancerService(node, shared.control()).bindService());
+        clientServices.add(
+                new TopologyService(context.config().cluster().regions(), node, shared.control(), shared.view())
+                        .bindService());
         clientServices.add(new RecoveryService(node).bindService());
         clientServices.add(new ErasureService(node, shared.peers()).bindService());
         clientServices.add(shared.audit().clientService().bindService());
@@ -107,6 +112,7 @@ final class StorageServices implements RoleServices {
                                 shared.peers(),
                                 survey,
                                 shared.house().timed()));
+        shared.house().every(Departures.CHECK_MILLIS, new Departures(node, shared.control(), shared.view(), drain));
         feed.open();
     }
 

@@ -5,22 +5,20 @@ import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
-import dev.skein.client.admin.Admin;
-import dev.skein.core.text.Durations;
-import java.time.Duration;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import dev.skein.client.topology.Region;
 import dev.skein.client.topology.RegionRemoval;
 import dev.skein.core.Checks;
+import dev.skein.core.text.Durations;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Lists, adds and removes regions. */
@@ -37,6 +35,7 @@ public final class RegionsCommand implements Runnable {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help.")
+    @SuppressWarnings("UnusedVariable") // read by picocli
     private boolean help;
 
     @Override
@@ -52,10 +51,13 @@ public final class RegionsCommand implements Runnable {
     }
 
     @Command(name = "add", description = "Adds a region, so that its nodes can join, or cancels its removal.")
-    void add(@Mixin ClusterOptions cluster, @Parameters(paramLabel = "REGION", description = "The region.") String region) {
+    void add(
+            @Mixin ClusterOptions cluster,
+            @Parameters(paramLabel = "REGION", description = "The region.") String region) {
         try (SkeinClient client = cluster.connect()) {
             BlockingClient.await(client.regions().add(region));
-            cluster.output().print(Json.of("added", region), region + " is a region of the cluster; its nodes can join");
+            cluster.output()
+                    .print(Json.of("added", region), region + " is a region of the cluster; its nodes can join");
         }
     }
 
@@ -84,7 +86,9 @@ public final class RegionsCommand implements Runnable {
         long start = System.nanoTime();
         Output output = cluster.output();
         try (SkeinClient client = cluster.connect()) {
-            List<String> known = BlockingClient.await(client.regions().list()).stream().map(Region::name).toList();
+            List<String> known = BlockingClient.await(client.regions().list()).stream()
+                    .map(Region::name)
+                    .toList();
             Checks.check(known.contains(region), "REGION", region, "one of " + String.join(", ", known));
             RegionRemoval told = null;
             while (true) {
@@ -130,7 +134,8 @@ public final class RegionsCommand implements Runnable {
                     region.replicas(),
                     region.homeOf().isEmpty() ? "-" : String.join(",", region.homeOf()));
         }
-        output.print(Json.of("regions", regions.stream().map(RegionsCommand::json).toList()), table);
+        output.print(
+                Json.of("regions", regions.stream().map(RegionsCommand::json).toList()), table);
     }
 
     private static Map<String, Object> json(Region region) {

@@ -1,7 +1,5 @@
 package dev.skein.client.internal;
 
-import dev.skein.client.internal.grpc.RegionRequests;
-import dev.skein.client.topology.Regions;
 import com.google.protobuf.ByteString;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.ChannelExtent;
@@ -50,12 +48,14 @@ import dev.skein.client.internal.grpc.DeletionRequests;
 import dev.skein.client.internal.grpc.ErasureRequests;
 import dev.skein.client.internal.grpc.PresenceLink;
 import dev.skein.client.internal.grpc.RecoveryRequests;
+import dev.skein.client.internal.grpc.RegionRequests;
 import dev.skein.client.internal.grpc.Requests;
 import dev.skein.client.internal.grpc.RouteFinder;
 import dev.skein.client.internal.grpc.SessionStream;
 import dev.skein.client.internal.grpc.SuppliedCredentials;
 import dev.skein.client.internal.grpc.Transport;
 import dev.skein.client.recovery.Recovery;
+import dev.skein.client.topology.Regions;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.Hello;
 import dev.skein.proto.client.v1.ResolveRequest;

@@ -1,6 +1,5 @@
 package dev.skein.server.access;
 
-import dev.skein.proto.admin.v1.TopologyGrpc;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_ADMIN;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_AUDIT;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_BACKUP;
@@ -17,6 +16,7 @@ import dev.skein.proto.admin.v1.DeletionGrpc;
 import dev.skein.proto.admin.v1.ErasureGrpc;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.RecoveryGrpc;
+import dev.skein.proto.admin.v1.TopologyGrpc;
 import dev.skein.proto.backup.v1.BackupGrpc;
 import io.grpc.MethodDescriptor;
 import java.util.HashMap;

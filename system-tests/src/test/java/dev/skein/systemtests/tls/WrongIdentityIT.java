@@ -71,6 +71,7 @@ class WrongIdentityIT {
             "skein.admin.v1.Deletion",
             "skein.admin.v1.Erasure",
             "skein.admin.v1.Recovery",
+            "skein.admin.v1.Topology",
             "skein.backup.v1.Backup",
             HealthGrpc.SERVICE_NAME,
             ServerReflectionGrpc.SERVICE_NAME);
