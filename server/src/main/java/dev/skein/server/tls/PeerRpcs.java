@@ -1,5 +1,6 @@
 package dev.skein.server.tls;
 
+import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;
 import dev.skein.proto.backup.v1.BackupPeerGrpc;
@@ -92,6 +93,7 @@ final class PeerRpcs {
         put(all, NodeErasureGrpc.getEraseOnNodeMethod(), PeerRpc.ANONYMOUS);
         put(all, BackupPeerGrpc.getExportMethod(), PeerRpc.ANONYMOUS);
         put(all, BackupPeerGrpc.getImportMethod(), PeerRpc.ANONYMOUS);
+        GatewaysGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
         AdminGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
         SurvivorGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
         return Map.copyOf(all);

@@ -58,6 +58,7 @@ class WrongIdentityIT {
             "skein.admin.v1.AuditCopies",
             "skein.backup.v1.BackupPeer",
             "skein.gossip.v1.Gossip",
+            "skein.node.v1.Gateways",
             "skein.node.v1.NodeService",
             "skein.admin.v1.Admin");
 
