@@ -14,6 +14,8 @@
   <properties>
     <!-- The scripts need only target/skein, and skip compressing the archive. -->
     <dist.archive.skip>false</dist.archive.skip>
+    <!-- Tests with this tag need helm, promtool, prometheus and curl. The profile `deploy` runs them. -->
+    <dist.excludedGroups>deploy</dist.excludedGroups>
   </properties>
 
   <dependencies>
@@ -104,6 +106,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <excludedGroups>${dist.excludedGroups}</excludedGroups>
           <systemPropertyVariables>
             <skein.archive>${project.build.directory}/skein-${project.version}.tar.gz</skein.archive>
           </systemPropertyVariables>
@@ -111,4 +114,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>deploy</id>
+      <properties>
+        <dist.excludedGroups>no-such-tag</dist.excludedGroups>
+      </properties>
+    </profile>
+  </profiles>
 </project>
