@@ -14,6 +14,7 @@ import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.FinishRestore;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.Topology;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.admin.NamespaceChecks;
 import java.util.List;
@@ -24,12 +25,12 @@ final class Restores {
 
     private static final int ID_LENGTH_MAX = 64;
 
-    private final List<String> regions;
+    private final List<String> foundingRegions;
     private final Replication replication;
     private final ControlPlane control;
 
-    Restores(List<String> regions, Replication replication, ControlPlane control) {
-        this.regions = List.copyOf(regions);
+    Restores(List<String> foundingRegions, Replication replication, ControlPlane control) {
+        this.foundingRegions = List.copyOf(foundingRegions);
         this.replication = replication;
         this.control = control;
     }
@@ -37,6 +38,7 @@ final class Restores {
     CompletableFuture<BeginRestoreResponse> begin(BeginRestoreRequest request) {
         checkId(request.getRestoreId());
         NamespaceSpec wanted = request.getSpec();
+        List<String> regions = Topology.stayingRegions(replication.control(), foundingRegions);
         boolean foreignHome = request.getAdaptHomeRegion() && !regions.contains(wanted.getHomeRegion());
         NamespaceSpec spec = foreignHome ? wanted.toBuilder().clearHomeRegion().build() : wanted;
         NamespaceChecks.check(spec, regions);

@@ -1,6 +1,5 @@
 package dev.skein.server.tls;
 
-import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;
 import dev.skein.proto.backup.v1.BackupPeerGrpc;
