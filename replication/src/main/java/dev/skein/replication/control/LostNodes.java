@@ -1,5 +1,6 @@
 package dev.skein.replication.control;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
@@ -55,6 +56,10 @@ public final class LostNodes {
         RemoveLostNodes removal = command.getRemoveLostNodes();
         for (Namespace.Builder namespace : next.getNamespacesBuilderList()) {
             CarriedPlacements.apply(command.getPlacements(), namespace, next.getNodesList());
+            if (FeatureGate.level(next) >= FeatureLevel.ELASTIC
+                    && removal.getClosedList().contains(namespace.getSpec().getName())) {
+                namespace.setRestoring(true).setRestoreId("").setVersion(namespace.getVersion() + 1);
+            }
             String home = removal.getHomesMap().get(namespace.getSpec().getName());
             if (home != null) {
                 namespace

@@ -84,6 +84,10 @@ final class TestCluster implements AutoCloseable {
     private final String suffix = "-" + CLUSTERS.incrementAndGet();
     private final Path directory;
     private final List<NodeRecord> founders = new ArrayList<>();
+    /** Nodes that were added or moved since the founding. */
+    private final Map<String, NodeRecord> later = new ConcurrentHashMap<>();
+
+    private final Queue<String> seeds = new ConcurrentLinkedQueue<>();
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final Queue<String> fatal = new ConcurrentLinkedQueue<>();
     private final Queue<WireProxy> wires = new ConcurrentLinkedQueue<>();
@@ -100,15 +104,46 @@ final class TestCluster implements AutoCloseable {
     TestCluster(Path directory, String... places) throws IOException {
         this.directory = directory;
         System.setProperty("skein.disk.faults", "true");
-        for (String place : places) {
-            String[] parts = place.split("/");
-            founders.add(NodeRecord.newBuilder()
-                    .setNode(id(parts[0] + "-" + parts[1]).value())
-                    .setRegion(parts[0])
-                    .setZone(parts[1])
-                    .setPeerAddress("127.0.0.1:" + FreePorts.take())
-                    .build());
-        }
+        Stream.of(places).map(this::newRecord).forEach(founders::add);
+    }
+
+    private NodeRecord newRecord(String place) {
+        String[] parts = place.split("/");
+        return NodeRecord.newBuilder()
+                .setNode(id(parts[0] + "-" + parts[1]).value())
+                .setRegion(parts[0])
+                .setZone(parts[1])
+                .setPeerAddress(freeAddress())
+                .build();
+    }
+
+    private static String freeAddress() {
+        return "127.0.0.1:" + FreePorts.take();
+    }
+
+    /** Prepares a node that is no founder, and makes it a seed. */
+    TestCluster add(String place) {
+        NodeRecord node = newRecord(place);
+        later.put(name(node.getNode()), node);
+        seeds(name(node.getNode()));
+        return this;
+    }
+
+    /** Gives a stopped node another address for all its later starts. */
+    String move(String node) {
+        String address = freeAddress();
+        later.put(node, record(node).toBuilder().setPeerAddress(address).build());
+        return address;
+    }
+
+    /** Adds a node's present address to the seeds of all nodes. */
+    void seeds(String node) {
+        seeds.add(record(node).getPeerAddress());
+    }
+
+    boolean hasControlSnapshot(String node) {
+        String[] names = controlDirectoryOf(node).resolve("snapshot").toFile().list();
+        return names != null && Stream.of(names).anyMatch(name -> name.startsWith("snapshot_"));
     }
 
     NodeId id(String node) {
@@ -299,7 +334,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     private NodeRecord record(String node) {
-        return find(founders, node).orElseThrow();
+        return later.containsKey(node) ? later.get(node) : find(founders, node).orElseThrow();
     }
 
     /** Starts nodes that are offered, together. */
@@ -361,7 +396,8 @@ final class TestCluster implements AutoCloseable {
                 TimeSource.system(),
                 new Random(),
                 fatal::add,
-                fatal::add);
+                fatal::add,
+                () -> List.copyOf(seeds));
     }
 
     private static ManagedChannel channel(String address) {
