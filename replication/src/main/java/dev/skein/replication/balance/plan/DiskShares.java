@@ -1,0 +1,130 @@
+package dev.skein.replication.balance.plan;
+
+import dev.skein.replication.balance.plan.Move.Cause;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Evens out disk use over the nodes of one region, in proportion to their disks.
+ *
+ * <p>It counts the bytes of the shards that are placed on a node, not its used space. Space is reclaimed minutes after a
+ * replica has left, and a planner that waited for it would go on emptying the node.
+ */
+final class DiskShares {
+
+    /** A node may exceed its share by a tenth, or by this much, whichever is more. */
+    private static final long TOLERANCE_BYTES = 1L << 30;
+
+    /** Above this share of its disk a node gives replicas away, even if their counts become uneven. */
+    private static final double FULL = 0.9;
+
+    private final List<Node> nodes;
+    private final boolean capacitiesKnown;
+    private final double bytesPerWeight;
+
+    DiskShares(List<Node> nodes) {
+        this.nodes = nodes;
+        this.capacitiesKnown = nodes.stream().allMatch(node -> node.condition.capacityBytes() > 0);
+        this.bytesPerWeight = nodes.stream().mapToDouble(node -> node.bytes).sum()
+                / nodes.stream().mapToDouble(this::weight).sum();
+    }
+
+    /** The bytes that a node would have if all disks were equally full. */
+    double fair(Node node) {
+        return bytesPerWeight * weight(node);
+    }
+
+    /** Whether there is enough data for sizes to be worth considering. */
+    boolean matters(Node node) {
+        return fair(node) > TOLERANCE_BYTES;
+    }
+
+    /** Returns whether anything moved. */
+    boolean balance() {
+        boolean changed = false;
+        for (Node node : nodes) {
+            while (excess(node) > tolerance(node) && swapOnce(node)) {
+                changed = true;
+            }
+            while (isFull(node) && shedOnce(node)) {
+                changed = true;
+            }
+        }
+        return changed;
+    }
+
+    /** Exchanges a large replica for a small one with the same role, so that the counts stay as they are. */
+    private boolean swapOnce(Node source) {
+        for (Node target : emptiestFirst()) {
+            if (excess(target) < 0 && (swap(source, target, false) || swap(source, target, true))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean swap(Node source, Node target, boolean leaders) {
+        Optional<Shard> smallest = movable(target, source).stream()
+                .filter(shard -> shard.isLedBy(target) == leaders)
+                .min(Comparator.comparingLong(shard -> shard.bytes));
+        if (smallest.isEmpty()) {
+            return false;
+        }
+        long small = smallest.get().bytes;
+        double wanted = Math.min(excess(source), -excess(target));
+        // The target must not become a source, and the gain must be worth both copies.
+        double most = tolerance(target) / 2 - excess(target);
+        Optional<Shard> large = movable(source, target).stream()
+                .filter(shard -> shard.isLedBy(source) == leaders && shard.bytes > small + small / 2)
+                .filter(shard -> shard.bytes - small <= most && target.hasSpaceFor(shard.bytes - small))
+                .min(Comparator.comparingDouble(shard -> Math.abs(shard.bytes - small - wanted)));
+        large.ifPresent(shard -> {
+            shard.move(source, target, Cause.DISK);
+            smallest.get().move(target, source, Cause.DISK);
+        });
+        return large.isPresent();
+    }
+
+    private boolean shedOnce(Node source) {
+        for (Node target : emptiestFirst()) {
+            Optional<Shard> largest = movable(source, target).stream()
+                    .filter(shard -> shard.bytes > 0 && target.hasRoomFor(shard))
+                    .max(Comparator.comparingLong(shard -> shard.bytes));
+            if (largest.isPresent()) {
+                largest.get().move(source, target, Cause.DISK);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static List<Shard> movable(Node source, Node target) {
+        return source.shards.stream()
+                .filter(shard -> shard.mayMove(source, target) && shard.isHealthy())
+                .toList();
+    }
+
+    private List<Node> emptiestFirst() {
+        return nodes.stream()
+                .sorted(Comparator.comparingDouble(node -> node.bytes / weight(node)))
+                .toList();
+    }
+
+    private static boolean isFull(Node node) {
+        long capacity = node.condition.capacityBytes();
+        return capacity > 0 && node.bytes > capacity * FULL;
+    }
+
+    private double excess(Node node) {
+        return node.bytes - fair(node);
+    }
+
+    private double tolerance(Node node) {
+        return Math.max(TOLERANCE_BYTES, fair(node) / 10);
+    }
+
+    private double weight(Node node) {
+        return capacitiesKnown ? node.condition.capacityBytes() : 1;
+    }
+}

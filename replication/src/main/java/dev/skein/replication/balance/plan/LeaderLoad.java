@@ -1,0 +1,90 @@
+package dev.skein.replication.balance.plan;
+
+import dev.skein.replication.balance.plan.Move.Cause;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Preferred leaders per node. Leadership moves among a shard's voters in one region, which copies nothing. */
+final class LeaderLoad implements Leveller.Load {
+
+    @Override
+    public int of(Node node) {
+        return node.leaders;
+    }
+
+    @Override
+    public boolean offers(Shard shard, Node source) {
+        return shard.isLedBy(source) && shard.isHealthy();
+    }
+
+    @Override
+    public boolean mayMove(Shard shard, Node source, Node target) {
+        return shard.voters.contains(target);
+    }
+
+    @Override
+    public Comparator<Shard> preference(Node source, Node target) {
+        return Comparator.comparing((Shard shard) -> !wasLedBy(shard, target))
+                .thenComparing(shard -> wasLedBy(shard, source))
+                .thenComparing(shard -> shard.moving)
+                .thenComparingInt(shard -> target.leadersOf[shard.namespace] - source.leadersOf[shard.namespace]);
+    }
+
+    @Override
+    public void move(Shard shard, Node source, Node target) {
+        shard.lead(target);
+    }
+
+    /**
+     * Exchanges a leader for a follower between two nodes, where the voters' positions allow no better balance. That
+     * takes two copies, so it is done only for a difference of more than two leaders and more than a tenth, unless the
+     * shards are new.
+     *
+     * @return whether anything moved
+     */
+    static boolean swapReplicas(List<Node> nodes, boolean newShards) {
+        double mean = nodes.stream().mapToInt(node -> node.leaders).average().orElse(0);
+        double tolerance = newShards ? 1 : Math.max(2, mean / 10);
+        boolean changed = false;
+        while (swapOnce(nodes, tolerance)) {
+            changed = true;
+        }
+        return changed;
+    }
+
+    private static boolean swapOnce(List<Node> nodes, double tolerance) {
+        List<Node> ascending = nodes.stream()
+                .sorted(Comparator.comparingInt(node -> node.leaders))
+                .toList();
+        for (int i = ascending.size() - 1; i > 0; i--) {
+            Node high = ascending.get(i);
+            for (int j = 0; high.leaders - ascending.get(j).leaders > tolerance; j++) {
+                Node low = ascending.get(j);
+                Optional<Shard> led = smallest(high, low, true);
+                Optional<Shard> other = led.flatMap(found -> smallest(low, high, false));
+                if (led.isPresent() && other.isPresent() && haveSpace(high, low, led.get().bytes - other.get().bytes)) {
+                    led.get().move(high, low, Cause.LEADERS);
+                    other.get().move(low, high, Cause.LEADERS);
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean haveSpace(Node high, Node low, long difference) {
+        return low.hasSpaceFor(difference) && high.hasSpaceFor(-difference);
+    }
+
+    private static Optional<Shard> smallest(Node source, Node target, boolean led) {
+        return source.shards.stream()
+                .filter(shard -> shard.isLedBy(source) == led && shard.mayMove(source, target) && shard.isHealthy())
+                .min(Comparator.comparing((Shard shard) -> shard.origin.contains(source))
+                        .thenComparingLong(shard -> shard.bytes));
+    }
+
+    private static boolean wasLedBy(Shard shard, Node node) {
+        return !shard.origin.isEmpty() && shard.origin.get(0) == node;
+    }
+}

@@ -1,0 +1,99 @@
+package dev.skein.replication.balance.plan;
+
+import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.replication.balance.plan.NodeCondition.Health;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A storage node during one planning run. {@link Shard} keeps its counts up to date. */
+final class Node {
+
+    /** A node gets no replica that would take its shards above this share of its disk. */
+    private static final double FILL_MAX = 0.8;
+
+    /** Nor one that would leave less free space than this, or than a twentieth of a smaller disk. */
+    private static final long HEADROOM_BYTES = 4L << 30;
+
+    final NodeRecord record;
+    final Region region;
+    final NodeCondition condition;
+    final boolean leaving;
+    final boolean draining;
+
+    /** Its replicas, as planned so far. */
+    final List<Shard> shards = new ArrayList<>();
+
+    /** Replicas and leaders by {@link Shard#namespace}. */
+    final int[] replicasOf;
+
+    final int[] leadersOf;
+
+    int leaders;
+    long bytes;
+    private long bytesMax = Long.MAX_VALUE;
+
+    Node(NodeRecord record, Region region, NodeCondition condition, Status status, int namespaces) {
+        this.record = record;
+        this.region = region;
+        this.condition = condition;
+        this.leaving = status == Status.LEAVING;
+        this.draining = status == Status.DRAINING;
+        this.replicasOf = new int[namespaces];
+        this.leadersOf = new int[namespaces];
+    }
+
+    String id() {
+        return record.getNode();
+    }
+
+    String zone() {
+        return record.getZone();
+    }
+
+    boolean sharesZoneWith(Node other) {
+        return region == other.region && zone().equals(other.zone());
+    }
+
+    boolean isAlive() {
+        return condition.health() == Health.ALIVE;
+    }
+
+    /** The nodes of a lost region do not count as dead: it is expected back, or the operator removes it. */
+    boolean isDead() {
+        return condition.health() == Health.DEAD && !region.isLost();
+    }
+
+    /** Whether it may keep its replicas. */
+    boolean stays() {
+        return !leaving && !isDead();
+    }
+
+    /** Whether it takes part in balancing. */
+    boolean isActive() {
+        return isAlive() && !leaving && !draining;
+    }
+
+    /** Fixes the disk limit. Called once, when the present replicas have been counted. */
+    void limitDisk() {
+        long capacity = condition.capacityBytes();
+        if (capacity > 0) {
+            long usable = condition.freeBytes() - Math.min(HEADROOM_BYTES, capacity / 20);
+            bytesMax = Math.min((long) (capacity * FILL_MAX), bytes + usable);
+        }
+    }
+
+    boolean hasRoomFor(Shard shard) {
+        return shards.size() < Planner.replicasMax(record) && hasSpaceFor(shard.bytes);
+    }
+
+    boolean hasSpaceFor(long moreBytes) {
+        return bytes + moreBytes <= bytesMax;
+    }
+
+    /** What the operator has asked of a node. */
+    enum Status {
+        SERVING,
+        DRAINING,
+        LEAVING
+    }
+}

@@ -1,0 +1,232 @@
+package dev.skein.replication.balance.plan;
+
+import dev.skein.core.Checks;
+import dev.skein.replication.balance.plan.Move.Cause;
+import dev.skein.replication.balance.plan.Plan.Obstacle;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Makes the changes that a shard needs: off dead and leaving nodes, and into line with its namespace's policy. Every
+ * replica that can stay does. If the goal cannot be met, voters are only replaced within their regions, and never so
+ * that they span fewer zones.
+ */
+final class Repair {
+
+    private static final ShardHome NO_HOME = new ShardHome("", "");
+
+    private final Layout layout;
+    private final boolean command;
+    private final List<Obstacle> obstacles = new ArrayList<>();
+
+    /**
+     * @param command whether the run is for a creation or alteration. The number of voters is then chosen anew, and a
+     *     full node is used if there is no other, so that the replica budget refuses the command and names the node.
+     */
+    Repair(Layout layout, boolean command) {
+        this.layout = layout;
+        this.command = command;
+    }
+
+    List<Obstacle> obstacles() {
+        return obstacles;
+    }
+
+    /** Repairs a shard as far as possible, and returns why its goal cannot be met. */
+    Optional<String> repair(Shard shard) {
+        // The actual voters of a moving shard are not yet those of its placement.
+        if (!shard.isNew() && !shard.moving && !hasQuorum(shard.voters)) {
+            String reason = Checks.text("reachable voters", alive(shard.voters), "a majority");
+            reportStuck(shard, reason);
+            return Optional.of(reason);
+        }
+        chooseHome(shard);
+        List<Region> ring = layout.regionsOf(shard);
+        VoterSpread spread = new VoterSpread(shard, ring, command);
+        List<Node> voters = new ArrayList<>();
+        Optional<String> problem = spread.problem().or(() -> fill(shard, spread.counts(), voters));
+        apply(shard, problem.isEmpty() ? voters : belowGoal(shard, ring), ring);
+        problem.ifPresent(reason -> reportStuck(shard, reason));
+        return problem;
+    }
+
+    private void chooseHome(Shard shard) {
+        ShardHome present = shard.home;
+        ShardHome wanted = layout.conditions.homes().getOrDefault(shard.id, present);
+        if (!shard.spec.getAutoHome()) {
+            shard.home = NO_HOME;
+        } else if (isPossible(shard, wanted)) {
+            shard.home = wanted;
+        } else if (!isPossible(shard, present)) {
+            shard.home = NO_HOME;
+        }
+        if (!shard.home.equals(present)) {
+            shard.because(Cause.PUBLISHERS);
+        }
+    }
+
+    /** Dead nodes count, so that a failure does not send a shard's data to another region. */
+    private boolean isPossible(Shard shard, ShardHome home) {
+        int zones = shard.spansRegions() ? 1 : Shard.VOTERS_MIN;
+        return layout.regions.stream()
+                .anyMatch(region ->
+                        region.name.equals(home.region()) && shard.mayUse(region) && region.zonesWithDead() >= zones);
+    }
+
+    /** Chooses the voters of each region, and returns why it could not. */
+    private Optional<String> fill(Shard shard, Map<Region, Integer> counts, List<Node> voters) {
+        for (Map.Entry<Region, Integer> seats : counts.entrySet()) {
+            Region region = seats.getKey();
+            Predicate<Node> inNewZone = node -> voters.stream().noneMatch(node::sharesZoneWith);
+            for (int i = 0; i < seats.getValue(); i++) {
+                Optional<Node> voter = choose(shard, region, inNewZone);
+                if (voter.isEmpty()) {
+                    return Optional.of(Checks.text(
+                            "region", region.name, "a reachable node with room, in a zone without another voter"));
+                }
+                voters.add(voter.get());
+            }
+        }
+        return hasQuorum(voters) || (voters.size() == shard.voters.size() && voters.containsAll(shard.voters))
+                ? Optional.empty()
+                : Optional.of(Checks.text("reachable voters after the move", alive(voters), "a majority"));
+    }
+
+    private List<Node> belowGoal(Shard shard, List<Region> ring) {
+        List<Node> voters = new ArrayList<>(shard.voters);
+        for (Node voter : shard.voters) {
+            if (!voter.stays() && shard.mayUse(voter.region)) {
+                List<Node> others =
+                        voters.stream().filter(other -> other != voter).toList();
+                boolean shares = others.stream().anyMatch(voter::sharesZoneWith);
+                Predicate<Node> fits = node ->
+                        !voters.contains(node) && (shares || others.stream().noneMatch(node::sharesZoneWith));
+                Optional<Node> heir = others.isEmpty() ? onlyVoter(shard, voter.region) : vacant(shard, voter.region, fits);
+                heir.ifPresent(node -> Collections.replaceAll(voters, voter, node));
+            }
+        }
+        boolean atHome = !ring.isEmpty() && ring.get(0).name.equals(shard.homeRegion());
+        return atHome && !shard.spansRegions() ? grown(shard, ring.get(0), voters) : voters;
+    }
+
+    /** Three voters in fewer than three zones still survive the loss of a node. */
+    private List<Node> grown(Shard shard, Region home, List<Node> voters) {
+        List<Node> three = new ArrayList<>(voters);
+        while (three.size() < Shard.VOTERS_MIN) {
+            Optional<Node> next = vacant(shard, home, node -> three.stream().noneMatch(node::sharesZoneWith))
+                    .or(() -> vacant(shard, home, node -> !three.contains(node)));
+            if (next.isEmpty()) {
+                return voters.isEmpty() ? onlyVoter(shard, home).stream().toList() : voters;
+            }
+            three.add(next.get());
+        }
+        return three;
+    }
+
+    /** Single voters share one node: spreading them would make every node a single point of failure. */
+    private Optional<Node> onlyVoter(Shard shard, Region region) {
+        return region.nodes.stream()
+                .filter(node -> accepts(node, shard))
+                .min(Comparator.comparing((Node node) -> node.draining).thenComparingInt(node -> -node.leaders));
+    }
+
+    private void apply(Shard shard, List<Node> voters, List<Region> ring) {
+        List<Node> learners = new ArrayList<>();
+        for (Region region : ring) {
+            if (voters.stream().noneMatch(voter -> voter.region == region)) {
+                choose(shard, region, node -> true).ifPresent(learners::add);
+            }
+        }
+        List<Node> ordered = leaderFirst(shard, inPresentOrder(voters, shard.voters));
+        learners = inPresentOrder(learners, shard.learners);
+        if (!ordered.equals(shard.voters) || !learners.equals(shard.learners)) {
+            shard.place(ordered, learners);
+            shard.because(cause(shard));
+        }
+    }
+
+    private static Cause cause(Shard shard) {
+        List<Node> gone = shard.origin.stream().filter(node -> !shard.isOn(node)).toList();
+        if (gone.stream().anyMatch(Node::isDead)) {
+            return Cause.DEAD_NODE;
+        }
+        if (gone.stream().anyMatch(node -> node.leaving)) {
+            return Cause.LEAVING_NODE;
+        }
+        boolean follows = !shard.home.region().isEmpty()
+                && shard.origin.size() == shard.replicas().size();
+        return follows ? Cause.PUBLISHERS : Cause.POLICY;
+    }
+
+    /** Nodes that stay keep their order, and new nodes follow. */
+    private static List<Node> inPresentOrder(List<Node> nodes, List<Node> present) {
+        List<Node> ordered = new ArrayList<>(nodes);
+        ordered.sort(Comparator.comparingInt(node -> present.contains(node) ? present.indexOf(node) : present.size()));
+        return ordered;
+    }
+
+    /** The order is also the order of succession, so the home region's voters come first. */
+    private static List<Node> leaderFirst(Shard shard, List<Node> voters) {
+        String home = shard.homeRegion();
+        if (voters.equals(shard.voters) && (voters.isEmpty() || voters.get(0).region.name.equals(home))) {
+            return voters;
+        }
+        voters.sort(Comparator.comparing((Node node) -> !node.region.name.equals(home))
+                .thenComparing(node -> !node.region.name.equals(shard.home.quorumRegion())));
+        if (!shard.isNew() && !shard.isLedBy(voters.get(0))) {
+            voters.stream()
+                    .filter(node -> node.region.name.equals(home))
+                    .min(Comparator.comparing((Node node) -> !node.isActive()).thenComparingInt(node -> node.leaders))
+                    .ifPresent(leader -> Collections.swap(voters, 0, voters.indexOf(leader)));
+        }
+        return voters;
+    }
+
+    /** A node of the region that has the shard and may keep it, or else a new one. */
+    private Optional<Node> choose(Shard shard, Region region, Predicate<Node> fits) {
+        return shard.replicas().stream()
+                .filter(node -> node.region == region && node.stays() && fits.test(node))
+                .min(Comparator.comparing(node -> !node.isAlive()))
+                .or(() -> vacant(shard, region, fits));
+    }
+
+    /** The best node for a new replica. New shards go round the nodes, which spreads each namespace evenly. */
+    private Optional<Node> vacant(Shard shard, Region region, Predicate<Node> fits) {
+        List<Node> candidates = new ArrayList<>(region.nodes);
+        candidates.removeIf(node -> !node.stays());
+        Collections.rotate(candidates, -shard.id.number());
+        Comparator<Node> best = Comparator.comparing(node -> !node.hasRoomFor(shard));
+        if (!shard.isNew()) {
+            best = best.thenComparing(node -> node.draining)
+                    .thenComparingInt(node -> node.shards.size())
+                    .thenComparingInt(node -> node.replicasOf[shard.namespace]);
+        }
+        return candidates.stream()
+                .filter(node -> accepts(node, shard) && fits.test(node))
+                .min(best);
+    }
+
+    private boolean accepts(Node node, Shard shard) {
+        return node.stays() && node.isAlive() && (command || shard.isOn(node) || node.hasRoomFor(shard));
+    }
+
+    private void reportStuck(Shard shard, String reason) {
+        List<Node> stuck = shard.replicas().stream()
+                .filter(node -> !node.stays() || !shard.mayUse(node.region))
+                .toList();
+        stuck.forEach(node -> obstacles.add(new Obstacle(shard.id, node.id(), reason)));
+    }
+
+    private static boolean hasQuorum(List<Node> voters) {
+        return alive(voters) > voters.size() / 2;
+    }
+
+    private static long alive(List<Node> voters) {
+        return voters.stream().filter(Node::isAlive).count();
+    }
+}

@@ -1,0 +1,57 @@
+package dev.skein.replication.balance.plan;
+
+import dev.skein.replication.balance.plan.Move.Cause;
+import java.util.Comparator;
+import java.util.List;
+
+/** Replicas per node. The shard that moves is chosen so that leaders, bytes and namespaces even out with them. */
+final class ReplicaLoad implements Leveller.Load {
+
+    private final boolean plannedOnly;
+    private final double meanReplicas;
+    private final DiskShares disk;
+
+    /** @param plannedOnly only redirect copies that this run has planned anyway, which costs nothing */
+    ReplicaLoad(List<Node> nodes, boolean plannedOnly) {
+        this.plannedOnly = plannedOnly;
+        this.meanReplicas = nodes.stream().mapToInt(this::of).average().orElse(0);
+        this.disk = new DiskShares(nodes);
+    }
+
+    @Override
+    public int of(Node node) {
+        return node.shards.size();
+    }
+
+    @Override
+    public boolean offers(Shard shard, Node source) {
+        return !shard.origin.contains(source) || (!plannedOnly && shard.isHealthy());
+    }
+
+    @Override
+    public boolean mayMove(Shard shard, Node source, Node target) {
+        return shard.mayMove(source, target) && target.hasRoomFor(shard);
+    }
+
+    @Override
+    public Comparator<Shard> preference(Node source, Node target) {
+        boolean leader = source.leaders - target.leaders > 1;
+        double size = (disk.fair(target) - target.bytes) / Math.max(1, meanReplicas - of(target));
+        boolean sizeMatters = disk.matters(target);
+        return Comparator.comparing((Shard shard) -> shard.origin.contains(source))
+                .thenComparing(shard -> shard.isLedBy(source) != leader)
+                .thenComparing(shard -> shard.moving)
+                .thenComparingLong(shard -> sizeMatters ? misfit(shard.bytes, size) : 0)
+                .thenComparingInt(shard -> target.replicasOf[shard.namespace] - source.replicasOf[shard.namespace]);
+    }
+
+    @Override
+    public void move(Shard shard, Node source, Node target) {
+        shard.move(source, target, Cause.REPLICAS);
+    }
+
+    /** In steps of a quarter, so that the namespace decides among shards of similar size. */
+    private static long misfit(long bytes, double wanted) {
+        return (long) (4 * Math.abs(bytes - wanted) / Math.max(1, wanted));
+    }
+}
