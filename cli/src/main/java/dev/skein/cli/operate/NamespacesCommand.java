@@ -82,8 +82,8 @@ public final class NamespacesCommand implements Runnable {
         NamespaceSpec spec = new NamespaceSpec(
                 name,
                 shards,
-                policy.goal().orElse(SurvivalGoal.DEFAULT),
-                policy.home().orElse(""),
+                policy.placement.goal().orElse(SurvivalGoal.DEFAULT),
+                policy.placement.home().orElse(""),
                 voters,
                 policy.fsync().orElse(FsyncMode.DEFAULT),
                 policy.retention().orElse(Retention.unlimited()),
@@ -91,7 +91,7 @@ public final class NamespacesCommand implements Runnable {
                 policy.messageBytes().orElse(0),
                 policy.presence().orElse(Presence.off()),
                 edge.options(),
-                policy.payload);
+                policy.payload, policy.placement.regions().orElse(List.of()), false);
         try (SkeinClient client = cluster.connect()) {
             print(cluster.output(), List.of(BlockingClient.await(client.admin().createNamespace(spec))));
         }
@@ -107,34 +107,35 @@ public final class NamespacesCommand implements Runnable {
             @Parameters(paramLabel = "NAME", description = "The namespace.") String name) {
         NamespaceChange change = new NamespaceChange(
                 name,
-                policy.goal(),
-                policy.home(),
+                policy.placement.goal(),
+                policy.placement.home(),
                 policy.fsync(),
                 policy.retention(),
                 policy.dedup(),
                 policy.messageBytes(),
                 policy.presence(),
                 edge.options(),
-                policy.payload);
+                policy.payload, policy.placement.regions());
         try (SkeinClient client = cluster.connect()) {
             print(cluster.output(), List.of(BlockingClient.await(client.admin().alterNamespace(change))));
         }
     }
 
     private static void print(Output output, List<Namespace> namespaces) {
-        var table = new Output.Table("NAMESPACE", "SHARDS", "GOAL", "HOME", "VOTERS", "FSYNC", "VERSION", "RETENTION");
+        var table = new Output.Table("NAMESPACE", "SHARDS", "GOAL", "HOME", "VOTERS", "FSYNC", "VERSION", "REGIONS", "RETENTION");
         for (Namespace namespace : namespaces) {
             NamespaceSpec spec = namespace.spec();
             table.row(
                     spec.name() + (namespace.restoring() ? " (restoring)" : ""),
                     spec.shards(),
                     spec.survivalGoal(),
-                    spec.homeRegion(),
+                    spec.autoHome() ? "auto" : spec.homeRegion(),
                     namespace.placements().isEmpty()
                             ? spec.voters()
                             : namespace.placements().get(0).voters().size(),
                     spec.fsync(),
                     namespace.version(),
+                    spec.regions().isEmpty() ? "all" : String.join(",", spec.regions()),
                     text(spec.retention()));
         }
         output.print(
@@ -173,6 +174,7 @@ public final class NamespacesCommand implements Runnable {
                 spec.survivalGoal().name(),
                 "homeRegion",
                 spec.homeRegion(),
+                "autoHome", spec.autoHome(), "regions", spec.regions(),
                 "voters",
                 spec.voters(),
                 "fsync",
@@ -213,18 +215,15 @@ public final class NamespacesCommand implements Runnable {
                 namespace.restoring(),
                 "placements",
                 namespace.placements().stream()
-                        .map(at -> Json.of("shard", at.shard(), "voters", at.voters(), "learners", at.learners()))
+                        .map(at -> Json.of("shard", at.shard(), "voters", at.voters(), "learners", at.learners(), "homeRegion", at.homeRegion().isEmpty() ? spec.homeRegion() : at.homeRegion()))
                         .toList());
     }
 
     /** Options that both create and alter take. */
     static final class Policy {
 
-        @Option(names = "--survival-goal", paramLabel = "GOAL", description = "ZONE or REGION.")
-        private @Nullable SurvivalGoal goal;
-
-        @Option(names = "--home-region", paramLabel = "REGION", description = "Where its leaders prefer to be.")
-        private @Nullable String home;
+        @Mixin
+        private PlacementOptions placement = new PlacementOptions();
 
         @Option(names = "--fsync", paramLabel = "MODE", description = "ALWAYS or INTERVAL.")
         private @Nullable FsyncMode fsync;
@@ -311,14 +310,6 @@ public final class NamespacesCommand implements Runnable {
                     membersMax == null ? 0 : membersMax,
                     told == Told.ASKED || told == Told.ALL,
                     told == Told.ALL));
-        }
-
-        Optional<SurvivalGoal> goal() {
-            return Optional.ofNullable(goal);
-        }
-
-        Optional<String> home() {
-            return Optional.ofNullable(home);
         }
 
         Optional<FsyncMode> fsync() {

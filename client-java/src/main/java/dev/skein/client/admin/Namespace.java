@@ -28,8 +28,14 @@ public record Namespace(NamespaceSpec spec, long version, long epoch, List<Place
      * @param shard its number
      * @param voters node names; the first is the preferred leader
      * @param learners node names
+     * @param homeRegion where an automatic home has taken it; empty: the namespace's home region
      */
-    public record Placement(int shard, List<String> voters, List<String> learners) {
+    public record Placement(int shard, List<String> voters, List<String> learners, String homeRegion) {
+
+        /** In the namespace's home region. */
+        public Placement(int shard, List<String> voters, List<String> learners) {
+            this(shard, voters, learners, "");
+        }
 
         public Placement {
             voters = List.copyOf(voters);

@@ -1,5 +1,6 @@
 package dev.skein.client.admin;
 
+import java.util.List;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -9,7 +10,7 @@ import java.util.OptionalLong;
  *
  * @param name the namespace
  * @param survivalGoal new goal
- * @param homeRegion new home region
+ * @param homeRegion new home region, or {@code auto} for leaders that follow the publishers
  * @param fsync new fsync mode
  * @param retention new retention, as a whole
  * @param dedupWindow new window of message ids
@@ -17,6 +18,7 @@ import java.util.OptionalLong;
  * @param presence new presence, as a whole
  * @param edge what changes of what clients of the edge may do
  * @param payload new payload format for later publishes
+ * @param regions the only regions that may store it from now on; an empty list: all
  */
 public record NamespaceChange(
         String name,
@@ -28,7 +30,16 @@ public record NamespaceChange(
         OptionalLong messageBytesMax,
         Optional<Presence> presence,
         EdgeOptions edge,
-        PayloadFormat payload) {
+        PayloadFormat payload, Optional<List<String>> regions) {
+
+    public NamespaceChange {
+        regions = regions.map(List::copyOf);
+    }
+
+    /** Without a change of regions. */
+    public NamespaceChange(String name, Optional<SurvivalGoal> survivalGoal, Optional<String> homeRegion, Optional<FsyncMode> fsync, Optional<Retention> retention, Optional<Duration> dedupWindow, OptionalLong messageBytesMax, Optional<Presence> presence, EdgeOptions edge, PayloadFormat payload) {
+        this(name, survivalGoal, homeRegion, fsync, retention, dedupWindow, messageBytesMax, presence, edge, payload, Optional.empty());
+    }
 
     /** With the payload format {@link PayloadFormat#DEFAULT}. */
     public NamespaceChange(
@@ -80,7 +91,7 @@ public record NamespaceChange(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions);
     }
 
     /** To this goal. */
@@ -95,7 +106,7 @@ public record NamespaceChange(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions);
     }
 
     /** To this retention. */
@@ -110,7 +121,7 @@ public record NamespaceChange(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions);
     }
 
     /** To this presence. */
@@ -125,7 +136,7 @@ public record NamespaceChange(
                 messageBytesMax,
                 Optional.of(presence),
                 edge,
-                payload);
+                payload, regions);
     }
 
     /** With this changed of what clients of the edge may do. */
@@ -140,7 +151,7 @@ public record NamespaceChange(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions);
     }
 
     /** With this payload format for every publisher. */
@@ -155,6 +166,16 @@ public record NamespaceChange(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions);
+    }
+
+    /** To these regions only; empty: to all. Replicas elsewhere move and are then deleted. Needs feature level 5. */
+    public NamespaceChange withRegions(List<String> regions) {
+        return new NamespaceChange(name, survivalGoal, homeRegion, fsync, retention, dedupWindow, messageBytesMax, presence, edge, payload, Optional.of(regions));
+    }
+
+    /** To leaders that follow the publishers. {@link #withHomeRegion} ends that. Needs feature level 5. */
+    public NamespaceChange withAutoHome() {
+        return withHomeRegion("auto");
     }
 }

@@ -1,5 +1,6 @@
 package dev.skein.client.admin;
 
+import java.util.List;
 import java.time.Duration;
 
 /**
@@ -17,6 +18,8 @@ import java.time.Duration;
  * @param presence who is in its channels
  * @param edge what clients of the edge may do
  * @param payload what every publisher must send
+ * @param regions data residency: the only regions that may store it; empty: all
+ * @param autoHome whether each shard's leader follows its publishers, starting in the home region
  */
 public record NamespaceSpec(
         String name,
@@ -30,7 +33,16 @@ public record NamespaceSpec(
         long messageBytesMax,
         Presence presence,
         EdgeOptions edge,
-        PayloadFormat payload) {
+        PayloadFormat payload, List<String> regions, boolean autoHome) {
+
+    public NamespaceSpec {
+        regions = List.copyOf(regions);
+    }
+
+    /** In all regions, and with a fixed home region. */
+    public NamespaceSpec(String name, int shards, SurvivalGoal survivalGoal, String homeRegion, int voters, FsyncMode fsync, Retention retention, Duration dedupWindow, long messageBytesMax, Presence presence, EdgeOptions edge, PayloadFormat payload) {
+        this(name, shards, survivalGoal, homeRegion, voters, fsync, retention, dedupWindow, messageBytesMax, presence, edge, payload, List.of(), false);
+    }
 
     /** With the payload format {@link PayloadFormat#DEFAULT}. */
     public NamespaceSpec(
@@ -90,7 +102,7 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions, autoHome);
     }
 
     /** With this goal. */
@@ -107,7 +119,7 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions, autoHome);
     }
 
     /** With this home region. */
@@ -124,7 +136,7 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions, autoHome);
     }
 
     /** With this retention. */
@@ -141,7 +153,7 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions, autoHome);
     }
 
     /** With this presence. */
@@ -158,7 +170,7 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions, autoHome);
     }
 
     /** With these options for clients of the edge. */
@@ -175,7 +187,7 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions, autoHome);
     }
 
     /** With this payload format for every publisher. */
@@ -192,6 +204,16 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload);
+                payload, regions, autoHome);
+    }
+
+    /** Stored in these regions only; empty: in all. Needs feature level 5. */
+    public NamespaceSpec withRegions(List<String> regions) {
+        return new NamespaceSpec(name, shards, survivalGoal, homeRegion, voters, fsync, retention, dedupWindow, messageBytesMax, presence, edge, payload, regions, autoHome);
+    }
+
+    /** With leaders that follow the publishers, or not. Needs feature level 5. */
+    public NamespaceSpec withAutoHome(boolean autoHome) {
+        return new NamespaceSpec(name, shards, survivalGoal, homeRegion, voters, fsync, retention, dedupWindow, messageBytesMax, presence, edge, payload, regions, autoHome);
     }
 }

@@ -28,7 +28,8 @@ final class CarriedPlacements {
     /** Whether a command decides where replicas go. */
     static boolean places(ControlCommand command) {
         AlterNamespaceRequest change = command.getAlterNamespace();
-        return command.hasCreateNamespace()
+        return command.hasPlacements()
+                || command.hasCreateNamespace()
                 || command.hasMoveReplicas()
                 || change.hasSurvivalGoal()
                 || change.hasHomeRegion();
@@ -102,7 +103,9 @@ final class CarriedPlacements {
                     .clearVoters()
                     .addAllVoters(shard.getVotersList())
                     .clearLearners()
-                    .addAllLearners(shard.getLearnersList());
+                    .addAllLearners(shard.getLearnersList())
+                    .setHomeRegion(shard.getHomeRegion())
+                    .setQuorumRegion(shard.getQuorumRegion());
         }
     }
 

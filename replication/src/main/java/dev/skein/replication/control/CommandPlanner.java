@@ -12,8 +12,9 @@ import java.util.function.Function;
 
 /**
  * What the control leader does with a command before it enters the log: a trial run, the {@link ReplicaBudget}, and
- * from level 2 on the {@link CarriedPlacements}. Commands that depend on placements or add to the state's size go one
- * at a time, so that each is planned on the result of the one before. Thread-safe.
+ * from level 2 on the {@link CarriedPlacements}, which from level 5 on come from {@link PlannedCommands}. Commands that
+ * depend on placements or add to the state's size go one at a time, so that each is planned on the result of the one
+ * before. Thread-safe.
  */
 final class CommandPlanner {
 
@@ -40,6 +41,7 @@ final class CommandPlanner {
         }
         try {
             FeatureGate.require(machine.state(), wanted);
+            NamespaceRules.requireLevel(machine.state(), wanted);
         } catch (ReplicationException tooLow) {
             return CompletableFuture.failedFuture(tooLow);
         }
@@ -48,11 +50,17 @@ final class CommandPlanner {
     }
 
     private static boolean invalidatesPlans(ControlCommand command) {
-        return command.hasRemoveNode() || command.hasDeleteNamespace() || command.hasRemoveLostNodes();
+        return command.hasRemoveNode()
+                || command.hasDeleteNamespace()
+                || command.hasRemoveLostNodes()
+                || command.hasSetLeaving()
+                || command.hasAddRegion()
+                || command.hasMoveShards()
+                || command.hasSetControlVoters();
     }
 
     private static boolean isBudgeted(ControlCommand command) {
-        return CarriedPlacements.places(command) || command.hasCreateKey();
+        return PlannedCommands.concerns(command) || command.hasCreateKey();
     }
 
     private synchronized CompletableFuture<Long> inTurn(ControlCommand command) {
@@ -71,6 +79,9 @@ final class CommandPlanner {
     private ControlCommand plan(ControlCommand command) {
         if (command.hasRemoveLostNodes()) {
             return SurvivorPlacement.attach(command, machine.state(), machine.regionOrder());
+        }
+        if (PlannedCommands.concerns(command) && FeatureGate.level(machine.state()) >= FeatureLevel.ELASTIC) {
+            return new PlannedCommands(machine.state(), machine.regionOrder()).prepare(command);
         }
         if (!isBudgeted(command) || NamespaceLifecycle.isRepeatedRestore(machine.state(), command)) {
             return command;

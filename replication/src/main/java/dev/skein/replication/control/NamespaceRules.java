@@ -1,5 +1,9 @@
 package dev.skein.replication.control;
 
+import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
@@ -13,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Defaults and bounds of a namespace's policy. */
-final class NamespaceRules {
+public final class NamespaceRules {
 
     static final long DEDUP_WINDOW_MS_DEFAULT = 600_000;
     // A week: the window's index grows with it.
@@ -77,7 +81,45 @@ final class NamespaceRules {
         if (level >= FeatureLevel.PAYLOAD_FORMAT && change.getPayload() != PayloadFormat.PAYLOAD_FORMAT_UNSPECIFIED) {
             spec.setPayloadValue(change.getPayloadValue());
         }
+        if (level >= FeatureLevel.ELASTIC && change.hasResidency()) {
+            spec.clearRegions().addAllRegions(change.getResidency().getRegionsList());
+        }
+        if (level >= FeatureLevel.ELASTIC && (change.hasAutoHome() || change.hasHomeRegion())) {
+            spec.setAutoHome(change.getAutoHome());
+        }
         return spec.build();
+    }
+
+    /** Refuses residency and automatic homes below their feature level. */
+    public static void requireLevel(ControlState state, ControlCommand command) {
+        NamespaceSpec spec = command.getCreateNamespace();
+        AlterNamespaceRequest change = command.getAlterNamespace();
+        if (spec.getRegionsCount() > 0 || change.getResidency().getRegionsCount() > 0) {
+            FeatureGate.require(state, FeatureLevel.ELASTIC, "data residency");
+        }
+        if (spec.getAutoHome() || change.getAutoHome()) {
+            FeatureGate.require(state, FeatureLevel.ELASTIC, "an automatic home region");
+        }
+    }
+
+    /** Whether a namespace may be stored in a region. */
+    public static boolean permits(NamespaceSpec spec, String region) {
+        return spec.getRegionsCount() == 0 || spec.getRegionsList().contains(region);
+    }
+
+    /** The nodes that may store a namespace. */
+    static List<NodeRecord> permitted(NamespaceSpec spec, List<NodeRecord> nodes) {
+        return nodes.stream().filter(node -> permits(spec, node.getRegion())).toList();
+    }
+
+    /** Whether apply would accept the name and the policy. */
+    static boolean isValid(NamespaceSpec spec) {
+        try {
+            ChannelName.checkNamespace(spec.getName());
+            return problem(spec) == null;
+        } catch (IllegalArgumentException badName) {
+            return false;
+        }
     }
 
     /** What is wrong with a policy, or null. */

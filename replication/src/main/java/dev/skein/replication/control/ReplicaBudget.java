@@ -1,5 +1,6 @@
 package dev.skein.replication.control;
 
+import dev.skein.replication.balance.plan.Planner;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Namespace;
@@ -18,8 +19,8 @@ import java.util.Map;
  */
 public final class ReplicaBudget {
 
-    /** The budget of a node that sets none: four namespaces of the largest size. */
-    public static final int REPLICAS_DEFAULT = 4_096;
+    /** The budget of a node that sets none. */
+    public static final int REPLICAS_DEFAULT = Planner.REPLICAS_DEFAULT;
 
     /** Half of the largest gRPC message. Token revocations and node registrations may go beyond it. */
     static final int STATE_BYTES_MAX = Limits.GRPC_MESSAGE_BYTES_MAX / 2;
@@ -28,7 +29,7 @@ public final class ReplicaBudget {
 
     /** The most replicas that may be placed on a node. */
     public static int of(NodeRecord node) {
-        return node.getReplicasMax() > 0 ? node.getReplicasMax() : REPLICAS_DEFAULT;
+        return Planner.replicasMax(node);
     }
 
     /** Throws {@link ReplicationException} if the change from one state to the other exceeds a limit. */

@@ -1,5 +1,7 @@
 package dev.skein.server.admin;
 
+import dev.skein.replication.control.NamespaceRules;
+import dev.skein.replication.control.Topology;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
@@ -79,7 +81,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private final NamespaceSize size;
 
     /**
-     * @param regions the cluster's regions
+     * @param regions the regions that the cluster was founded with
      * @param mint makes API keys
      * @param dumps runs dumps and snapshots, which wait; refuses more than it can hold
      */
@@ -108,8 +110,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void createNamespace(CreateNamespaceRequest request, StreamObserver<Namespace> caller) {
         Reply.async(caller, () -> {
-            NamespaceChecks.check(request.getSpec(), regions);
-            return control.propose(ControlCommand.newBuilder().setCreateNamespace(request.getSpec()))
+            var spec = NamespaceChecks.accepted(request.getSpec(), regions());
+            return propose(ControlCommand.newBuilder().setCreateNamespace(spec))
                     .thenApply(done -> namespace(request.getSpec().getName()));
         });
     }
@@ -117,8 +119,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void alterNamespace(AlterNamespaceRequest request, StreamObserver<Namespace> caller) {
         Reply.async(caller, () -> {
-            NamespaceChecks.check(request, regions);
-            return control.propose(ControlCommand.newBuilder().setAlterNamespace(request))
+            AlterNamespaceRequest change = NamespaceChecks.accepted(request, regions());
+            return propose(ControlCommand.newBuilder().setAlterNamespace(change))
                     .thenApply(done -> namespace(request.getName()));
         });
     }
@@ -277,6 +279,16 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         } catch (RuntimeException broken) {
             rows.fail(broken);
         }
+    }
+
+    private List<String> regions() {
+        return Topology.stayingRegions(replication.control(), regions);
+    }
+
+    /** The level is checked here too, because a leader of an earlier release would ignore what it does not know. */
+    private CompletableFuture<Void> propose(ControlCommand.Builder command) {
+        NamespaceRules.requireLevel(replication.control(), command.build());
+        return control.propose(command);
     }
 
     private Namespace namespace(String name) {

@@ -1,5 +1,7 @@
 package dev.skein.server.admin;
 
+import java.util.Set;
+import java.util.List;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
@@ -27,7 +29,32 @@ public final class NamespaceChecks {
 
     private static final long DEDUP_WINDOW_MS_MAX = 7L * 24 * 3_600_000;
 
+    /** As a home region it asks for an automatic home, unless a region has this name. */
+    private static final String AUTO = "auto";
+
     private NamespaceChecks() {}
+
+    /** The policy with the home region {@code auto} written as {@code auto_home}, and checked. */
+    public static NamespaceSpec accepted(NamespaceSpec wanted, Collection<String> regions) {
+        NamespaceSpec spec = isAuto(wanted.getHomeRegion(), regions)
+                ? wanted.toBuilder().clearHomeRegion().setAutoHome(true).build()
+                : wanted;
+        check(spec, regions);
+        return spec;
+    }
+
+    /** The change with the home region {@code auto} written as {@code auto_home}, and checked. */
+    public static AlterNamespaceRequest accepted(AlterNamespaceRequest wanted, Collection<String> regions) {
+        AlterNamespaceRequest change = isAuto(wanted.getHomeRegion(), regions)
+                ? wanted.toBuilder().clearHomeRegion().setAutoHome(true).build()
+                : wanted;
+        check(change, regions);
+        return change;
+    }
+
+    private static boolean isAuto(String home, Collection<String> regions) {
+        return home.equals(AUTO) && !regions.contains(AUTO);
+    }
 
     /** @throws IllegalArgumentException naming the first field that is wrong */
     public static void check(NamespaceSpec spec, Collection<String> regions) {
@@ -43,7 +70,8 @@ public final class NamespaceChecks {
         known("fsync", spec.getFsync() != FsyncMode.UNRECOGNIZED, spec.getFsyncValue());
         known("payload", spec.getPayload() != PayloadFormat.UNRECOGNIZED, spec.getPayloadValue());
         voters(spec);
-        homeRegion(spec.getHomeRegion(), regions);
+        residency(spec.getRegionsList(), regions);
+        homeRegion(spec.getHomeRegion(), spec.getRegionsCount() > 0 ? spec.getRegionsList() : regions);
         dedupWindow(spec.getDedupWindowMs());
         messageBytes(spec.getMessageBytesMax());
         presence(spec.getPresence());
@@ -63,6 +91,7 @@ public final class NamespaceChecks {
         known("survival_goal", request.getSurvivalGoal() != SurvivalGoal.UNRECOGNIZED, request.getSurvivalGoalValue());
         known("fsync", request.getFsync() != FsyncMode.UNRECOGNIZED, request.getFsyncValue());
         known("payload", request.getPayload() != PayloadFormat.UNRECOGNIZED, request.getPayloadValue());
+        residency(request.getResidency().getRegionsList(), regions);
         homeRegion(request.getHomeRegion(), regions);
         dedupWindow(request.getDedupWindowMs());
         messageBytes(request.getMessageBytesMax());
@@ -81,6 +110,13 @@ public final class NamespaceChecks {
                 "voters",
                 Integer.toUnsignedString(voters),
                 zone ? "3 for survival goal ZONE, or 0" : "3, 5, or 0 for what the goal suggests");
+    }
+
+    private static void residency(List<String> wanted, Collection<String> regions) {
+        for (String region : wanted) {
+            Checks.check(regions.contains(region), "regions", region, "one of " + String.join(", ", regions));
+        }
+        Checks.check(Set.copyOf(wanted).size() == wanted.size(), "regions", wanted, "each region once");
     }
 
     private static void homeRegion(String region, Collection<String> regions) {

@@ -1,5 +1,7 @@
 package dev.skein.server.admin;
 
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.replication.v1.ControlCommand;
@@ -13,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives a namespace that was created on too few nodes its full set of replicas, once enough nodes have joined. Runs on
- * the house thread, and acts only on the control group's leader.
+ * the house thread, and acts only on the control group's leader. From feature level 5 on the balancer does this.
  */
 public final class ReplicaGrowth implements Runnable {
 
@@ -35,7 +37,7 @@ public final class ReplicaGrowth implements Runnable {
     @Override
     public void run() {
         ControlState state = replication.control();
-        if (!attempt.isDone() || !control.leads() || state.getVersion() == checkedVersion) {
+        if (FeatureGate.level(state) >= FeatureLevel.ELASTIC || !attempt.isDone() || !control.leads() || state.getVersion() == checkedVersion) {
             return;
         }
         state.getNamespacesList().stream()

@@ -1,5 +1,6 @@
 package dev.skein.client.internal.grpc;
 
+import java.util.function.Supplier;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.AccessKey;
@@ -65,6 +66,8 @@ public final class AdminRequests implements Admin {
 
     private static final Duration DUMP_TIMEOUT = Duration.ofMinutes(5);
 
+    private static final int ELASTIC_LEVEL = 5;
+
     private final AdminCalls calls;
 
     public AdminRequests(Requests requests, Executor callbacks, Duration timeout, Optional<String> endpoint) {
@@ -76,8 +79,8 @@ public final class AdminRequests implements Admin {
         var request = CreateNamespaceRequest.newBuilder()
                 .setSpec(AdminValues.spec(spec))
                 .build();
-        return this.<dev.skein.proto.admin.v1.Namespace>send(false, (channel, millis, answer) -> stub(channel, millis)
-                        .createNamespace(request, answer))
+        return whenUnderstood(!spec.regions().isEmpty() || spec.autoHome(), () -> this.<dev.skein.proto.admin.v1.Namespace>send(false, (channel, millis, answer) -> stub(channel, millis)
+                        .createNamespace(request, answer)))
                 .thenApply(AdminValues::namespace);
     }
 
@@ -122,10 +125,26 @@ public final class AdminRequests implements Admin {
     @Override
     public CompletableFuture<Namespace> alterNamespace(NamespaceChange change) {
         var request = AdminValues.change(change);
-        return this.<dev.skein.proto.admin.v1.Namespace>send(
-                        true, (channel, millis, answer) -> stub(channel, millis).alterNamespace(request, answer))
+        return whenUnderstood(request.getResidency().getRegionsCount() > 0, () -> this.<dev.skein.proto.admin.v1.Namespace>send(
+                        true, (channel, millis, answer) -> stub(channel, millis).alterNamespace(request, answer)))
                 .thenApply(AdminValues::namespace)
                 .thenApply(altered -> requirePayload(change.payload(), altered));
+    }
+
+    /** A node of an earlier release would ignore residency and report success, so the level is checked first. */
+    private <T> CompletableFuture<T> whenUnderstood(boolean elastic, Supplier<CompletableFuture<T>> request) {
+        if (!elastic) {
+            return request.get();
+        }
+        return status(false).thenCompose(status -> {
+            if (status.featureLevel() < ELASTIC_LEVEL) {
+                throw Failures.of(Errors.of(
+                        Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                        "feature level of the cluster: " + status.featureLevel() + " (expected: " + ELASTIC_LEVEL
+                                + " for data residency or an automatic home region); upgrade every node"));
+            }
+            return request.get();
+        });
     }
 
     /** A node of an earlier release drops the option and reports success. */
