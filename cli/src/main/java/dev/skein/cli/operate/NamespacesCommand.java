@@ -91,7 +91,9 @@ public final class NamespacesCommand implements Runnable {
                 policy.messageBytes().orElse(0),
                 policy.presence().orElse(Presence.off()),
                 edge.options(),
-                policy.payload, policy.placement.regions().orElse(List.of()), false);
+                policy.payload,
+                policy.placement.regions().orElse(List.of()),
+                false);
         try (SkeinClient client = cluster.connect()) {
             print(cluster.output(), List.of(BlockingClient.await(client.admin().createNamespace(spec))));
         }
@@ -115,14 +117,16 @@ public final class NamespacesCommand implements Runnable {
                 policy.messageBytes(),
                 policy.presence(),
                 edge.options(),
-                policy.payload, policy.placement.regions());
+                policy.payload,
+                policy.placement.regions());
         try (SkeinClient client = cluster.connect()) {
             print(cluster.output(), List.of(BlockingClient.await(client.admin().alterNamespace(change))));
         }
     }
 
     private static void print(Output output, List<Namespace> namespaces) {
-        var table = new Output.Table("NAMESPACE", "SHARDS", "GOAL", "HOME", "VOTERS", "FSYNC", "VERSION", "REGIONS", "RETENTION");
+        var table = new Output.Table(
+                "NAMESPACE", "SHARDS", "GOAL", "HOME", "VOTERS", "FSYNC", "VERSION", "REGIONS", "RETENTION");
         for (Namespace namespace : namespaces) {
             NamespaceSpec spec = namespace.spec();
             table.row(
@@ -174,7 +178,10 @@ public final class NamespacesCommand implements Runnable {
                 spec.survivalGoal().name(),
                 "homeRegion",
                 spec.homeRegion(),
-                "autoHome", spec.autoHome(), "regions", spec.regions(),
+                "autoHome",
+                spec.autoHome(),
+                "regions",
+                spec.regions(),
                 "voters",
                 spec.voters(),
                 "fsync",
@@ -215,7 +222,15 @@ public final class NamespacesCommand implements Runnable {
                 namespace.restoring(),
                 "placements",
                 namespace.placements().stream()
-                        .map(at -> Json.of("shard", at.shard(), "voters", at.voters(), "learners", at.learners(), "homeRegion", at.homeRegion().isEmpty() ? spec.homeRegion() : at.homeRegion()))
+                        .map(at -> Json.of(
+                                "shard",
+                                at.shard(),
+                                "voters",
+                                at.voters(),
+                                "learners",
+                                at.learners(),
+                                "homeRegion",
+                                at.homeRegion().isEmpty() ? spec.homeRegion() : at.homeRegion()))
                         .toList());
     }
 

@@ -22,10 +22,7 @@ final class PlacementOptions {
             description = "Where its leaders prefer to be, or auto: each shard's leader follows its publishers.")
     private @Nullable String home;
 
-    @Option(
-            names = "--regions",
-            paramLabel = "REGION,...",
-            description = "The only regions that may store it, or all.")
+    @Option(names = "--regions", paramLabel = "REGION,...", description = "The only regions that may store it, or all.")
     private @Nullable String regions;
 
     Optional<SurvivalGoal> goal() {
@@ -41,7 +38,8 @@ final class PlacementOptions {
         if (regions == null) {
             return Optional.empty();
         }
-        List<String> names = Arrays.stream(regions.split(",", -1)).map(String::strip).toList();
+        List<String> names =
+                Arrays.stream(regions.split(",", -1)).map(String::strip).toList();
         // An unset shell variable must not lift a restriction.
         Checks.check(!names.contains(""), "--regions", "'" + regions + "'", "regions separated by commas, or " + ALL);
         return Optional.of(regions.equals(ALL) ? List.of() : names);

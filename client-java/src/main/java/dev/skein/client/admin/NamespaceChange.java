@@ -1,7 +1,7 @@
 package dev.skein.client.admin;
 
-import java.util.List;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -30,15 +30,37 @@ public record NamespaceChange(
         OptionalLong messageBytesMax,
         Optional<Presence> presence,
         EdgeOptions edge,
-        PayloadFormat payload, Optional<List<String>> regions) {
+        PayloadFormat payload,
+        Optional<List<String>> regions) {
 
     public NamespaceChange {
         regions = regions.map(List::copyOf);
     }
 
     /** Without a change of regions. */
-    public NamespaceChange(String name, Optional<SurvivalGoal> survivalGoal, Optional<String> homeRegion, Optional<FsyncMode> fsync, Optional<Retention> retention, Optional<Duration> dedupWindow, OptionalLong messageBytesMax, Optional<Presence> presence, EdgeOptions edge, PayloadFormat payload) {
-        this(name, survivalGoal, homeRegion, fsync, retention, dedupWindow, messageBytesMax, presence, edge, payload, Optional.empty());
+    public NamespaceChange(
+            String name,
+            Optional<SurvivalGoal> survivalGoal,
+            Optional<String> homeRegion,
+            Optional<FsyncMode> fsync,
+            Optional<Retention> retention,
+            Optional<Duration> dedupWindow,
+            OptionalLong messageBytesMax,
+            Optional<Presence> presence,
+            EdgeOptions edge,
+            PayloadFormat payload) {
+        this(
+                name,
+                survivalGoal,
+                homeRegion,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                Optional.empty());
     }
 
     /** With the payload format {@link PayloadFormat#DEFAULT}. */
@@ -91,7 +113,8 @@ public record NamespaceChange(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions);
+                payload,
+                regions);
     }
 
     /** To this goal. */
@@ -106,7 +129,8 @@ public record NamespaceChange(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions);
+                payload,
+                regions);
     }
 
     /** To this retention. */
@@ -121,7 +145,8 @@ public record NamespaceChange(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions);
+                payload,
+                regions);
     }
 
     /** To this presence. */
@@ -136,7 +161,8 @@ public record NamespaceChange(
                 messageBytesMax,
                 Optional.of(presence),
                 edge,
-                payload, regions);
+                payload,
+                regions);
     }
 
     /** With this changed of what clients of the edge may do. */
@@ -151,7 +177,8 @@ public record NamespaceChange(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions);
+                payload,
+                regions);
     }
 
     /** With this payload format for every publisher. */
@@ -166,12 +193,24 @@ public record NamespaceChange(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions);
+                payload,
+                regions);
     }
 
     /** To these regions only; empty: to all. Replicas elsewhere move and are then deleted. Needs feature level 5. */
     public NamespaceChange withRegions(List<String> regions) {
-        return new NamespaceChange(name, survivalGoal, homeRegion, fsync, retention, dedupWindow, messageBytesMax, presence, edge, payload, Optional.of(regions));
+        return new NamespaceChange(
+                name,
+                survivalGoal,
+                homeRegion,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                Optional.of(regions));
     }
 
     /** To leaders that follow the publishers. {@link #withHomeRegion} ends that. Needs feature level 5. */

@@ -1,7 +1,7 @@
 package dev.skein.client.admin;
 
-import java.util.List;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Policy of a namespace. Zero, empty and DEFAULT let the cluster choose.
@@ -33,15 +33,43 @@ public record NamespaceSpec(
         long messageBytesMax,
         Presence presence,
         EdgeOptions edge,
-        PayloadFormat payload, List<String> regions, boolean autoHome) {
+        PayloadFormat payload,
+        List<String> regions,
+        boolean autoHome) {
 
     public NamespaceSpec {
         regions = List.copyOf(regions);
     }
 
     /** In all regions, and with a fixed home region. */
-    public NamespaceSpec(String name, int shards, SurvivalGoal survivalGoal, String homeRegion, int voters, FsyncMode fsync, Retention retention, Duration dedupWindow, long messageBytesMax, Presence presence, EdgeOptions edge, PayloadFormat payload) {
-        this(name, shards, survivalGoal, homeRegion, voters, fsync, retention, dedupWindow, messageBytesMax, presence, edge, payload, List.of(), false);
+    public NamespaceSpec(
+            String name,
+            int shards,
+            SurvivalGoal survivalGoal,
+            String homeRegion,
+            int voters,
+            FsyncMode fsync,
+            Retention retention,
+            Duration dedupWindow,
+            long messageBytesMax,
+            Presence presence,
+            EdgeOptions edge,
+            PayloadFormat payload) {
+        this(
+                name,
+                shards,
+                survivalGoal,
+                homeRegion,
+                voters,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                List.of(),
+                false);
     }
 
     /** With the payload format {@link PayloadFormat#DEFAULT}. */
@@ -102,7 +130,9 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions, autoHome);
+                payload,
+                regions,
+                autoHome);
     }
 
     /** With this goal. */
@@ -119,7 +149,9 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions, autoHome);
+                payload,
+                regions,
+                autoHome);
     }
 
     /** With this home region. */
@@ -136,7 +168,9 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions, autoHome);
+                payload,
+                regions,
+                autoHome);
     }
 
     /** With this retention. */
@@ -153,7 +187,9 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions, autoHome);
+                payload,
+                regions,
+                autoHome);
     }
 
     /** With this presence. */
@@ -170,7 +206,9 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions, autoHome);
+                payload,
+                regions,
+                autoHome);
     }
 
     /** With these options for clients of the edge. */
@@ -187,7 +225,9 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions, autoHome);
+                payload,
+                regions,
+                autoHome);
     }
 
     /** With this payload format for every publisher. */
@@ -204,16 +244,46 @@ public record NamespaceSpec(
                 messageBytesMax,
                 presence,
                 edge,
-                payload, regions, autoHome);
+                payload,
+                regions,
+                autoHome);
     }
 
     /** Stored in these regions only; empty: in all. Needs feature level 5. */
     public NamespaceSpec withRegions(List<String> regions) {
-        return new NamespaceSpec(name, shards, survivalGoal, homeRegion, voters, fsync, retention, dedupWindow, messageBytesMax, presence, edge, payload, regions, autoHome);
+        return new NamespaceSpec(
+                name,
+                shards,
+                survivalGoal,
+                homeRegion,
+                voters,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                regions,
+                autoHome);
     }
 
     /** With leaders that follow the publishers, or not. Needs feature level 5. */
     public NamespaceSpec withAutoHome(boolean autoHome) {
-        return new NamespaceSpec(name, shards, survivalGoal, homeRegion, voters, fsync, retention, dedupWindow, messageBytesMax, presence, edge, payload, regions, autoHome);
+        return new NamespaceSpec(
+                name,
+                shards,
+                survivalGoal,
+                homeRegion,
+                voters,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                regions,
+                autoHome);
     }
 }

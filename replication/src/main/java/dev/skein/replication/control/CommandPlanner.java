@@ -6,9 +6,11 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.balance.plan.Conditions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * What the control leader does with a command before it enters the log: a trial run, the {@link ReplicaBudget}, and
@@ -23,12 +25,25 @@ final class CommandPlanner {
 
     private final ControlMachine machine;
     private final Function<ControlCommand, CompletableFuture<Long>> log;
+    private final Supplier<Conditions> conditions;
     private final Semaphore waiting = new Semaphore(WAITING_MAX);
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
-    /** @param log appends a command; completes when it is applied or has failed */
+    /** Without observations: every node counts as alive. */
     CommandPlanner(ControlMachine machine, Function<ControlCommand, CompletableFuture<Long>> log) {
+        this(machine, log, () -> Conditions.NONE);
+    }
+
+    /**
+     * @param log appends a command; completes when it is applied or has failed
+     * @param conditions what the balancer has observed last
+     */
+    CommandPlanner(
+            ControlMachine machine,
+            Function<ControlCommand, CompletableFuture<Long>> log,
+            Supplier<Conditions> conditions) {
         this.machine = machine;
+        this.conditions = conditions;
         this.log = log;
     }
 
@@ -81,7 +96,7 @@ final class CommandPlanner {
             return SurvivorPlacement.attach(command, machine.state(), machine.regionOrder());
         }
         if (PlannedCommands.concerns(command) && FeatureGate.level(machine.state()) >= FeatureLevel.ELASTIC) {
-            return new PlannedCommands(machine.state(), machine.regionOrder()).prepare(command);
+            return new PlannedCommands(machine.state(), machine.regionOrder(), conditions.get()).prepare(command);
         }
         if (!isBudgeted(command) || NamespaceLifecycle.isRepeatedRestore(machine.state(), command)) {
             return command;

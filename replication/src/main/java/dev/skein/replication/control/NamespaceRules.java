@@ -1,8 +1,5 @@
 package dev.skein.replication.control;
 
-import dev.skein.proto.replication.v1.NodeRecord;
-import dev.skein.proto.replication.v1.ControlState;
-import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
@@ -13,6 +10,9 @@ import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.SurvivalGoal;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.NodeRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -20,6 +20,8 @@ import dev.skein.replication.balance.plan.Planner;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,9 +33,14 @@ import java.util.stream.Stream;
 public final class PlannedCommands {
 
     private final ControlState state;
+    private final Conditions conditions;
 
-    /** @param founding the regions that the cluster was founded with */
-    public PlannedCommands(ControlState state, List<String> founding) {
+    /**
+     * @param founding the regions that the cluster was founded with
+     * @param observed dead nodes and full disks are avoided; a short outage does not affect a lasting decision
+     */
+    public PlannedCommands(ControlState state, List<String> founding, Conditions observed) {
+        this.conditions = observed.withoutOutages();
         this.state = state.toBuilder()
                 .clearRegions()
                 .addAllRegions(Topology.regions(state, founding))
@@ -86,7 +93,7 @@ public final class PlannedCommands {
             return forApplyToDecide(command);
         }
         checkResidency(spec);
-        Planner.Placed placed = Planner.create(state, spec);
+        Planner.Placed placed = place(assumed -> Planner.create(state, spec, assumed));
         if (!SmallCluster.applies(spec, nodes)) {
             placed.unmetGoal().ifPresent(PlannedCommands::refuseUnmetGoal);
         }
@@ -94,8 +101,11 @@ public final class PlannedCommands {
                 nodes.stream().collect(Collectors.toMap(NodeRecord::getNode, ShardPlacer::member));
         List<ShardPlacement> born = placed.shards().stream()
                 .map(shard -> shard.toBuilder()
-                        .addAllBirthVoters(shard.getVotersList().stream().map(members::get).toList())
-                        .addAllBirthLearners(shard.getLearnersList().stream().map(members::get).toList())
+                        .addAllBirthVoters(
+                                shard.getVotersList().stream().map(members::get).toList())
+                        .addAllBirthLearners(shard.getLearnersList().stream()
+                                .map(members::get)
+                                .toList())
                         .build())
                 .toList();
         return carrying(command.toBuilder().setCreateNamespace(spec), spec, born);
@@ -109,9 +119,10 @@ public final class PlannedCommands {
         }
         String name = command.getAlterNamespace().getName();
         Namespace before = NamespaceLifecycle.find(state, name).orElseThrow();
-        NamespaceSpec spec = NamespaceLifecycle.find(altered, name).orElseThrow().getSpec();
+        NamespaceSpec spec =
+                NamespaceLifecycle.find(altered, name).orElseThrow().getSpec();
         checkResidency(spec);
-        Planner.Placed placed = Planner.alter(altered, name);
+        Planner.Placed placed = place(assumed -> Planner.alter(altered, name, assumed));
         // A namespace that is below its goal may still change in ways that need no other voters.
         if (spec.getSurvivalGoal() != before.getSpec().getSurvivalGoal()
                 || !spec.getHomeRegion().equals(before.getSpec().getHomeRegion())
@@ -121,6 +132,12 @@ public final class PlannedCommands {
         return carrying(command.toBuilder(), spec, placed.shards());
     }
 
+    /** Dead nodes are still members, so they are used if the goal cannot be met without them. */
+    private Planner.Placed place(Function<Conditions, Planner.Placed> planner) {
+        Planner.Placed placed = planner.apply(conditions);
+        return placed.unmetGoal().isEmpty() ? placed : planner.apply(Conditions.NONE);
+    }
+
     /** An automatic home only starts in the namespace's home region, so new residency may simply replace that. */
     private ControlCommand withPermittedHome(ControlCommand command) {
         AlterNamespaceRequest change = command.getAlterNamespace();
@@ -128,11 +145,15 @@ public final class PlannedCommands {
         NamespaceSpec spec = NamespaceLifecycle.find(state, change.getName())
                 .map(found -> NamespaceRules.alter(found.getSpec(), change, FeatureGate.level(state)))
                 .orElse(NamespaceSpec.getDefaultInstance());
-        if (!spec.getAutoHome() || change.hasHomeRegion() || regions.isEmpty() || regions.contains(spec.getHomeRegion())) {
+        if (!spec.getAutoHome()
+                || change.hasHomeRegion()
+                || regions.isEmpty()
+                || regions.contains(spec.getHomeRegion())) {
             return command;
         }
         return command.toBuilder()
-                .setAlterNamespace(change.toBuilder().setHomeRegion(regions.get(0)).setAutoHome(true))
+                .setAlterNamespace(
+                        change.toBuilder().setHomeRegion(regions.get(0)).setAutoHome(true))
                 .build();
     }
 
@@ -160,11 +181,15 @@ public final class PlannedCommands {
         return command;
     }
 
-    /** The plan that empties the leaving nodes. */
-    private static Plan finish(ControlState leaving, Reason refusal) {
-        Plan plan = Planner.plan(leaving, Conditions.NONE);
+    /** The plan that empties the leaving nodes. One that is stuck already does not prevent other removals. */
+    private Plan finish(ControlState leaving, Reason refusal) {
+        Set<String> stuck = Planner.plan(state, conditions).obstacles().stream()
+                .map(Plan.Obstacle::node)
+                .filter(state.getLeavingList()::contains)
+                .collect(Collectors.toSet());
+        Plan plan = Planner.plan(leaving, conditions);
         for (Plan.Obstacle obstacle : plan.obstacles()) {
-            if (leaving.getLeavingList().contains(obstacle.node())) {
+            if (leaving.getLeavingList().contains(obstacle.node()) && !stuck.contains(obstacle.node())) {
                 throw new ReplicationException(
                         refusal,
                         "no node can take over shard " + obstacle.shard() + " from " + obstacle.node() + ": "
@@ -180,7 +205,8 @@ public final class PlannedCommands {
             check(known.contains(region), "regions", region, "one of " + String.join(", ", known));
         }
         check(
-                NamespaceRules.permits(spec, spec.getHomeRegion()) || spec.getHomeRegion().isEmpty(),
+                NamespaceRules.permits(spec, spec.getHomeRegion())
+                        || spec.getHomeRegion().isEmpty(),
                 "home_region",
                 spec.getHomeRegion(),
                 "one of the namespace's regions: " + String.join(", ", spec.getRegionsList()));

@@ -1,6 +1,5 @@
 package dev.skein.replication.control;
 
-import dev.skein.replication.balance.plan.Planner;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Namespace;
@@ -9,6 +8,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.balance.plan.Planner;
 import java.util.HashMap;
 import java.util.Map;
 

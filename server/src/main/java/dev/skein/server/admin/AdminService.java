@@ -1,7 +1,5 @@
 package dev.skein.server.admin;
 
-import dev.skein.replication.control.NamespaceRules;
-import dev.skein.replication.control.Topology;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
@@ -50,6 +48,8 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.control.AccessRules;
 import dev.skein.replication.control.FeatureGate;
+import dev.skein.replication.control.NamespaceRules;
+import dev.skein.replication.control.Topology;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.KeyMint;
 import dev.skein.server.status.ClusterView;

@@ -1,7 +1,5 @@
 package dev.skein.server.admin;
 
-import java.util.Set;
-import java.util.List;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
@@ -14,6 +12,8 @@ import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.replication.control.EdgeRules;
 import dev.skein.server.messaging.publish.PublishCheck;
 import java.util.Collection;
+import java.util.List;
+import java.util.Set;
 
 /**
  * What can be said of a namespace request without the control group: names, ranges, words. Whether the nodes can meet the goal is

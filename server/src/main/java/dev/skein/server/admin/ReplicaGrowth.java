@@ -1,12 +1,12 @@
 package dev.skein.server.admin;
 
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.SmallCluster;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,10 @@ public final class ReplicaGrowth implements Runnable {
     @Override
     public void run() {
         ControlState state = replication.control();
-        if (FeatureGate.level(state) >= FeatureLevel.ELASTIC || !attempt.isDone() || !control.leads() || state.getVersion() == checkedVersion) {
+        if (FeatureGate.level(state) >= FeatureLevel.ELASTIC
+                || !attempt.isDone()
+                || !control.leads()
+                || state.getVersion() == checkedVersion) {
             return;
         }
         state.getNamespacesList().stream()

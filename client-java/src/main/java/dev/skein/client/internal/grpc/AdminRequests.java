@@ -1,6 +1,5 @@
 package dev.skein.client.internal.grpc;
 
-import java.util.function.Supplier;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.AccessKey;
@@ -60,6 +59,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The admin operations as requests; values are translated by {@link AdminValues}. */
 public final class AdminRequests implements Admin {
@@ -79,8 +79,11 @@ public final class AdminRequests implements Admin {
         var request = CreateNamespaceRequest.newBuilder()
                 .setSpec(AdminValues.spec(spec))
                 .build();
-        return whenUnderstood(!spec.regions().isEmpty() || spec.autoHome(), () -> this.<dev.skein.proto.admin.v1.Namespace>send(false, (channel, millis, answer) -> stub(channel, millis)
-                        .createNamespace(request, answer)))
+        return whenUnderstood(
+                        !spec.regions().isEmpty() || spec.autoHome(),
+                        () -> this.<dev.skein.proto.admin.v1.Namespace>send(
+                                false, (channel, millis, answer) -> stub(channel, millis)
+                                        .createNamespace(request, answer)))
                 .thenApply(AdminValues::namespace);
     }
 
@@ -125,8 +128,11 @@ public final class AdminRequests implements Admin {
     @Override
     public CompletableFuture<Namespace> alterNamespace(NamespaceChange change) {
         var request = AdminValues.change(change);
-        return whenUnderstood(request.getResidency().getRegionsCount() > 0, () -> this.<dev.skein.proto.admin.v1.Namespace>send(
-                        true, (channel, millis, answer) -> stub(channel, millis).alterNamespace(request, answer)))
+        return whenUnderstood(
+                        request.getResidency().getRegionsCount() > 0,
+                        () -> this.<dev.skein.proto.admin.v1.Namespace>send(
+                                true, (channel, millis, answer) -> stub(channel, millis)
+                                        .alterNamespace(request, answer)))
                 .thenApply(AdminValues::namespace)
                 .thenApply(altered -> requirePayload(change.payload(), altered));
     }

@@ -1,6 +1,7 @@
 package dev.skein.replication.balance.plan;
 
 import dev.skein.core.ShardId;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -26,6 +27,13 @@ public record Conditions(
         shardBytes = Map.copyOf(shardBytes);
         homes = Map.copyOf(homes);
         moving = Set.copyOf(moving);
+    }
+
+    /** The same, once the nodes that are expected back have returned. */
+    public Conditions withoutOutages() {
+        Map<String, NodeCondition> lasting = new HashMap<>(nodes);
+        lasting.values().removeIf(node -> node.health() == NodeCondition.Health.UNREACHABLE);
+        return new Conditions(lasting, shardBytes, homes, moving);
     }
 
     /** The condition of a node. */

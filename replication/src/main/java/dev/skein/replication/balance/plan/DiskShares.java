@@ -54,7 +54,12 @@ final class DiskShares {
         return changed;
     }
 
-    /** Exchanges a large replica for a small one with the same role, so that the counts stay as they are. */
+    /** Whether a node can take more bytes without having to give some away. */
+    boolean tolerates(Node node, long moreBytes) {
+        return moreBytes <= 0 || (excess(node) + moreBytes <= tolerance(node) && node.hasSpaceFor(moreBytes));
+    }
+
+    /** Exchanges a large replica for a small one, so that the replica counts stay as they are. */
     private boolean swapOnce(Node source) {
         for (Node target : emptiestFirst()) {
             if (excess(target) < 0 && (swap(source, target, false) || swap(source, target, true))) {
@@ -66,24 +71,30 @@ final class DiskShares {
 
     private boolean swap(Node source, Node target, boolean leaders) {
         Optional<Shard> smallest = movable(target, source).stream()
-                .filter(shard -> shard.isLedBy(target) == leaders)
+                .filter(shard -> hasRole(shard, target, leaders))
                 .min(Comparator.comparingLong(shard -> shard.bytes));
         if (smallest.isEmpty()) {
             return false;
         }
         long small = smallest.get().bytes;
         double wanted = Math.min(excess(source), -excess(target));
-        // The target must not become a source, and the gain must be worth both copies.
-        double most = tolerance(target) / 2 - excess(target);
+        // The gain must be worth both copies.
         Optional<Shard> large = movable(source, target).stream()
-                .filter(shard -> shard.isLedBy(source) == leaders && shard.bytes > small + small / 2)
-                .filter(shard -> shard.bytes - small <= most && target.hasSpaceFor(shard.bytes - small))
+                .filter(shard -> hasRole(shard, source, leaders) && shard.bytes > small + small / 2)
+                .filter(shard -> tolerates(target, shard.bytes - small))
                 .min(Comparator.comparingDouble(shard -> Math.abs(shard.bytes - small - wanted)));
         large.ifPresent(shard -> {
             shard.move(source, target, Cause.DISK);
             smallest.get().move(target, source, Cause.DISK);
         });
         return large.isPresent();
+    }
+
+    /** Leaders are exchanged for leaders, unless another voter in the region can even out leadership afterwards. */
+    private static boolean hasRole(Shard shard, Node node, boolean leader) {
+        boolean led = shard.isLedBy(node);
+        return led == leader
+                || (led && shard.voters.stream().anyMatch(voter -> voter != node && voter.region == node.region));
     }
 
     private boolean shedOnce(Node source) {

@@ -46,14 +46,15 @@ final class LeaderLoad implements Leveller.Load {
     static boolean swapReplicas(List<Node> nodes, boolean newShards) {
         double mean = nodes.stream().mapToInt(node -> node.leaders).average().orElse(0);
         double tolerance = newShards ? 1 : Math.max(2, mean / 10);
+        DiskShares disk = new DiskShares(nodes);
         boolean changed = false;
-        while (swapOnce(nodes, tolerance)) {
+        while (swapOnce(nodes, tolerance, disk)) {
             changed = true;
         }
         return changed;
     }
 
-    private static boolean swapOnce(List<Node> nodes, double tolerance) {
+    private static boolean swapOnce(List<Node> nodes, double tolerance, DiskShares disk) {
         List<Node> ascending = nodes.stream()
                 .sorted(Comparator.comparingInt(node -> node.leaders))
                 .toList();
@@ -63,7 +64,10 @@ final class LeaderLoad implements Leveller.Load {
                 Node low = ascending.get(j);
                 Optional<Shard> led = smallest(high, low, true);
                 Optional<Shard> other = led.flatMap(found -> smallest(low, high, false));
-                if (led.isPresent() && other.isPresent() && haveSpace(high, low, led.get().bytes - other.get().bytes)) {
+                if (led.isPresent()
+                        && other.isPresent()
+                        && disk.tolerates(low, led.get().bytes - other.get().bytes)
+                        && disk.tolerates(high, other.get().bytes - led.get().bytes)) {
                     led.get().move(high, low, Cause.LEADERS);
                     other.get().move(low, high, Cause.LEADERS);
                     return true;
@@ -71,10 +75,6 @@ final class LeaderLoad implements Leveller.Load {
             }
         }
         return false;
-    }
-
-    private static boolean haveSpace(Node high, Node low, long difference) {
-        return low.hasSpaceFor(difference) && high.hasSpaceFor(-difference);
     }
 
     private static Optional<Shard> smallest(Node source, Node target, boolean led) {

@@ -19,7 +19,7 @@ public record Plan(List<Move> moves, List<Obstacle> obstacles) {
     /**
      * Why a shard stays as it is although it should not.
      *
-     * @param node the dead or leaving node that keeps a replica; empty if the obstacle concerns no single node
+     * @param node the node that keeps a replica, although it is dead, leaving or outside the namespace's regions
      * @param reason in the form {@code field: value (expected: ...)}
      */
     public record Obstacle(ShardId shard, String node, String reason) {}

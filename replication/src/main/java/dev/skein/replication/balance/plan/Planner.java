@@ -38,20 +38,21 @@ public final class Planner {
      *
      * @param spec with its defaults filled in
      */
-    public static Placed create(ControlState state, NamespaceSpec spec) {
-        Layout layout = new Layout(state, Conditions.NONE);
+    public static Placed create(ControlState state, NamespaceSpec spec, Conditions conditions) {
+        Layout layout = new Layout(state, conditions);
         settle(layout);
         List<Shard> shards = new ArrayList<>();
         for (int number = 0; number < spec.getShards(); number++) {
-            ShardPlacement nowhere = ShardPlacement.newBuilder().setShard(number).build();
+            ShardPlacement nowhere =
+                    ShardPlacement.newBuilder().setShard(number).build();
             shards.add(layout.add(spec, state.getNamespacesCount(), nowhere));
         }
         return place(layout, shards, true);
     }
 
     /** Places a namespace whose policy has just changed in the state. Only the moves that the policy needs are made. */
-    public static Placed alter(ControlState state, String namespace) {
-        Layout layout = new Layout(state, Conditions.NONE);
+    public static Placed alter(ControlState state, String namespace, Conditions conditions) {
+        Layout layout = new Layout(state, conditions);
         List<Shard> shards = layout.shards.stream()
                 .filter(shard -> shard.id.namespace().equals(namespace))
                 .toList();

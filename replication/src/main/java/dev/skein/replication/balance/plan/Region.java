@@ -33,8 +33,8 @@ final class Region {
         Map<Node, Integer> turn = new HashMap<>();
         nodes.sort(Comparator.comparing(Node::id));
         nodes.forEach(node -> turn.put(node, seen.merge(node.zone(), 1, Integer::sum)));
-        nodes.sort(Comparator.comparing((Node node) -> turn.getOrDefault(node, 0))
-                .thenComparing(Node::zone));
+        nodes.sort(
+                Comparator.comparing((Node node) -> turn.getOrDefault(node, 0)).thenComparing(Node::zone));
     }
 
     boolean isLost() {

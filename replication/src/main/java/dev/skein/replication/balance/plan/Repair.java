@@ -106,7 +106,8 @@ final class Repair {
                 boolean shares = others.stream().anyMatch(voter::sharesZoneWith);
                 Predicate<Node> fits = node ->
                         !voters.contains(node) && (shares || others.stream().noneMatch(node::sharesZoneWith));
-                Optional<Node> heir = others.isEmpty() ? onlyVoter(shard, voter.region) : vacant(shard, voter.region, fits);
+                Optional<Node> heir =
+                        others.isEmpty() ? onlyVoter(shard, voter.region) : vacant(shard, voter.region, fits);
                 heir.ifPresent(node -> Collections.replaceAll(voters, voter, node));
             }
         }
@@ -151,7 +152,8 @@ final class Repair {
     }
 
     private static Cause cause(Shard shard) {
-        List<Node> gone = shard.origin.stream().filter(node -> !shard.isOn(node)).toList();
+        List<Node> gone =
+                shard.origin.stream().filter(node -> !shard.isOn(node)).toList();
         if (gone.stream().anyMatch(Node::isDead)) {
             return Cause.DEAD_NODE;
         }
@@ -173,7 +175,8 @@ final class Repair {
     /** The order is also the order of succession, so the home region's voters come first. */
     private static List<Node> leaderFirst(Shard shard, List<Node> voters) {
         String home = shard.homeRegion();
-        if (voters.equals(shard.voters) && (voters.isEmpty() || voters.get(0).region.name.equals(home))) {
+        if (voters.equals(shard.voters)
+                && (voters.isEmpty() || voters.get(0).region.name.equals(home))) {
             return voters;
         }
         voters.sort(Comparator.comparing((Node node) -> !node.region.name.equals(home))
