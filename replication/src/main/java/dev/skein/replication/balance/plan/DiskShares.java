@@ -19,11 +19,11 @@ final class DiskShares {
     /** Above this share of its disk a node gives replicas away, even if their counts become uneven. */
     private static final double FULL = 0.9;
 
-    private final List<Node> nodes;
+    private final List<PlannedNode> nodes;
     private final boolean capacitiesKnown;
     private final double bytesPerWeight;
 
-    DiskShares(List<Node> nodes) {
+    DiskShares(List<PlannedNode> nodes) {
         this.nodes = nodes;
         this.capacitiesKnown = nodes.stream().allMatch(node -> node.condition.capacityBytes() > 0);
         this.bytesPerWeight = nodes.stream().mapToDouble(node -> node.bytes).sum()
@@ -31,19 +31,19 @@ final class DiskShares {
     }
 
     /** The bytes that a node would have if all disks were equally full. */
-    double fair(Node node) {
+    double fair(PlannedNode node) {
         return bytesPerWeight * weight(node);
     }
 
     /** Whether there is enough data for sizes to be worth considering. */
-    boolean matters(Node node) {
+    boolean matters(PlannedNode node) {
         return fair(node) > TOLERANCE_BYTES;
     }
 
     /** Returns whether anything moved. */
     boolean balance() {
         boolean changed = false;
-        for (Node node : nodes) {
+        for (PlannedNode node : nodes) {
             while (excess(node) > tolerance(node) && swapOnce(node)) {
                 changed = true;
             }
@@ -55,13 +55,13 @@ final class DiskShares {
     }
 
     /** Whether a node can take more bytes without having to give some away. */
-    boolean tolerates(Node node, long moreBytes) {
+    boolean tolerates(PlannedNode node, long moreBytes) {
         return moreBytes <= 0 || (excess(node) + moreBytes <= tolerance(node) && node.hasSpaceFor(moreBytes));
     }
 
     /** Exchanges a large replica for a small one, so that the replica counts stay as they are. */
-    private boolean swapOnce(Node source) {
-        for (Node target : emptiestFirst()) {
+    private boolean swapOnce(PlannedNode source) {
+        for (PlannedNode target : emptiestFirst()) {
             if (excess(target) < 0 && (swap(source, target, false) || swap(source, target, true))) {
                 return true;
             }
@@ -69,8 +69,8 @@ final class DiskShares {
         return false;
     }
 
-    private boolean swap(Node source, Node target, boolean leaders) {
-        Optional<Shard> smallest = movable(target, source).stream()
+    private boolean swap(PlannedNode source, PlannedNode target, boolean leaders) {
+        Optional<PlannedShard> smallest = movable(target, source).stream()
                 .filter(shard -> hasRole(shard, target, leaders))
                 .min(Comparator.comparingLong(shard -> shard.bytes));
         if (smallest.isEmpty()) {
@@ -79,7 +79,7 @@ final class DiskShares {
         long small = smallest.get().bytes;
         double wanted = Math.min(excess(source), -excess(target));
         // The gain must be worth both copies.
-        Optional<Shard> large = movable(source, target).stream()
+        Optional<PlannedShard> large = movable(source, target).stream()
                 .filter(shard -> hasRole(shard, source, leaders) && shard.bytes > small + small / 2)
                 .filter(shard -> tolerates(target, shard.bytes - small))
                 .min(Comparator.comparingDouble(shard -> Math.abs(shard.bytes - small - wanted)));
@@ -91,15 +91,15 @@ final class DiskShares {
     }
 
     /** Leaders are exchanged for leaders, unless another voter in the region can even out leadership afterwards. */
-    private static boolean hasRole(Shard shard, Node node, boolean leader) {
+    private static boolean hasRole(PlannedShard shard, PlannedNode node, boolean leader) {
         boolean led = shard.isLedBy(node);
         return led == leader
                 || (led && shard.voters.stream().anyMatch(voter -> voter != node && voter.region == node.region));
     }
 
-    private boolean shedOnce(Node source) {
-        for (Node target : emptiestFirst()) {
-            Optional<Shard> largest = movable(source, target).stream()
+    private boolean shedOnce(PlannedNode source) {
+        for (PlannedNode target : emptiestFirst()) {
+            Optional<PlannedShard> largest = movable(source, target).stream()
                     .filter(shard -> shard.bytes > 0 && target.hasRoomFor(shard))
                     .max(Comparator.comparingLong(shard -> shard.bytes));
             if (largest.isPresent()) {
@@ -110,32 +110,32 @@ final class DiskShares {
         return false;
     }
 
-    private static List<Shard> movable(Node source, Node target) {
+    private static List<PlannedShard> movable(PlannedNode source, PlannedNode target) {
         return source.shards.stream()
                 .filter(shard -> shard.mayMove(source, target) && shard.isHealthy())
                 .toList();
     }
 
-    private List<Node> emptiestFirst() {
+    private List<PlannedNode> emptiestFirst() {
         return nodes.stream()
                 .sorted(Comparator.comparingDouble(node -> node.bytes / weight(node)))
                 .toList();
     }
 
-    private static boolean isFull(Node node) {
+    private static boolean isFull(PlannedNode node) {
         long capacity = node.condition.capacityBytes();
         return capacity > 0 && node.bytes > capacity * FULL;
     }
 
-    private double excess(Node node) {
+    private double excess(PlannedNode node) {
         return node.bytes - fair(node);
     }
 
-    private double tolerance(Node node) {
+    private double tolerance(PlannedNode node) {
         return Math.max(TOLERANCE_BYTES, fair(node) / 10);
     }
 
-    private double weight(Node node) {
+    private double weight(PlannedNode node) {
         return capacitiesKnown ? node.condition.capacityBytes() : 1;
     }
 }

@@ -18,41 +18,41 @@ import java.util.Objects;
 final class Layout {
 
     /** Those with nodes, in order of preference. */
-    final List<Region> regions;
+    final List<PlannedRegion> regions;
 
-    final List<Shard> shards = new ArrayList<>();
+    final List<PlannedShard> shards = new ArrayList<>();
     final Conditions conditions;
-    private final Map<String, Node> nodes = new HashMap<>();
+    private final Map<String, PlannedNode> nodes = new HashMap<>();
 
     Layout(ControlState state, Conditions conditions) {
         this.conditions = conditions;
-        Map<String, Region> byName = new LinkedHashMap<>();
-        state.getRegionsList().forEach(name -> byName.put(name, new Region(name)));
+        Map<String, PlannedRegion> byName = new LinkedHashMap<>();
+        state.getRegionsList().forEach(name -> byName.put(name, new PlannedRegion(name)));
         // One more than there are, for a namespace that is being created.
         int namespaces = state.getNamespacesCount() + 1;
         for (NodeRecord record : state.getNodesList()) {
-            Region region = byName.computeIfAbsent(record.getRegion(), Region::new);
-            Node node = new Node(record, region, conditions.node(record.getNode()), status(record, state), namespaces);
+            PlannedRegion region = byName.computeIfAbsent(record.getRegion(), PlannedRegion::new);
+            PlannedNode node = new PlannedNode(record, region, conditions.node(record.getNode()), status(record, state), namespaces);
             region.nodes.add(node);
             nodes.put(node.id(), node);
         }
         regions = byName.values().stream().filter(each -> !each.nodes.isEmpty()).toList();
-        regions.forEach(Region::seal);
+        regions.forEach(PlannedRegion::seal);
         for (int i = 0; i < state.getNamespacesCount(); i++) {
             Namespace namespace = state.getNamespaces(i);
             for (ShardPlacement placement : namespace.getPlacementsList()) {
                 add(namespace.getSpec(), i, placement);
             }
         }
-        for (Node node : nodes.values()) {
+        for (PlannedNode node : nodes.values()) {
             node.limitDisk();
             // Searches look at the head of this list only, so it must be a fair sample of the namespaces.
             node.shards.sort(Comparator.comparingInt(Layout::scatter));
         }
     }
 
-    Shard add(NamespaceSpec spec, int namespace, ShardPlacement placement) {
-        Shard shard = new Shard(spec, namespace, placement, conditions);
+    PlannedShard add(NamespaceSpec spec, int namespace, ShardPlacement placement) {
+        PlannedShard shard = new PlannedShard(spec, namespace, placement, conditions);
         shard.place(nodes(placement.getVotersList()), nodes(placement.getLearnersList()));
         shard.origin.addAll(shard.replicas());
         shards.add(shard);
@@ -60,10 +60,10 @@ final class Layout {
     }
 
     /** The regions that can store a shard, in order of preference, starting at its home region if that is one. */
-    List<Region> regionsOf(Shard shard) {
-        List<Region> ring = new ArrayList<>();
+    List<PlannedRegion> regionsOf(PlannedShard shard) {
+        List<PlannedRegion> ring = new ArrayList<>();
         int home = 0;
-        for (Region region : regions) {
+        for (PlannedRegion region : regions) {
             if (shard.mayUse(region) && region.zones() > 0) {
                 home = region.name.equals(shard.homeRegion()) ? ring.size() : home;
                 ring.add(region);
@@ -76,7 +76,7 @@ final class Layout {
     /** The differences from the control state, the most urgent first. */
     List<Move> moves() {
         List<Move> moves = new ArrayList<>();
-        for (Shard shard : shards) {
+        for (PlannedShard shard : shards) {
             ShardPlacement to = shard.placement();
             if (differs(shard.from, to)) {
                 long copies = shard.replicas().stream()
@@ -96,18 +96,18 @@ final class Layout {
                 || !from.getQuorumRegion().equals(to.getQuorumRegion());
     }
 
-    private List<Node> nodes(List<String> ids) {
+    private List<PlannedNode> nodes(List<String> ids) {
         return ids.stream().map(nodes::get).filter(Objects::nonNull).toList();
     }
 
-    private static Node.Status status(NodeRecord node, ControlState state) {
+    private static PlannedNode.Status status(NodeRecord node, ControlState state) {
         if (state.getLeavingList().contains(node.getNode())) {
-            return Node.Status.LEAVING;
+            return PlannedNode.Status.LEAVING;
         }
-        return state.getDrainingList().contains(node.getNode()) ? Node.Status.DRAINING : Node.Status.SERVING;
+        return state.getDrainingList().contains(node.getNode()) ? PlannedNode.Status.DRAINING : PlannedNode.Status.SERVING;
     }
 
-    private static int scatter(Shard shard) {
+    private static int scatter(PlannedShard shard) {
         return (shard.namespace * 7_919 + shard.id.number()) * 0x9E3779B9;
     }
 }

@@ -9,30 +9,30 @@ import java.util.Optional;
 final class LeaderLoad implements Leveller.Load {
 
     @Override
-    public int of(Node node) {
+    public int of(PlannedNode node) {
         return node.leaders;
     }
 
     @Override
-    public boolean offers(Shard shard, Node source) {
+    public boolean offers(PlannedShard shard, PlannedNode source) {
         return shard.isLedBy(source) && shard.isHealthy();
     }
 
     @Override
-    public boolean mayMove(Shard shard, Node source, Node target) {
+    public boolean mayMove(PlannedShard shard, PlannedNode source, PlannedNode target) {
         return shard.voters.contains(target);
     }
 
     @Override
-    public Comparator<Shard> preference(Node source, Node target) {
-        return Comparator.comparing((Shard shard) -> !wasLedBy(shard, target))
+    public Comparator<PlannedShard> preference(PlannedNode source, PlannedNode target) {
+        return Comparator.comparing((PlannedShard shard) -> !wasLedBy(shard, target))
                 .thenComparing(shard -> wasLedBy(shard, source))
                 .thenComparing(shard -> shard.moving)
                 .thenComparingInt(shard -> target.leadersOf[shard.namespace] - source.leadersOf[shard.namespace]);
     }
 
     @Override
-    public void move(Shard shard, Node source, Node target) {
+    public void move(PlannedShard shard, PlannedNode source, PlannedNode target) {
         shard.lead(target);
     }
 
@@ -43,7 +43,7 @@ final class LeaderLoad implements Leveller.Load {
      *
      * @return whether anything moved
      */
-    static boolean swapReplicas(List<Node> nodes, boolean newShards) {
+    static boolean swapReplicas(List<PlannedNode> nodes, boolean newShards) {
         double mean = nodes.stream().mapToInt(node -> node.leaders).average().orElse(0);
         double tolerance = newShards ? 1 : Math.max(2, mean / 10);
         DiskShares disk = new DiskShares(nodes);
@@ -54,16 +54,16 @@ final class LeaderLoad implements Leveller.Load {
         return changed;
     }
 
-    private static boolean swapOnce(List<Node> nodes, double tolerance, DiskShares disk) {
-        List<Node> ascending = nodes.stream()
+    private static boolean swapOnce(List<PlannedNode> nodes, double tolerance, DiskShares disk) {
+        List<PlannedNode> ascending = nodes.stream()
                 .sorted(Comparator.comparingInt(node -> node.leaders))
                 .toList();
         for (int i = ascending.size() - 1; i > 0; i--) {
-            Node high = ascending.get(i);
+            PlannedNode high = ascending.get(i);
             for (int j = 0; high.leaders - ascending.get(j).leaders > tolerance; j++) {
-                Node low = ascending.get(j);
-                Optional<Shard> led = smallest(high, low, true);
-                Optional<Shard> other = led.flatMap(found -> smallest(low, high, false));
+                PlannedNode low = ascending.get(j);
+                Optional<PlannedShard> led = smallest(high, low, true);
+                Optional<PlannedShard> other = led.flatMap(found -> smallest(low, high, false));
                 if (led.isPresent()
                         && other.isPresent()
                         && disk.tolerates(low, led.get().bytes - other.get().bytes)
@@ -77,14 +77,14 @@ final class LeaderLoad implements Leveller.Load {
         return false;
     }
 
-    private static Optional<Shard> smallest(Node source, Node target, boolean led) {
+    private static Optional<PlannedShard> smallest(PlannedNode source, PlannedNode target, boolean led) {
         return source.shards.stream()
                 .filter(shard -> shard.isLedBy(source) == led && shard.mayMove(source, target) && shard.isHealthy())
-                .min(Comparator.comparing((Shard shard) -> shard.origin.contains(source))
+                .min(Comparator.comparing((PlannedShard shard) -> shard.origin.contains(source))
                         .thenComparingLong(shard -> shard.bytes));
     }
 
-    private static boolean wasLedBy(Shard shard, Node node) {
+    private static boolean wasLedBy(PlannedShard shard, PlannedNode node) {
         return !shard.origin.isEmpty() && shard.origin.get(0) == node;
     }
 }

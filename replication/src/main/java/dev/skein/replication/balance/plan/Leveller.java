@@ -27,34 +27,34 @@ final class Leveller {
     /** What is evened out. */
     interface Load {
 
-        int of(Node node);
+        int of(PlannedNode node);
 
         /** Whether a shard on the source is a unit of this load that may move at all. */
-        boolean offers(Shard shard, Node source);
+        boolean offers(PlannedShard shard, PlannedNode source);
 
-        boolean mayMove(Shard shard, Node source, Node target);
+        boolean mayMove(PlannedShard shard, PlannedNode source, PlannedNode target);
 
         /** Of several shards that may move, the first in this order does. */
-        Comparator<Shard> preference(Node source, Node target);
+        Comparator<PlannedShard> preference(PlannedNode source, PlannedNode target);
 
-        void move(Shard shard, Node source, Node target);
+        void move(PlannedShard shard, PlannedNode source, PlannedNode target);
     }
 
     private final Load load;
-    private final List<Node> open;
+    private final List<PlannedNode> open;
 
     /** Targets for which a source had nothing. A stale entry costs only a search, which does not consult it. */
-    private final Map<Node, Set<Node>> fruitless = new HashMap<>();
+    private final Map<PlannedNode, Set<PlannedNode>> fruitless = new HashMap<>();
 
     private boolean changed;
 
-    private Leveller(Load load, List<Node> nodes) {
+    private Leveller(Load load, List<PlannedNode> nodes) {
         this.load = load;
         this.open = new ArrayList<>(nodes);
     }
 
     /** Returns whether anything moved. */
-    static boolean level(Load load, List<Node> nodes) {
+    static boolean level(Load load, List<PlannedNode> nodes) {
         Leveller leveller = new Leveller(load, nodes);
         while (leveller.isUneven()) {
             if (!leveller.moveDirectly()) {
@@ -69,18 +69,18 @@ final class Leveller {
         return open.size() > 1 && load.of(highest()) - load.of(open.get(0)) > 1;
     }
 
-    private Node highest() {
+    private PlannedNode highest() {
         return open.get(open.size() - 1);
     }
 
     private boolean moveDirectly() {
         int high = load.of(highest());
         for (int i = open.size() - 1; load.of(open.get(i)) == high; i--) {
-            Node source = open.get(i);
-            Set<Node> tried = fruitless.computeIfAbsent(source, node -> new HashSet<>());
+            PlannedNode source = open.get(i);
+            Set<PlannedNode> tried = fruitless.computeIfAbsent(source, node -> new HashSet<>());
             for (int j = 0; load.of(open.get(j)) < high - 1; j++) {
-                Node target = open.get(j);
-                Shard shard = tried.contains(target) ? null : best(source, target, null);
+                PlannedNode target = open.get(j);
+                PlannedShard shard = tried.contains(target) ? null : best(source, target, null);
                 if (shard != null) {
                     load.move(shard, source, target);
                     changed = true;
@@ -93,13 +93,13 @@ final class Leveller {
     }
 
     private void moveAlongPath() {
-        Node start = highest();
-        List<Node> unreached = new ArrayList<>(open.subList(0, open.size() - 1));
+        PlannedNode start = highest();
+        List<PlannedNode> unreached = new ArrayList<>(open.subList(0, open.size() - 1));
         Deque<Step> queue = new ArrayDeque<>(List.of(new Step(start, null, null)));
         while (!queue.isEmpty()) {
             Step last = queue.remove();
-            for (Node target : List.copyOf(unreached)) {
-                Shard shard = best(last.node(), target, last);
+            for (PlannedNode target : List.copyOf(unreached)) {
+                PlannedShard shard = best(last.node(), target, last);
                 if (shard != null && load.of(target) < load.of(start) - 1) {
                     follow(new Step(target, shard, last));
                     return;
@@ -120,12 +120,12 @@ final class Leveller {
         changed = true;
     }
 
-    private @Nullable Shard best(Node source, Node target, @Nullable Step path) {
-        Comparator<Shard> preference = load.preference(source, target);
-        Shard best = null;
+    private @Nullable PlannedShard best(PlannedNode source, PlannedNode target, @Nullable Step path) {
+        Comparator<PlannedShard> preference = load.preference(source, target);
+        PlannedShard best = null;
         int candidates = 0;
         for (int i = 0; i < source.shards.size() && candidates < CANDIDATES_MAX; i++) {
-            Shard shard = source.shards.get(i);
+            PlannedShard shard = source.shards.get(i);
             if (load.offers(shard, source) && load.mayMove(shard, source, target) && !isOn(path, shard)) {
                 candidates++;
                 best = best == null || preference.compare(shard, best) < 0 ? shard : best;
@@ -134,10 +134,10 @@ final class Leveller {
         return best;
     }
 
-    private static boolean isOn(@Nullable Step path, Shard shard) {
+    private static boolean isOn(@Nullable Step path, PlannedShard shard) {
         return path != null && (path.shard() == shard || isOn(path.previous(), shard));
     }
 
     /** A node on a path, with the shard that comes to it from the previous node. */
-    private record Step(Node node, @Nullable Shard shard, @Nullable Step previous) {}
+    private record Step(PlannedNode node, @Nullable PlannedShard shard, @Nullable Step previous) {}
 }

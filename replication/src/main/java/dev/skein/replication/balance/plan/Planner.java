@@ -41,7 +41,7 @@ public final class Planner {
     public static Placed create(ControlState state, NamespaceSpec spec, Conditions conditions) {
         Layout layout = new Layout(state, conditions);
         settle(layout);
-        List<Shard> shards = new ArrayList<>();
+        List<PlannedShard> shards = new ArrayList<>();
         for (int number = 0; number < spec.getShards(); number++) {
             ShardPlacement nowhere =
                     ShardPlacement.newBuilder().setShard(number).build();
@@ -53,7 +53,7 @@ public final class Planner {
     /** Places a namespace whose policy has just changed in the state. Only the moves that the policy needs are made. */
     public static Placed alter(ControlState state, String namespace, Conditions conditions) {
         Layout layout = new Layout(state, conditions);
-        List<Shard> shards = layout.shards.stream()
+        List<PlannedShard> shards = layout.shards.stream()
                 .filter(shard -> shard.id.namespace().equals(namespace))
                 .toList();
         return place(layout, shards, false);
@@ -67,8 +67,8 @@ public final class Planner {
     private static List<Plan.Obstacle> settle(Layout layout) {
         Repair repair = new Repair(layout, false);
         layout.shards.forEach(repair::repair);
-        for (Region region : layout.regions) {
-            List<Node> nodes = region.active();
+        for (PlannedRegion region : layout.regions) {
+            List<PlannedNode> nodes = region.active();
             Leveller.level(new ReplicaLoad(nodes, true), nodes);
             boolean changed = nodes.size() > 1 && !region.isUnsettled();
             for (int round = 0; changed && round < ROUNDS_MAX; round++) {
@@ -81,24 +81,24 @@ public final class Planner {
         return repair.obstacles();
     }
 
-    private static Placed place(Layout layout, List<Shard> shards, boolean newShards) {
+    private static Placed place(Layout layout, List<PlannedShard> shards, boolean newShards) {
         layout.shards.forEach(shard -> shard.frozen = true);
         Repair repair = new Repair(layout, true);
         Optional<String> unmet = Optional.empty();
-        for (Shard shard : shards) {
+        for (PlannedShard shard : shards) {
             shard.frozen = false;
             Optional<String> problem = repair.repair(shard);
             unmet = unmet.or(() -> problem);
         }
-        for (Region region : layout.regions) {
-            List<Node> nodes = region.active();
+        for (PlannedRegion region : layout.regions) {
+            List<PlannedNode> nodes = region.active();
             Leveller.level(new ReplicaLoad(nodes, true), nodes);
             Leveller.level(new LeaderLoad(), nodes);
             if (newShards) {
                 LeaderLoad.swapReplicas(nodes, true);
             }
         }
-        return new Placed(shards.stream().map(Shard::placement).toList(), unmet);
+        return new Placed(shards.stream().map(PlannedShard::placement).toList(), unmet);
     }
 
     /**

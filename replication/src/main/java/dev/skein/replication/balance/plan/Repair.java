@@ -38,7 +38,7 @@ final class Repair {
     }
 
     /** Repairs a shard as far as possible, and returns why its goal cannot be met. */
-    Optional<String> repair(Shard shard) {
+    Optional<String> repair(PlannedShard shard) {
         // The actual voters of a moving shard are not yet those of its placement.
         if (!shard.isNew() && !shard.moving && !hasQuorum(shard.voters)) {
             String reason = Checks.text("reachable voters", alive(shard.voters), "a majority");
@@ -46,16 +46,16 @@ final class Repair {
             return Optional.of(reason);
         }
         chooseHome(shard);
-        List<Region> ring = layout.regionsOf(shard);
+        List<PlannedRegion> ring = layout.regionsOf(shard);
         VoterSpread spread = new VoterSpread(shard, ring, command);
-        List<Node> voters = new ArrayList<>();
+        List<PlannedNode> voters = new ArrayList<>();
         Optional<String> problem = spread.problem().or(() -> fill(shard, spread.counts(), voters));
         apply(shard, problem.isEmpty() ? voters : belowGoal(shard, ring), ring);
         problem.ifPresent(reason -> reportStuck(shard, reason));
         return problem;
     }
 
-    private void chooseHome(Shard shard) {
+    private void chooseHome(PlannedShard shard) {
         ShardHome present = shard.home;
         ShardHome wanted = layout.conditions.homes().getOrDefault(shard.id, present);
         if (!shard.spec.getAutoHome()) {
@@ -71,20 +71,20 @@ final class Repair {
     }
 
     /** Dead nodes count, so that a failure does not send a shard's data to another region. */
-    private boolean isPossible(Shard shard, ShardHome home) {
-        int zones = shard.spansRegions() ? 1 : Shard.VOTERS_MIN;
+    private boolean isPossible(PlannedShard shard, ShardHome home) {
+        int zones = shard.spansRegions() ? 1 : PlannedShard.VOTERS_MIN;
         return layout.regions.stream()
                 .anyMatch(region ->
                         region.name.equals(home.region()) && shard.mayUse(region) && region.zonesWithDead() >= zones);
     }
 
     /** Chooses the voters of each region, and returns why it could not. */
-    private Optional<String> fill(Shard shard, Map<Region, Integer> counts, List<Node> voters) {
-        for (Map.Entry<Region, Integer> seats : counts.entrySet()) {
-            Region region = seats.getKey();
-            Predicate<Node> inNewZone = node -> voters.stream().noneMatch(node::sharesZoneWith);
+    private Optional<String> fill(PlannedShard shard, Map<PlannedRegion, Integer> counts, List<PlannedNode> voters) {
+        for (Map.Entry<PlannedRegion, Integer> seats : counts.entrySet()) {
+            PlannedRegion region = seats.getKey();
+            Predicate<PlannedNode> inNewZone = node -> voters.stream().noneMatch(node::sharesZoneWith);
             for (int i = 0; i < seats.getValue(); i++) {
-                Optional<Node> voter = choose(shard, region, inNewZone);
+                Optional<PlannedNode> voter = choose(shard, region, inNewZone);
                 if (voter.isEmpty()) {
                     return Optional.of(Checks.text(
                             "region", region.name, "a reachable node with room, in a zone without another voter"));
@@ -97,16 +97,16 @@ final class Repair {
                 : Optional.of(Checks.text("reachable voters after the move", alive(voters), "a majority"));
     }
 
-    private List<Node> belowGoal(Shard shard, List<Region> ring) {
-        List<Node> voters = new ArrayList<>(shard.voters);
-        for (Node voter : shard.voters) {
+    private List<PlannedNode> belowGoal(PlannedShard shard, List<PlannedRegion> ring) {
+        List<PlannedNode> voters = new ArrayList<>(shard.voters);
+        for (PlannedNode voter : shard.voters) {
             if (!voter.stays() && shard.mayUse(voter.region)) {
-                List<Node> others =
+                List<PlannedNode> others =
                         voters.stream().filter(other -> other != voter).toList();
                 boolean shares = others.stream().anyMatch(voter::sharesZoneWith);
-                Predicate<Node> fits = node ->
+                Predicate<PlannedNode> fits = node ->
                         !voters.contains(node) && (shares || others.stream().noneMatch(node::sharesZoneWith));
-                Optional<Node> heir =
+                Optional<PlannedNode> heir =
                         others.isEmpty() ? onlyVoter(shard, voter.region) : vacant(shard, voter.region, fits);
                 heir.ifPresent(node -> Collections.replaceAll(voters, voter, node));
             }
@@ -116,10 +116,10 @@ final class Repair {
     }
 
     /** Three voters in fewer than three zones still survive the loss of a node. */
-    private List<Node> grown(Shard shard, Region home, List<Node> voters) {
-        List<Node> three = new ArrayList<>(voters);
-        while (three.size() < Shard.VOTERS_MIN) {
-            Optional<Node> next = vacant(shard, home, node -> three.stream().noneMatch(node::sharesZoneWith))
+    private List<PlannedNode> grown(PlannedShard shard, PlannedRegion home, List<PlannedNode> voters) {
+        List<PlannedNode> three = new ArrayList<>(voters);
+        while (three.size() < PlannedShard.VOTERS_MIN) {
+            Optional<PlannedNode> next = vacant(shard, home, node -> three.stream().noneMatch(node::sharesZoneWith))
                     .or(() -> vacant(shard, home, node -> !three.contains(node)));
             if (next.isEmpty()) {
                 return voters.isEmpty() ? onlyVoter(shard, home).stream().toList() : voters;
@@ -130,20 +130,20 @@ final class Repair {
     }
 
     /** Single voters share one node: spreading them would make every node a single point of failure. */
-    private Optional<Node> onlyVoter(Shard shard, Region region) {
+    private Optional<PlannedNode> onlyVoter(PlannedShard shard, PlannedRegion region) {
         return region.nodes.stream()
                 .filter(node -> accepts(node, shard))
-                .min(Comparator.comparing((Node node) -> node.draining).thenComparingInt(node -> -node.leaders));
+                .min(Comparator.comparing((PlannedNode node) -> node.draining).thenComparingInt(node -> -node.leaders));
     }
 
-    private void apply(Shard shard, List<Node> voters, List<Region> ring) {
-        List<Node> learners = new ArrayList<>();
-        for (Region region : ring) {
+    private void apply(PlannedShard shard, List<PlannedNode> voters, List<PlannedRegion> ring) {
+        List<PlannedNode> learners = new ArrayList<>();
+        for (PlannedRegion region : ring) {
             if (voters.stream().noneMatch(voter -> voter.region == region)) {
                 choose(shard, region, node -> true).ifPresent(learners::add);
             }
         }
-        List<Node> ordered = leaderFirst(shard, inPresentOrder(voters, shard.voters));
+        List<PlannedNode> ordered = leaderFirst(shard, inPresentOrder(voters, shard.voters));
         learners = inPresentOrder(learners, shard.learners);
         if (!ordered.equals(shard.voters) || !learners.equals(shard.learners)) {
             shard.place(ordered, learners);
@@ -151,10 +151,10 @@ final class Repair {
         }
     }
 
-    private static Cause cause(Shard shard) {
-        List<Node> gone =
+    private static Cause cause(PlannedShard shard) {
+        List<PlannedNode> gone =
                 shard.origin.stream().filter(node -> !shard.isOn(node)).toList();
-        if (gone.stream().anyMatch(Node::isDead)) {
+        if (gone.stream().anyMatch(PlannedNode::isDead)) {
             return Cause.DEAD_NODE;
         }
         if (gone.stream().anyMatch(node -> node.leaving)) {
@@ -166,32 +166,32 @@ final class Repair {
     }
 
     /** Nodes that stay keep their order, and new nodes follow. */
-    private static List<Node> inPresentOrder(List<Node> nodes, List<Node> present) {
-        List<Node> ordered = new ArrayList<>(nodes);
+    private static List<PlannedNode> inPresentOrder(List<PlannedNode> nodes, List<PlannedNode> present) {
+        List<PlannedNode> ordered = new ArrayList<>(nodes);
         ordered.sort(Comparator.comparingInt(node -> present.contains(node) ? present.indexOf(node) : present.size()));
         return ordered;
     }
 
     /** The order is also the order of succession, so the home region's voters come first. */
-    private static List<Node> leaderFirst(Shard shard, List<Node> voters) {
+    private static List<PlannedNode> leaderFirst(PlannedShard shard, List<PlannedNode> voters) {
         String home = shard.homeRegion();
         if (voters.equals(shard.voters)
                 && (voters.isEmpty() || voters.get(0).region.name.equals(home))) {
             return voters;
         }
-        voters.sort(Comparator.comparing((Node node) -> !node.region.name.equals(home))
+        voters.sort(Comparator.comparing((PlannedNode node) -> !node.region.name.equals(home))
                 .thenComparing(node -> !node.region.name.equals(shard.home.quorumRegion())));
         if (!shard.isNew() && !shard.isLedBy(voters.get(0))) {
             voters.stream()
                     .filter(node -> node.region.name.equals(home))
-                    .min(Comparator.comparing((Node node) -> !node.isActive()).thenComparingInt(node -> node.leaders))
+                    .min(Comparator.comparing((PlannedNode node) -> !node.isActive()).thenComparingInt(node -> node.leaders))
                     .ifPresent(leader -> Collections.swap(voters, 0, voters.indexOf(leader)));
         }
         return voters;
     }
 
     /** A node of the region that has the shard and may keep it, or else a new one. */
-    private Optional<Node> choose(Shard shard, Region region, Predicate<Node> fits) {
+    private Optional<PlannedNode> choose(PlannedShard shard, PlannedRegion region, Predicate<PlannedNode> fits) {
         return shard.replicas().stream()
                 .filter(node -> node.region == region && node.stays() && fits.test(node))
                 .min(Comparator.comparing(node -> !node.isAlive()))
@@ -199,11 +199,11 @@ final class Repair {
     }
 
     /** The best node for a new replica. New shards go round the nodes, which spreads each namespace evenly. */
-    private Optional<Node> vacant(Shard shard, Region region, Predicate<Node> fits) {
-        List<Node> candidates = new ArrayList<>(region.nodes);
+    private Optional<PlannedNode> vacant(PlannedShard shard, PlannedRegion region, Predicate<PlannedNode> fits) {
+        List<PlannedNode> candidates = new ArrayList<>(region.nodes);
         candidates.removeIf(node -> !node.stays());
         Collections.rotate(candidates, -shard.id.number());
-        Comparator<Node> best = Comparator.comparing(node -> !node.hasRoomFor(shard));
+        Comparator<PlannedNode> best = Comparator.comparing(node -> !node.hasRoomFor(shard));
         if (!shard.isNew()) {
             best = best.thenComparing(node -> node.draining)
                     .thenComparingInt(node -> node.shards.size())
@@ -214,22 +214,22 @@ final class Repair {
                 .min(best);
     }
 
-    private boolean accepts(Node node, Shard shard) {
+    private boolean accepts(PlannedNode node, PlannedShard shard) {
         return node.stays() && node.isAlive() && (command || shard.isOn(node) || node.hasRoomFor(shard));
     }
 
-    private void reportStuck(Shard shard, String reason) {
-        List<Node> stuck = shard.replicas().stream()
+    private void reportStuck(PlannedShard shard, String reason) {
+        List<PlannedNode> stuck = shard.replicas().stream()
                 .filter(node -> !node.stays() || !shard.mayUse(node.region))
                 .toList();
         stuck.forEach(node -> obstacles.add(new Obstacle(shard.id, node.id(), reason)));
     }
 
-    private static boolean hasQuorum(List<Node> voters) {
+    private static boolean hasQuorum(List<PlannedNode> voters) {
         return alive(voters) > voters.size() / 2;
     }
 
-    private static long alive(List<Node> voters) {
-        return voters.stream().filter(Node::isAlive).count();
+    private static long alive(List<PlannedNode> voters) {
+        return voters.stream().filter(PlannedNode::isAlive).count();
     }
 }

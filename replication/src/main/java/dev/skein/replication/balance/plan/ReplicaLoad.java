@@ -12,33 +12,33 @@ final class ReplicaLoad implements Leveller.Load {
     private final DiskShares disk;
 
     /** @param plannedOnly only redirect copies that this run has planned anyway, which costs nothing */
-    ReplicaLoad(List<Node> nodes, boolean plannedOnly) {
+    ReplicaLoad(List<PlannedNode> nodes, boolean plannedOnly) {
         this.plannedOnly = plannedOnly;
         this.meanReplicas = nodes.stream().mapToInt(this::of).average().orElse(0);
         this.disk = new DiskShares(nodes);
     }
 
     @Override
-    public int of(Node node) {
+    public int of(PlannedNode node) {
         return node.shards.size();
     }
 
     @Override
-    public boolean offers(Shard shard, Node source) {
+    public boolean offers(PlannedShard shard, PlannedNode source) {
         return !shard.origin.contains(source) || (!plannedOnly && shard.isHealthy());
     }
 
     @Override
-    public boolean mayMove(Shard shard, Node source, Node target) {
+    public boolean mayMove(PlannedShard shard, PlannedNode source, PlannedNode target) {
         return shard.mayMove(source, target) && target.hasRoomFor(shard);
     }
 
     @Override
-    public Comparator<Shard> preference(Node source, Node target) {
+    public Comparator<PlannedShard> preference(PlannedNode source, PlannedNode target) {
         boolean leader = source.leaders - target.leaders > 1;
         double size = (disk.fair(target) - target.bytes) / Math.max(1, meanReplicas - of(target));
         boolean sizeMatters = disk.matters(target);
-        return Comparator.comparing((Shard shard) -> shard.origin.contains(source))
+        return Comparator.comparing((PlannedShard shard) -> shard.origin.contains(source))
                 .thenComparing(shard -> shard.isLedBy(source) != leader)
                 .thenComparing(shard -> shard.moving)
                 .thenComparingLong(shard -> sizeMatters ? misfit(shard.bytes, size) : 0)
@@ -46,7 +46,7 @@ final class ReplicaLoad implements Leveller.Load {
     }
 
     @Override
-    public void move(Shard shard, Node source, Node target) {
+    public void move(PlannedShard shard, PlannedNode source, PlannedNode target) {
         shard.move(source, target, Cause.REPLICAS);
     }
 

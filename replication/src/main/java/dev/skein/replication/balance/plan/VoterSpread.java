@@ -20,19 +20,19 @@ final class VoterSpread {
 
     private static final int WIDE = 5;
 
-    private final Shard shard;
-    private final List<Region> ring;
+    private final PlannedShard shard;
+    private final List<PlannedRegion> ring;
     private final int voters;
-    private final Map<Region, Integer> counts = new LinkedHashMap<>();
+    private final Map<PlannedRegion, Integer> counts = new LinkedHashMap<>();
 
     /**
      * @param ring from {@link Layout#regionsOf}
      * @param resize whether to choose the number of voters anew; otherwise adding nodes does not add voters
      */
-    VoterSpread(Shard shard, List<Region> ring, boolean resize) {
+    VoterSpread(PlannedShard shard, List<PlannedRegion> ring, boolean resize) {
         this.shard = shard;
         this.ring = ring;
-        this.voters = shard.spansRegions() && !ring.isEmpty() ? size(resize) : Shard.VOTERS_MIN;
+        this.voters = shard.spansRegions() && !ring.isEmpty() ? size(resize) : PlannedShard.VOTERS_MIN;
     }
 
     /** Why the nodes cannot meet the goal. */
@@ -45,9 +45,9 @@ final class VoterSpread {
         if (!shard.spansRegions()) {
             int zones = ring.get(0).zones();
             String expected = "nodes in 3 zones of the home region, found " + zones;
-            return unless(zones >= Shard.VOTERS_MIN, "survivalGoal", "ZONE in " + home, expected);
+            return unless(zones >= PlannedShard.VOTERS_MIN, "survivalGoal", "ZONE in " + home, expected);
         }
-        if (ring.size() < Shard.VOTERS_MIN) {
+        if (ring.size() < PlannedShard.VOTERS_MIN) {
             String which = shard.spec.getRegionsCount() == 0 ? "regions" : "of the namespace's regions";
             return unless(false, "survivalGoal", "REGION", "nodes in 3 " + which + ", found " + ring.size());
         }
@@ -59,13 +59,13 @@ final class VoterSpread {
     }
 
     /** Voters by region, the home region first. Only for a spread without a {@link #problem}. */
-    Map<Region, Integer> counts() {
-        Region home = ring.get(0);
+    Map<PlannedRegion, Integer> counts() {
+        PlannedRegion home = ring.get(0);
         if (!shard.spansRegions()) {
             return Map.of(home, voters);
         }
         ring.forEach(region -> counts.put(region, Math.min(seats(region), in(region, shard.voters))));
-        Optional<Region> partner = ring.stream()
+        Optional<PlannedRegion> partner = ring.stream()
                 .skip(1)
                 .filter(region -> region.name.equals(shard.home.quorumRegion()))
                 .findFirst();
@@ -89,16 +89,16 @@ final class VoterSpread {
                 .mapToInt(region -> Math.min(2, region.zonesWithDead()))
                 .sum();
         long regions = shard.voters.stream().map(node -> node.region).distinct().count();
-        if (regions >= Shard.VOTERS_MIN && shard.voters.size() >= WIDE && seatsWithDead >= WIDE) {
+        if (regions >= PlannedShard.VOTERS_MIN && shard.voters.size() >= WIDE && seatsWithDead >= WIDE) {
             return WIDE;
         }
-        boolean chooses = resize || regions < Shard.VOTERS_MIN;
-        return chooses && ring.get(0).zones() >= 2 && wideSeats() >= WIDE ? WIDE : Shard.VOTERS_MIN;
+        boolean chooses = resize || regions < PlannedShard.VOTERS_MIN;
+        return chooses && ring.get(0).zones() >= 2 && wideSeats() >= WIDE ? WIDE : PlannedShard.VOTERS_MIN;
     }
 
-    private void completeQuorum(Region home, Region partner) {
+    private void completeQuorum(PlannedRegion home, PlannedRegion partner) {
         counts.merge(partner, 1, Math::max);
-        for (Region region : List.of(home, partner)) {
+        for (PlannedRegion region : List.of(home, partner)) {
             if (count(home) + count(partner) <= voters / 2 && count(region) < seats(region)) {
                 counts.merge(region, 1, Integer::sum);
             }
@@ -106,25 +106,25 @@ final class VoterSpread {
     }
 
     /** The region that gives up a voter: one that is not needed, preferably a lost one, else the least preferred. */
-    private Region surplus(Region home, Optional<Region> partner) {
+    private PlannedRegion surplus(PlannedRegion home, Optional<PlannedRegion> partner) {
         return ring.stream()
                 .filter(region -> region != home && count(region) > 0)
-                .max(Comparator.comparing((Region region) -> !partner.equals(Optional.of(region)))
-                        .thenComparing(Region::isLost)
+                .max(Comparator.comparing((PlannedRegion region) -> !partner.equals(Optional.of(region)))
+                        .thenComparing(PlannedRegion::isLost)
                         .thenComparingInt(ring::indexOf))
                 .orElseThrow();
     }
 
     /** The region that gets a voter: a reachable one, preferably with a learner that can be promoted. */
-    private Region vacancy() {
-        Stream<Region> open = ring.stream().filter(region -> count(region) < seats(region));
-        return open.min(Comparator.comparing(Region::isLost)
+    private PlannedRegion vacancy() {
+        Stream<PlannedRegion> open = ring.stream().filter(region -> count(region) < seats(region));
+        return open.min(Comparator.comparing(PlannedRegion::isLost)
                         .thenComparing(region -> count(region) >= in(region, shard.replicas()))
                         .thenComparingInt(ring::indexOf))
                 .orElseThrow();
     }
 
-    private int seats(Region region) {
+    private int seats(PlannedRegion region) {
         return Math.min(voters / 2, region.zones());
     }
 
@@ -132,7 +132,7 @@ final class VoterSpread {
         return ring.stream().mapToInt(region -> Math.min(2, region.zones())).sum();
     }
 
-    private int count(Region region) {
+    private int count(PlannedRegion region) {
         return counts.getOrDefault(region, 0);
     }
 
@@ -140,9 +140,9 @@ final class VoterSpread {
         return counts.values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    private static int in(Region region, List<Node> nodes) {
+    private static int in(PlannedRegion region, List<PlannedNode> nodes) {
         int count = 0;
-        for (Node node : nodes) {
+        for (PlannedNode node : nodes) {
             count += node.region == region ? 1 : 0;
         }
         return count;

@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** A shard during one planning run: where it is in the control state, and where it is planned to be. */
-final class Shard {
+final class PlannedShard {
 
     /** The fewest voters that survive a failure. */
     static final int VOTERS_MIN = 3;
@@ -28,12 +28,12 @@ final class Shard {
     final boolean moving;
 
     /** The preferred leader first. */
-    final List<Node> voters = new ArrayList<>();
+    final List<PlannedNode> voters = new ArrayList<>();
 
-    final List<Node> learners = new ArrayList<>();
+    final List<PlannedNode> learners = new ArrayList<>();
 
     /** The nodes of {@link #from}. */
-    final List<Node> origin = new ArrayList<>();
+    final List<PlannedNode> origin = new ArrayList<>();
 
     ShardHome home;
 
@@ -43,7 +43,7 @@ final class Shard {
     /** It counts as load but may not change. */
     boolean frozen;
 
-    Shard(NamespaceSpec spec, int namespace, ShardPlacement from, Conditions conditions) {
+    PlannedShard(NamespaceSpec spec, int namespace, ShardPlacement from, Conditions conditions) {
         this.id = new ShardId(spec.getName(), from.getShard());
         this.spec = spec;
         this.namespace = namespace;
@@ -61,7 +61,7 @@ final class Shard {
         return spec.getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_REGION;
     }
 
-    boolean mayUse(Region region) {
+    boolean mayUse(PlannedRegion region) {
         return spec.getRegionsCount() == 0 || spec.getRegionsList().contains(region.name);
     }
 
@@ -69,17 +69,17 @@ final class Shard {
         return home.region().isEmpty() ? spec.getHomeRegion() : home.region();
     }
 
-    boolean isOn(Node node) {
+    boolean isOn(PlannedNode node) {
         return voters.contains(node) || learners.contains(node);
     }
 
-    boolean isLedBy(Node node) {
+    boolean isLedBy(PlannedNode node) {
         return !voters.isEmpty() && voters.get(0) == node;
     }
 
     /** Whether it may be moved for the sake of balance alone. */
     boolean isHealthy() {
-        for (Node voter : voters) {
+        for (PlannedNode voter : voters) {
             if (!voter.isAlive()) {
                 return false;
             }
@@ -88,13 +88,13 @@ final class Shard {
     }
 
     /** Whether a replica can go to another node of its region without narrowing the spread over zones. */
-    boolean fits(Node source, Node target) {
+    boolean fits(PlannedNode source, PlannedNode target) {
         if (isOn(target)) {
             return false;
         }
         boolean sourceShares = false;
         boolean targetShares = false;
-        for (Node voter : voters) {
+        for (PlannedNode voter : voters) {
             if (voter != source) {
                 sourceShares |= voter.sharesZoneWith(source);
                 targetShares |= voter.sharesZoneWith(target);
@@ -104,12 +104,12 @@ final class Shard {
     }
 
     /** As {@link #fits}, but voters that survive no failure stay: spread out, any node's failure would stop some. */
-    boolean mayMove(Node source, Node target) {
+    boolean mayMove(PlannedNode source, PlannedNode target) {
         return !frozen && (voters.size() >= VOTERS_MIN || learners.contains(source)) && fits(source, target);
     }
 
     /** Gives one replica, with its role, to another node. */
-    void move(Node source, Node target, Cause why) {
+    void move(PlannedNode source, PlannedNode target, Cause why) {
         countLeader(-1);
         Collections.replaceAll(voters, source, target);
         Collections.replaceAll(learners, source, target);
@@ -120,16 +120,16 @@ final class Shard {
     }
 
     /** Makes a voter the preferred leader. */
-    void lead(Node voter) {
+    void lead(PlannedNode voter) {
         countLeader(-1);
         Collections.swap(voters, 0, voters.indexOf(voter));
         countLeader(1);
     }
 
     /** Replaces all replicas. */
-    void place(List<Node> newVoters, List<Node> newLearners) {
+    void place(List<PlannedNode> newVoters, List<PlannedNode> newLearners) {
         countLeader(-1);
-        List<Node> before = replicas();
+        List<PlannedNode> before = replicas();
         voters.clear();
         voters.addAll(newVoters);
         learners.clear();
@@ -146,8 +146,8 @@ final class Shard {
     }
 
     /** Voters, then learners. */
-    List<Node> replicas() {
-        List<Node> replicas = new ArrayList<>(voters);
+    List<PlannedNode> replicas() {
+        List<PlannedNode> replicas = new ArrayList<>(voters);
         replicas.addAll(learners);
         return replicas;
     }
@@ -163,13 +163,13 @@ final class Shard {
         return placed.build();
     }
 
-    private void occupy(Node node) {
+    private void occupy(PlannedNode node) {
         node.shards.add(this);
         node.replicasOf[namespace]++;
         node.bytes += bytes;
     }
 
-    private void release(Node node) {
+    private void release(PlannedNode node) {
         node.shards.remove(this);
         node.replicasOf[namespace]--;
         node.bytes -= bytes;

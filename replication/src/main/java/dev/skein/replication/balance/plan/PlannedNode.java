@@ -5,8 +5,8 @@ import dev.skein.replication.balance.plan.NodeCondition.Health;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A storage node during one planning run. {@link Shard} keeps its counts up to date. */
-final class Node {
+/** A storage node during one planning run. {@link PlannedShard} keeps its counts up to date. */
+final class PlannedNode {
 
     /** A node gets no replica that would take its shards above this share of its disk. */
     private static final double FILL_MAX = 0.8;
@@ -15,15 +15,15 @@ final class Node {
     private static final long HEADROOM_BYTES = 4L << 30;
 
     final NodeRecord record;
-    final Region region;
+    final PlannedRegion region;
     final NodeCondition condition;
     final boolean leaving;
     final boolean draining;
 
     /** Its replicas, as planned so far. */
-    final List<Shard> shards = new ArrayList<>();
+    final List<PlannedShard> shards = new ArrayList<>();
 
-    /** Replicas and leaders by {@link Shard#namespace}. */
+    /** Replicas and leaders by {@link PlannedShard#namespace}. */
     final int[] replicasOf;
 
     final int[] leadersOf;
@@ -32,7 +32,7 @@ final class Node {
     long bytes;
     private long bytesMax = Long.MAX_VALUE;
 
-    Node(NodeRecord record, Region region, NodeCondition condition, Status status, int namespaces) {
+    PlannedNode(NodeRecord record, PlannedRegion region, NodeCondition condition, Status status, int namespaces) {
         this.record = record;
         this.region = region;
         this.condition = condition;
@@ -50,7 +50,7 @@ final class Node {
         return record.getZone();
     }
 
-    boolean sharesZoneWith(Node other) {
+    boolean sharesZoneWith(PlannedNode other) {
         return region == other.region && zone().equals(other.zone());
     }
 
@@ -82,7 +82,7 @@ final class Node {
         }
     }
 
-    boolean hasRoomFor(Shard shard) {
+    boolean hasRoomFor(PlannedShard shard) {
         return shards.size() < Planner.replicasMax(record) && hasSpaceFor(shard.bytes);
     }
 

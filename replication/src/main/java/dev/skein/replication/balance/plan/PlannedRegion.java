@@ -9,32 +9,32 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** A region during one planning run. */
-final class Region {
+final class PlannedRegion {
 
     final String name;
 
     /** The first node of each zone, then the second of each, so that neighbours are in different zones. */
-    final List<Node> nodes = new ArrayList<>();
+    final List<PlannedNode> nodes = new ArrayList<>();
 
     private boolean lost;
     private int zones;
     private int zonesWithDead;
 
-    Region(String name) {
+    PlannedRegion(String name) {
         this.name = name;
     }
 
     /** Called once, when all nodes have been added. */
     void seal() {
-        lost = nodes.stream().noneMatch(Node::isAlive);
-        zones = countZones(Node::stays);
+        lost = nodes.stream().noneMatch(PlannedNode::isAlive);
+        zones = countZones(PlannedNode::stays);
         zonesWithDead = countZones(node -> !node.leaving);
         Map<String, Integer> seen = new HashMap<>();
-        Map<Node, Integer> turn = new HashMap<>();
-        nodes.sort(Comparator.comparing(Node::id));
+        Map<PlannedNode, Integer> turn = new HashMap<>();
+        nodes.sort(Comparator.comparing(PlannedNode::id));
         nodes.forEach(node -> turn.put(node, seen.merge(node.zone(), 1, Integer::sum)));
         nodes.sort(
-                Comparator.comparing((Node node) -> turn.getOrDefault(node, 0)).thenComparing(Node::zone));
+                Comparator.comparing((PlannedNode node) -> turn.getOrDefault(node, 0)).thenComparing(PlannedNode::zone));
     }
 
     boolean isLost() {
@@ -56,11 +56,11 @@ final class Region {
         return nodes.stream().anyMatch(node -> !node.leaving && node.condition.health() == Health.UNREACHABLE);
     }
 
-    List<Node> active() {
-        return nodes.stream().filter(Node::isActive).toList();
+    List<PlannedNode> active() {
+        return nodes.stream().filter(PlannedNode::isActive).toList();
     }
 
-    private int countZones(Predicate<Node> counts) {
-        return (int) nodes.stream().filter(counts).map(Node::zone).distinct().count();
+    private int countZones(Predicate<PlannedNode> counts) {
+        return (int) nodes.stream().filter(counts).map(PlannedNode::zone).distinct().count();
     }
 }
