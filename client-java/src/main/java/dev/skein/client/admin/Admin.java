@@ -103,6 +103,14 @@ public interface Admin {
     CompletableFuture<Void> revokeSubject(String subject);
 
     /**
+     * A dry run: what the changes would move, and whether the nodes have room. It changes nothing, and fails as the
+     * changes themselves would. Needs feature level 5.
+     */
+    default CompletableFuture<PlanReport> plan(PlanQuery query) {
+        throw new UnsupportedOperationException("plan");
+    }
+
+    /**
      * How far a removal has come.
      *
      * @param removed the node is no member any more, and its process can be stopped

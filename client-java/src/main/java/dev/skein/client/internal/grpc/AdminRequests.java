@@ -15,6 +15,8 @@ import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceContents;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.PayloadFormat;
+import dev.skein.client.admin.PlanQuery;
+import dev.skein.client.admin.PlanReport;
 import dev.skein.client.admin.ReplicaRow;
 import dev.skein.client.internal.core.Failures;
 import dev.skein.proto.admin.v1.AdminGrpc;
@@ -33,6 +35,8 @@ import dev.skein.proto.admin.v1.ListKeysRequest;
 import dev.skein.proto.admin.v1.ListKeysResponse;
 import dev.skein.proto.admin.v1.ListNamespacesRequest;
 import dev.skein.proto.admin.v1.ListNamespacesResponse;
+import dev.skein.proto.admin.v1.PlanResponse;
+import dev.skein.proto.admin.v1.PlanningGrpc;
 import dev.skein.proto.admin.v1.ReadAuditResponse;
 import dev.skein.proto.admin.v1.RemoveNodeRequest;
 import dev.skein.proto.admin.v1.RemoveNodeResponse;
@@ -65,6 +69,9 @@ import java.util.function.Supplier;
 public final class AdminRequests implements Admin {
 
     private static final Duration DUMP_TIMEOUT = Duration.ofMinutes(5);
+
+    /** The node first waits for every other node's report, which can take longer than one attempt may. */
+    private static final Duration PLAN_TIMEOUT = Duration.ofSeconds(30);
 
     private static final int ELASTIC_LEVEL = 5;
 
@@ -162,6 +169,15 @@ public final class AdminRequests implements Admin {
                     "payload was not changed: it needs feature level 3; upgrade every node"));
         }
         return altered;
+    }
+
+    @Override
+    public CompletableFuture<PlanReport> plan(PlanQuery query) {
+        var request = PlanValues.request(query);
+        return this.<PlanResponse>send(true, (channel, millis, answer) -> PlanningGrpc.newStub(channel)
+                        .withDeadlineAfter(PLAN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .plan(request, answer))
+                .thenApply(PlanValues::report);
     }
 
     @Override

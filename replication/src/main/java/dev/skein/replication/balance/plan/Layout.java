@@ -32,7 +32,8 @@ final class Layout {
         int namespaces = state.getNamespacesCount() + 1;
         for (NodeRecord record : state.getNodesList()) {
             PlannedRegion region = byName.computeIfAbsent(record.getRegion(), PlannedRegion::new);
-            PlannedNode node = new PlannedNode(record, region, conditions.node(record.getNode()), status(record, state), namespaces);
+            PlannedNode node = new PlannedNode(
+                    record, region, conditions.node(record.getNode()), status(record, state), namespaces);
             region.nodes.add(node);
             nodes.put(node.id(), node);
         }
@@ -104,7 +105,9 @@ final class Layout {
         if (state.getLeavingList().contains(node.getNode())) {
             return PlannedNode.Status.LEAVING;
         }
-        return state.getDrainingList().contains(node.getNode()) ? PlannedNode.Status.DRAINING : PlannedNode.Status.SERVING;
+        return state.getDrainingList().contains(node.getNode())
+                ? PlannedNode.Status.DRAINING
+                : PlannedNode.Status.SERVING;
     }
 
     private static int scatter(PlannedShard shard) {

@@ -8,12 +8,6 @@ import java.util.List;
 /** A storage node during one planning run. {@link PlannedShard} keeps its counts up to date. */
 final class PlannedNode {
 
-    /** A node gets no replica that would take its shards above this share of its disk. */
-    private static final double FILL_MAX = 0.8;
-
-    /** Nor one that would leave less free space than this, or than a twentieth of a smaller disk. */
-    private static final long HEADROOM_BYTES = 4L << 30;
-
     final NodeRecord record;
     final PlannedRegion region;
     final NodeCondition condition;
@@ -75,11 +69,7 @@ final class PlannedNode {
 
     /** Fixes the disk limit. Called once, when the present replicas have been counted. */
     void limitDisk() {
-        long capacity = condition.capacityBytes();
-        if (capacity > 0) {
-            long usable = condition.freeBytes() - Math.min(HEADROOM_BYTES, capacity / 20);
-            bytesMax = Math.min((long) (capacity * FILL_MAX), bytes + usable);
-        }
+        bytesMax = condition.bytesMax(bytes);
     }
 
     boolean hasRoomFor(PlannedShard shard) {

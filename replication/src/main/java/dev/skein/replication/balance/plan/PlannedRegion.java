@@ -33,8 +33,8 @@ final class PlannedRegion {
         Map<PlannedNode, Integer> turn = new HashMap<>();
         nodes.sort(Comparator.comparing(PlannedNode::id));
         nodes.forEach(node -> turn.put(node, seen.merge(node.zone(), 1, Integer::sum)));
-        nodes.sort(
-                Comparator.comparing((PlannedNode node) -> turn.getOrDefault(node, 0)).thenComparing(PlannedNode::zone));
+        nodes.sort(Comparator.comparing((PlannedNode node) -> turn.getOrDefault(node, 0))
+                .thenComparing(PlannedNode::zone));
     }
 
     boolean isLost() {
@@ -61,6 +61,7 @@ final class PlannedRegion {
     }
 
     private int countZones(Predicate<PlannedNode> counts) {
-        return (int) nodes.stream().filter(counts).map(PlannedNode::zone).distinct().count();
+        return (int)
+                nodes.stream().filter(counts).map(PlannedNode::zone).distinct().count();
     }
 }

@@ -119,7 +119,8 @@ final class Repair {
     private List<PlannedNode> grown(PlannedShard shard, PlannedRegion home, List<PlannedNode> voters) {
         List<PlannedNode> three = new ArrayList<>(voters);
         while (three.size() < PlannedShard.VOTERS_MIN) {
-            Optional<PlannedNode> next = vacant(shard, home, node -> three.stream().noneMatch(node::sharesZoneWith))
+            Optional<PlannedNode> next = vacant(
+                            shard, home, node -> three.stream().noneMatch(node::sharesZoneWith))
                     .or(() -> vacant(shard, home, node -> !three.contains(node)));
             if (next.isEmpty()) {
                 return voters.isEmpty() ? onlyVoter(shard, home).stream().toList() : voters;
@@ -184,7 +185,8 @@ final class Repair {
         if (!shard.isNew() && !shard.isLedBy(voters.get(0))) {
             voters.stream()
                     .filter(node -> node.region.name.equals(home))
-                    .min(Comparator.comparing((PlannedNode node) -> !node.isActive()).thenComparingInt(node -> node.leaders))
+                    .min(Comparator.comparing((PlannedNode node) -> !node.isActive())
+                            .thenComparingInt(node -> node.leaders))
                     .ifPresent(leader -> Collections.swap(voters, 0, voters.indexOf(leader)));
         }
         return voters;
