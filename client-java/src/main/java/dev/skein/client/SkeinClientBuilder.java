@@ -27,6 +27,7 @@ public final class SkeinClientBuilder {
     private Duration closeTimeout = Duration.ofSeconds(10);
     private int unansweredMessagesMax = 16_384;
     private boolean followRoutes = true;
+    private boolean onlyGivenEndpoints;
 
     SkeinClientBuilder() {}
 
@@ -129,6 +130,16 @@ public final class SkeinClientBuilder {
     }
 
     /**
+     * Whether to connect to nothing but the given endpoints, in their order; default false. Set it when they are load
+     * balancers and the nodes' own addresses cannot be reached. When a node sends the client away, the client opens
+     * another connection to the same endpoints. It overrides {@link #followRoutes}.
+     */
+    public SkeinClientBuilder onlyGivenEndpoints(boolean only) {
+        this.onlyGivenEndpoints = only;
+        return this;
+    }
+
+    /**
      * Starts the client; it connects in the background.
      *
      * @throws IllegalArgumentException when a file of {@link #tls} can't be used
@@ -147,6 +158,7 @@ public final class SkeinClientBuilder {
                 requestTimeout,
                 closeTimeout,
                 unansweredMessagesMax,
-                followRoutes));
+                followRoutes && !onlyGivenEndpoints,
+                onlyGivenEndpoints));
     }
 }

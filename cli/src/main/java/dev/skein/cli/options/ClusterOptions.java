@@ -30,6 +30,13 @@ public final class ClusterOptions {
                     + " or 127.0.0.1:7201.")
     private String endpoints = "";
 
+    @Option(
+            names = "--only-given-endpoints",
+            defaultValue = "${env:SKEIN_ONLY_GIVEN_ENDPOINTS:-false}",
+            description = "Connect to no other address, for load balancers and port forwarding. Default:"
+                    + " SKEIN_ONLY_GIVEN_ENDPOINTS, or false.")
+    private boolean onlyGivenEndpoints;
+
     @Option(names = "--region", paramLabel = "REGION", description = "The region of this client. Default: the nearest.")
     private @Nullable String region;
 
@@ -68,6 +75,7 @@ public final class ClusterOptions {
     public SkeinClientBuilder builder() {
         SkeinClientBuilder builder = SkeinClient.builder()
                 .endpoints(endpointList())
+                .onlyGivenEndpoints(onlyGivenEndpoints)
                 .agent("skein-cli")
                 .requestTimeout(timeout())
                 .publishTimeout(timeout());

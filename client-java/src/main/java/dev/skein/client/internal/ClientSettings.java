@@ -22,4 +22,5 @@ public record ClientSettings(
         Duration requestTimeout,
         Duration closeTimeout,
         int unansweredMessagesMax,
-        boolean followRoutes) {}
+        boolean followRoutes,
+        boolean onlyGivenEndpoints) {}

@@ -142,7 +142,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         Timers timers = loop.timers();
         this.refresh = new CredentialRefresh(credentials, timers, loop, callbacks);
         this.session = new SessionMachine(timers, random, callbacks, counters, this::describeNamespace);
-        this.book = new RouteBook(timers, firstEndpoints());
+        this.book = new RouteBook(timers, firstEndpoints(), settings.onlyGivenEndpoints());
         this.attach = new AttachMachine(
                 timers, random, book, SessionStream.dialer(transport, loop, this::hello), session, this);
         this.routeFinder = new RouteFinder(

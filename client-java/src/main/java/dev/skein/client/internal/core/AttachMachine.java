@@ -10,6 +10,7 @@ import dev.skein.wire.Errors;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -62,6 +63,9 @@ public final class AttachMachine implements Dialer.Events {
 
     /** Addresses of one refusal that are tried. */
     private static final int SENT_ON_MAX = 16;
+
+    /** Connections per load balancer and move: it may pick the node that is being left, or another one that drains. */
+    private static final int BALANCED_TRIES = 3;
 
     private final Timers timers;
     private final RouteBook book;
@@ -323,6 +327,9 @@ public final class AttachMachine implements Dialer.Events {
 
     /** A node that takes no session may have said which do. Those that have just failed are left out, so that two don't send a client to and fro. */
     private void sentOn(SkeinException refusal) {
+        if (book.isOnlyConfigured()) {
+            return;
+        }
         String endpoints = refusal.metadata().getOrDefault(Errors.ENDPOINTS, "");
         List<String> named = Stream.of(endpoints.split(","))
                 .map(String::strip)
@@ -471,6 +478,11 @@ public final class AttachMachine implements Dialer.Events {
     }
 
     private List<String> elsewhere(List<String> first) {
+        if (book.isOnlyConfigured()) {
+            return Collections.nCopies(BALANCED_TRIES, book.candidates(null)).stream()
+                    .flatMap(List::stream)
+                    .toList();
+        }
         LinkedHashSet<String> order = new LinkedHashSet<>(first);
         order.addAll(book.candidates(null));
         return List.copyOf(order);
@@ -483,7 +495,9 @@ public final class AttachMachine implements Dialer.Events {
             return;
         }
         List<String> others = new ArrayList<>(order.get());
-        others.remove(attached.link.endpoint());
+        if (!book.isOnlyConfigured()) {
+            others.remove(attached.link.endpoint());
+        }
         if (!others.isEmpty()) {
             moving = true;
             moveOrder = order;

@@ -36,6 +36,7 @@ public final class RouteBook {
 
     private final Timers timers;
     private final List<String> configured;
+    private final boolean onlyConfigured;
     private final Map<String, Long> failedUntil = new HashMap<>();
     private Map<String, Long> rttMicros = Map.of();
     private @Nullable RouteTable table;
@@ -44,8 +45,18 @@ public final class RouteBook {
     private final LinkedHashSet<String> seen = new LinkedHashSet<>();
 
     public RouteBook(Timers timers, List<String> configured) {
+        this(timers, configured, false);
+    }
+
+    /** @param onlyConfigured no other address may be used, and each of these may lead to several nodes */
+    public RouteBook(Timers timers, List<String> configured, boolean onlyConfigured) {
+        this.onlyConfigured = onlyConfigured;
         this.timers = timers;
         this.configured = configured;
+    }
+
+    boolean isOnlyConfigured() {
+        return onlyConfigured;
     }
 
     public void update(RouteTable table) {
