@@ -154,7 +154,7 @@ class BadNodeSystemTest {
     }
 
     @Test
-    void aNodeWhoseClusterPartWasEditedSinceIsToldSo() throws Exception {
+    void anEditedNodeThatCannotFindItsClusterIsToldSo() throws Exception {
         Path of = withIdentityOf("us-a");
         NodeFile file = fileOf("us-a").withOtherAddresses();
         assertRefused(
@@ -165,11 +165,11 @@ class BadNodeSystemTest {
     }
 
     @Test
-    void aMismatchedClusterPartIsRefusedByTheRunningCluster() throws Exception {
+    void anotherClusterNameIsRefusedByTheRunningCluster() throws Exception {
         assertRefused(
-                joining("us-y").withCluster("timing", "global"),
+                joining("us-y").withCluster("name", "other"),
                 BAD_CONFIGURATION,
-                "the cluster refuses this node: CLUSTER_MISMATCH: cluster part of us-y's configuration: local-",
+                "the cluster refuses this node: CLUSTER_MISMATCH: cluster part of us-y's configuration: other-",
                 "(expected: local-",
                 ", as on ");
     }
