@@ -79,6 +79,12 @@ final class CertificatesCommand implements Callable<Integer> {
                     + " gateway-REGION.pem. A host may begin with '*.'.")
     private List<String> gateways = List.of();
 
+    @Option(
+            names = "--router",
+            paramLabel = "REGION/NAME[=HOST,...]",
+            description = "Issue a certificate for this standalone router.")
+    private List<String> routers = List.of();
+
     @Option(names = "--client", paramLabel = "NAME", description = "Issue a certificate for this client.")
     private List<String> clients = List.of();
 
@@ -107,18 +113,23 @@ final class CertificatesCommand implements Callable<Integer> {
                 "up to 32 lower-case letters, digits and hyphens");
         check(days >= 1 && days <= 3_650, "--days", Integer.toString(days), "1 to 3650");
         nodes.forEach(node -> check(NODE.matcher(node).matches(), "--node", node, "REGION/ID or REGION/ID=HOST,..."));
+        routers.forEach(router ->
+                check(NODE.matcher(router).matches(), "--router", router, "REGION/NAME or REGION/NAME=HOST,..."));
         gateways.forEach(gateway ->
                 check(GATEWAY.matcher(gateway).matches(), "--gateway", gateway, "REGION or REGION=HOST,..."));
         clients.forEach(
                 client -> check(CLIENT.matcher(client).matches(), "--client", client, "letters, digits and ._@-"));
-        Stream.concat(nodes.stream().map(CertificatesCommand::idOf), clients.stream())
+        Stream.concat(Stream.concat(nodes.stream(), routers.stream()).map(CertificatesCommand::idOf), clients.stream())
                 .forEach(name -> check(!name.equals(AUTHORITY), "name", name, "another one; ca.pem is the CA's file"));
         Path into = Objects.requireNonNull(directory);
         Files.createDirectories(into);
         Instant from = Instant.now().minus(BACKDATED);
         CertificateAuthority authority = authority(into, from);
         for (String node : nodes) {
-            write(authority.issue(nodeRequest(node, from)), into, idOf(node));
+            write(authority.issue(nodeRequest("node", node, from)), into, idOf(node));
+        }
+        for (String router : routers) {
+            write(authority.issue(nodeRequest("router", router, from)), into, idOf(router));
         }
         for (String gateway : gateways) {
             write(authority.issue(gatewayRequest(gateway, from)), into, gatewayFile(gateway));
@@ -139,11 +150,11 @@ final class CertificatesCommand implements Callable<Integer> {
         return made;
     }
 
-    private CertificateRequest nodeRequest(String node, Instant from) {
+    private CertificateRequest nodeRequest(String role, String node, Instant from) {
         Matcher parts = NODE.matcher(node);
         parts.matches();
         String hosts = parts.group(3) == null ? LOOPBACK : parts.group(3);
-        String uri = "skein://" + cluster + "/node/" + parts.group(1) + "/" + parts.group(2);
+        String uri = "skein://" + cluster + "/" + role + "/" + parts.group(1) + "/" + parts.group(2);
         return new CertificateRequest(
                 parts.group(2), List.of(uri), Arrays.asList(hosts.split(",")), true, from, until(from));
     }

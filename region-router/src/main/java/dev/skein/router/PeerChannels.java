@@ -10,6 +10,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The channels of a router process, one a peer, on one event loop. Thread-safe. */
 final class PeerChannels implements AutoCloseable {
@@ -29,6 +30,17 @@ final class PeerChannels implements AutoCloseable {
         }
     };
 
+    private final Consumer<NettyChannelBuilder> protection;
+
+    /** Plaintext channels. */
+    PeerChannels() {
+        this(NettyChannelBuilder::usePlaintext);
+    }
+
+    PeerChannels(Consumer<NettyChannelBuilder> protection) {
+        this.protection = protection;
+    }
+
     synchronized ManagedChannel to(String address) {
         return channels.computeIfAbsent(address, this::open);
     }
@@ -41,12 +53,12 @@ final class PeerChannels implements AutoCloseable {
 
     private ManagedChannel open(String address) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address)
-                .usePlaintext()
                 // Callbacks only post to the router's thread.
                 .directExecutor()
                 .eventLoopGroup(eventLoop)
                 .channelType(NioSocketChannel.class)
                 .maxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX);
+        protection.accept(builder);
         return ReconnectingChannel.build(builder, eventLoop);
     }
 }

@@ -1,14 +1,21 @@
 package dev.skein.router;
 
 import dev.skein.core.Checks;
+import dev.skein.core.tls.CredentialFiles;
+import dev.skein.core.tls.CredentialsException;
 import dev.skein.core.tls.Loopback;
+import dev.skein.core.tls.PeerIdentity;
 import dev.skein.router.gossip.SelfIdentity;
+import dev.skein.router.tls.RouterTls;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,8 +60,29 @@ public final class RouterProcessMain implements Callable<Integer> {
     @Option(names = "--cluster-id", description = "Join only the cluster with this id. Default: that of the seeds.")
     private String clusterId = "";
 
-    @Option(names = "--plaintext", description = "Run without TLS. Required, and allowed only on loopback addresses.")
+    @Option(names = "--plaintext", description = "Run without TLS. Allowed only on loopback addresses.")
     private boolean plaintext;
+
+    @Option(names = "--advertise", paramLabel = "HOST:PORT", description = "Where nodes reach it. Default: --listen.")
+    private @Nullable String advertise;
+
+    @Option(names = "--cluster", paramLabel = "NAME", description = "The value of cluster.name. Required with TLS.")
+    private @Nullable String cluster;
+
+    @Option(
+            names = "--tls-certificate",
+            paramLabel = "FILE",
+            description = "PEM: names the router as skein://CLUSTER/router/REGION/NAME.")
+    private @Nullable Path certificate;
+
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "PEM: its private key.")
+    private @Nullable Path key;
+
+    @Option(names = "--tls-trust", paramLabel = "FILE", description = "PEM: the trusted CA certificates.")
+    private @Nullable Path trust;
+
+    @Option(names = "--tls-client-certificates", description = "Serve only clients that have a certificate.")
+    private boolean clientCertificates;
 
     @Option(names = "--json", description = "Print the ready line as JSON.")
     private boolean json;
@@ -76,18 +104,21 @@ public final class RouterProcessMain implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         SelfIdentity identity;
+        Optional<RouterTls> tls;
         try {
             SelfIdentity.checkAddress("--listen", listen);
             seeds.forEach(seed -> SelfIdentity.checkAddress("--seeds", seed));
-            checkPlaintext();
-            identity = new SelfIdentity(name, region, "", listen, listen, true);
-        } catch (IllegalArgumentException unusable) {
+            SelfIdentity.checkAddress("--advertise", advertised());
+            identity = new SelfIdentity(name, region, "", advertised(), advertised(), true);
+            tls = tls();
+        } catch (IllegalArgumentException | CredentialsException unusable) {
             System.err.println("router: " + unusable.getMessage());
             return BAD_USAGE;
         }
         CountDownLatch stopped = new CountDownLatch(1);
         try (RouterProcess process = RouterProcess.start(
                 identity,
+                new RouterProcess.Port(listen, tls),
                 seeds,
                 clusterId,
                 other -> System.err.println("router: another process uses the name " + name))) {
@@ -102,18 +133,38 @@ public final class RouterProcessMain implements Callable<Integer> {
         } catch (IOException notBound) {
             System.err.println("router: cannot listen on " + listen + ": " + reason(notBound));
             return PORT_IN_USE;
+        } finally {
+            tls.ifPresent(RouterTls::close);
         }
     }
 
-    /** A router has no certificates yet, and so has no business among nodes that use them. */
-    private void checkPlaintext() {
-        Checks.check(plaintext, "--plaintext", "missing", "given, because a router can't use TLS yet");
-        Stream.concat(Stream.of(listen), seeds.stream())
-                .forEach(address -> Checks.check(
-                        Loopback.isLoopback(address.substring(0, address.lastIndexOf(':'))),
-                        "--plaintext",
-                        address,
-                        "loopback addresses only"));
+    private Optional<RouterTls> tls() throws CredentialsException {
+        if (plaintext) {
+            boolean files = certificate != null || key != null || trust != null || clientCertificates;
+            Checks.check(!files, "--plaintext", "given", "either it or the --tls options");
+            Stream.concat(Stream.of(listen, advertised()), seeds.stream())
+                    .forEach(address -> Checks.check(
+                            Loopback.isLoopback(address.substring(0, address.lastIndexOf(':'))),
+                            "--plaintext",
+                            address,
+                            "loopback addresses only"));
+            return Optional.empty();
+        }
+        CredentialFiles files = new CredentialFiles(
+                required("--tls-certificate", certificate), required("--tls-key", key), required("--tls-trust", trust));
+        PeerIdentity self = PeerIdentity.router(required("--cluster", cluster), region, name);
+        return Optional.of(new RouterTls(files, self, clientCertificates));
+    }
+
+    private static <T> T required(String option, @Nullable T value) {
+        if (value == null) {
+            throw new IllegalArgumentException(Checks.text(option, "missing", "given, or --plaintext on loopback"));
+        }
+        return value;
+    }
+
+    private String advertised() {
+        return advertise == null ? listen : advertise;
     }
 
     private String ready() {

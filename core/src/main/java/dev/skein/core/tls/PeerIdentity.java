@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 
 /**
  * What a certificate says of its holder, in one URI among its subject alternative names: {@code skein://CLUSTER/node/REGION/NODE},
- * {@code skein://CLUSTER/gateway/REGION} or {@code skein://CLUSTER/client/NAME}. The subject is not looked at.
+ * {@code skein://CLUSTER/gateway/REGION}, {@code skein://CLUSTER/router/REGION/NAME} or
+ * {@code skein://CLUSTER/client/NAME}. The subject is not looked at.
  *
  * @param cluster the cluster's configured name
  * @param region empty for a client
@@ -26,6 +27,8 @@ public record PeerIdentity(String cluster, Role role, String region, String name
         NODE,
         /** The gateway-only nodes of a region, which share a certificate: may call what serving clients needs. */
         GATEWAY,
+        /** A region router that runs alone: may only gossip. */
+        ROUTER,
         /** Anybody else: may call the client port only. */
         CLIENT;
 
@@ -38,6 +41,7 @@ public record PeerIdentity(String cluster, Role role, String region, String name
     private static final String LABEL = "[a-z0-9][a-z0-9-]{0,62}";
     private static final Pattern NODE_URI =
             Pattern.compile(SCHEME + "(?<cluster>" + LABEL + ")/node/(?<region>" + LABEL + ")/(?<name>" + LABEL + ")");
+    private static final Pattern ROUTER_URI = Pattern.compile(NODE_URI.pattern().replace("/node/", "/router/"));
     private static final Pattern GATEWAY_URI =
             Pattern.compile(SCHEME + "(?<cluster>" + LABEL + ")/gateway/(?<region>" + LABEL + ")");
     private static final Pattern CLIENT_URI =
@@ -67,6 +71,11 @@ public record PeerIdentity(String cluster, Role role, String region, String name
         return new PeerIdentity(cluster, Role.GATEWAY, region, "");
     }
 
+    /** A standalone router's identity. */
+    public static PeerIdentity router(String cluster, String region, String name) {
+        return new PeerIdentity(cluster, Role.ROUTER, region, name);
+    }
+
     /** A client's identity. */
     public static PeerIdentity client(String cluster, String name) {
         return new PeerIdentity(cluster, Role.CLIENT, "", name);
@@ -77,6 +86,10 @@ public record PeerIdentity(String cluster, Role role, String region, String name
         Matcher node = NODE_URI.matcher(uri);
         if (node.matches()) {
             return Optional.of(node(node.group("cluster"), node.group("region"), node.group("name")));
+        }
+        Matcher router = ROUTER_URI.matcher(uri);
+        if (router.matches()) {
+            return Optional.of(router(router.group("cluster"), router.group("region"), router.group("name")));
         }
         Matcher gateway = GATEWAY_URI.matcher(uri);
         if (gateway.matches()) {
@@ -117,6 +130,7 @@ public record PeerIdentity(String cluster, Role role, String region, String name
         return switch (role) {
             case NODE -> NODE_URI;
             case GATEWAY -> GATEWAY_URI;
+            case ROUTER -> ROUTER_URI;
             case CLIENT -> CLIENT_URI;
         };
     }
@@ -124,7 +138,7 @@ public record PeerIdentity(String cluster, Role role, String region, String name
     private static String uri(String cluster, Role role, String region, String name) {
         String path =
                 switch (role) {
-                    case NODE -> region + "/" + name;
+                    case NODE, ROUTER -> region + "/" + name;
                     case GATEWAY -> region;
                     case CLIENT -> name;
                 };

@@ -75,6 +75,11 @@ final class CalleeGuard implements ClientInterceptor {
             if (peer.isPresent() && PeerGuard.isGateway(peer.get())) {
                 return GatewayRules.problemServing(method);
             }
+            Optional<String> beyondGossip =
+                    peer.filter(RouterRules::isRouter).flatMap(router -> RouterRules.problemWith(method));
+            if (beyondGossip.isPresent()) {
+                return beyondGossip;
+            }
             if (rpc.responses() == PeerRpc.Says.NOTHING) {
                 return Optional.empty();
             }

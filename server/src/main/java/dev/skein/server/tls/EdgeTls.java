@@ -5,6 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.core.tls.ReloadingCredentials;
+import dev.skein.router.tls.CredentialWatch;
 import dev.skein.server.config.EdgeConfig;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;

@@ -7,6 +7,7 @@ import io.grpc.Attributes;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -53,7 +54,7 @@ final class PeerGuard implements ServerInterceptor {
         Optional<String> problem = gateway
                 ? rules.problemAsNode(peer.orElseThrow())
                         .or(() -> GatewayRules.problemCalling(call.getMethodDescriptor()))
-                : problem(peer, rpc);
+                : problem(peer, rpc, call.getMethodDescriptor());
         if (problem.isPresent()) {
             refuse(call, peer, problem.get());
             return new ServerCall.Listener<>() {};
@@ -66,9 +67,13 @@ final class PeerGuard implements ServerInterceptor {
         return peer.role() == PeerIdentity.Role.GATEWAY;
     }
 
-    private Optional<String> problem(Optional<PeerIdentity> peer, Optional<PeerRpc> rpc) {
+    private Optional<String> problem(
+            Optional<PeerIdentity> peer, Optional<PeerRpc> rpc, MethodDescriptor<?, ?> method) {
         if (peer.isEmpty()) {
             return Optional.of("certificate: none (expected: one of a node of this cluster)");
+        }
+        if (RouterRules.isRouter(peer.get())) {
+            return rules.problemAsNode(peer.get()).or(() -> RouterRules.problemWith(method));
         }
         if (rpc.isEmpty()) {
             return Optional.of("RPC: unknown (expected: one of the peer port)");
@@ -127,7 +132,10 @@ final class PeerGuard implements ServerInterceptor {
             }
             return rpc.requests().in(message).stream()
                     .flatMap(claim -> claim.problem(peer).stream())
-                    .findFirst();
+                    .findFirst()
+                    .or(() -> RouterRules.isRouter(peer)
+                            ? RouterRules.problemWith(message, peer, rules.members())
+                            : Optional.empty());
         }
     }
 }

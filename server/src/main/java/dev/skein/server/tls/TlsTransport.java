@@ -6,6 +6,8 @@ import dev.skein.core.tls.CredentialsException;
 import dev.skein.core.tls.PeerIdentity;
 import dev.skein.core.tls.PeerTrust.Rule;
 import dev.skein.core.tls.ReloadingCredentials;
+import dev.skein.router.tls.CredentialWatch;
+import dev.skein.router.tls.ResumableTrust;
 import dev.skein.server.config.TransportConfig;
 import dev.skein.server.config.TransportConfig.ClientCertificates;
 import io.grpc.ServerInterceptors;

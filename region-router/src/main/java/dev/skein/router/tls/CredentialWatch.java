@@ -1,4 +1,4 @@
-package dev.skein.server.tls;
+package dev.skein.router.tls;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.skein.core.TimeSource;
@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Looks at the files again and again, on a thread of its own because disks may be slow. */
-final class CredentialWatch implements AutoCloseable {
+public final class CredentialWatch implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CredentialWatch.class);
 
@@ -24,7 +24,7 @@ final class CredentialWatch implements AutoCloseable {
     private String lastProblem = "";
 
     /** @param name of what they are for */
-    CredentialWatch(ReloadingCredentials credentials, String name, Duration every, TimeSource time) {
+    public CredentialWatch(ReloadingCredentials credentials, String name, Duration every, TimeSource time) {
         this.credentials = credentials;
         this.name = name;
         this.time = time;

@@ -1,4 +1,4 @@
-package dev.skein.server.tls;
+package dev.skein.router.tls;
 
 import dev.skein.core.tls.PeerTrust;
 import dev.skein.core.tls.ReloadingCredentials;
@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 
 /** A resumed TLS session brings no certificate, only the memory of one: it is checked again, for it may have become bad since. */
-final class ResumableTrust extends PeerTrust implements ResumableX509ExtendedTrustManager {
+public final class ResumableTrust extends PeerTrust implements ResumableX509ExtendedTrustManager {
 
     /** The kind of key exchange, which TLS 1.3 doesn't tell any more. */
     private static final String ANY = "UNKNOWN";
 
-    ResumableTrust(ReloadingCredentials credentials, Rule rule, Consumer<String> refused) {
+    public ResumableTrust(ReloadingCredentials credentials, Rule rule, Consumer<String> refused) {
         super(credentials, rule, refused);
     }
 
