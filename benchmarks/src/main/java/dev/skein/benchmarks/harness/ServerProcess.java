@@ -113,6 +113,11 @@ public final class ServerProcess {
         }
     }
 
+    /** Sends SIGTERM and does not wait. */
+    public void terminate() {
+ process.destroy();
+}
+
     /** Ends it, politely first. */
     public void stop() {
         process.destroy();

@@ -67,6 +67,19 @@ public enum Figure {
     /** The same for those of them that have a WebSocket. */
     BROWSERS_BEFORE_P99_MS("browsersBeforeP99Ms", "browsers p99", 2, false),
     BROWSERS_DURING_P99_MS("browsersDuringP99Ms", "browsers during", 2, false),
+    /** From the launch of more gateways until all were ready. */
+    READY_SECONDS("readySeconds", "ready s", 1, false),
+    /** From their launch until every gateway had within 10 % of the mean of the connections. */
+    EVEN_SECONDS("evenSeconds", "even s", 1, false),
+    /** The largest distance of a gateway's connections from the mean, in percent of it. */
+    UNEVEN_PERCENT("unevenPercent", "uneven %", 1, false),
+    /** From SIGTERM until the gateways had ended and their clients were connected elsewhere. */
+    DRAIN_SECONDS("drainSeconds", "drain s", 1, false),
+    /** Gateways that an autoscaler ran: the most, and at the end. */
+    GATEWAYS_PEAK("gatewaysPeak", "gateways peak", 0, false),
+    GATEWAYS_END("gatewaysEnd", "gateways end", 0, false),
+    /** The highest utilization that any gateway reported. */
+    UTILIZATION_PEAK("utilizationPeak", "util peak", 2, false),
     /** Gaps in what was delivered, and messages delivered twice. */
     GAPS("gaps", "gaps", 0, false),
     DUPLICATES("duplicates", "duplicates", 0, false),

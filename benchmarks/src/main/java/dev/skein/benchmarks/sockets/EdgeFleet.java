@@ -1,5 +1,6 @@
 package dev.skein.benchmarks.sockets;
 
+import java.util.Map;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.LongAdder;
  * Clients with a WebSocket each that come back when they lose it, as the JavaScript SDK does: after half a second to a second, later with each
  * attempt in vain, at another address, evenly spread, from where they were. They count what they miss and what they see twice. Used by one thread.
  */
-final class EdgeFleet implements AutoCloseable {
+public final class EdgeFleet implements AutoCloseable {
 
     private static final long DELAY_MILLIS_MIN = 500;
     private static final long DELAY_MILLIS_MAX = 20_000;
@@ -23,7 +24,7 @@ final class EdgeFleet implements AutoCloseable {
     private static final int OPENING_MAX = 100;
 
     private final EdgeDialer dialer = new EdgeDialer();
-    private final List<String> addresses;
+    private final Addresses addresses;
     private final List<Client> clients = new ArrayList<>();
     private final LongAdder delivered = new LongAdder();
     private final LongAdder gaps = new LongAdder();
@@ -32,13 +33,24 @@ final class EdgeFleet implements AutoCloseable {
     private final Semaphore opening = new Semaphore(OPENING_MAX);
     private volatile boolean closed;
 
+    /** Where clients connect. Called by any thread. */
+    public interface Addresses {
+        /** @param attempt 0 for the client's first connection */
+        String of(int client, int attempt);
+    }
+
+    /** A fleet without clients; see {@link #resize}. */
+    public EdgeFleet(Addresses addresses) {
+        this.addresses = addresses;
+    }
+
     /**
      * Opens all at the first address.
      *
      * @param addresses at least two; the others are for later
      */
     EdgeFleet(List<String> addresses, List<String> channels) throws IOException {
-        this.addresses = addresses;
+        this((client, attempt) -> addresses.get(attempt == 0 ? 0 : 1 + (client + attempt - 1) % (addresses.size() - 1)));
         try {
             for (String channel : channels) {
                 if (!opening.tryAcquire(START_SECONDS, TimeUnit.SECONDS)) {
@@ -60,8 +72,30 @@ final class EdgeFleet implements AutoCloseable {
         }
     }
 
+    /** Adds clients, which take the channels in turn, or lets the newest ones leave. Does not wait for them. */
+    public void resize(int size, List<String> channels) {
+        while (clients.size() < size) {
+            Client client = new Client(channels.get(clients.size() % channels.size()), clients.size());
+            clients.add(client);
+            dialer.later(client::dial, 0);
+        }
+        while (clients.size() > size) {
+            dialer.later(clients.remove(clients.size() - 1)::leave, 0);
+        }
+    }
+
+    /** Clients that have subscribed, now or earlier. */
+    public long started() {
+        return clients.stream().filter(client -> client.begun).count();
+    }
+
+    /** Messages that the clients have yet to receive, given the last offset of each channel. */
+    public long missing(Map<String, Long> ends) {
+        return clients.stream().mapToLong(client -> ends.get(client.channel) - client.last).sum();
+    }
+
     /** What has become of them until now. */
-    FleetReport report() {
+    public FleetReport report() {
         long[] resumed = clients.stream()
                 .mapToLong(client -> client.resumedNanos)
                 .filter(nanos -> nanos != 0)
@@ -91,23 +125,33 @@ final class EdgeFleet implements AutoCloseable {
 
         private final String channel;
         private final EdgeSocket.Position position = new EdgeSocket.Position();
-        private boolean begun;
-        private long last;
+        private final int number;
+        private volatile boolean begun;
+        private volatile long last;
         private int step;
 
-        /** Which of the other addresses is next. */
-        private int turn;
-
-        private String address = addresses.get(0);
+        private int attempt;
+        private boolean left;
+        private EdgeSocket socket;
         private volatile long resumedNanos;
 
-        Client(String channel, int turn) {
-            this.channel = channel;
-            this.turn = turn;
+        Client(String channel, int number) {
+ this.channel = channel;
+ this.number = number;
         }
 
         void dial() {
-            dialer.dial(address, new EdgeSocket(channel, position, this));
+            if (!left) {
+                socket = new EdgeSocket(channel, position, this);
+                dialer.dial(addresses.of(number, attempt++), socket);
+            }
+        }
+
+        void leave() {
+            left = true;
+            if (socket != null) {
+                socket.leave();
+            }
         }
 
         @Override
@@ -121,8 +165,8 @@ final class EdgeFleet implements AutoCloseable {
                 }
                 return;
             }
-            begun = true;
             last = position.offset();
+ begun = true;
             subscribed.incrementAndGet();
             opening.release();
         }
@@ -140,10 +184,9 @@ final class EdgeFleet implements AutoCloseable {
 
         @Override
         public void ended(String why) {
-            if (closed) {
-                return;
-            }
-            address = addresses.get(1 + turn++ % (addresses.size() - 1));
+            if (closed || left) {
+ return;
+}
             long spread = Math.min(DELAY_MILLIS_MAX, DELAY_MILLIS_MIN << Math.min(step++, STEPS_MAX));
             long delay = DELAY_MILLIS_MIN + ThreadLocalRandom.current().nextLong(spread);
             dialer.later(this::dial, Math.min(DELAY_MILLIS_MAX, delay));

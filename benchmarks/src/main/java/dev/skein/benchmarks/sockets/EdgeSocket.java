@@ -71,7 +71,9 @@ public final class EdgeSocket extends SimpleChannelInboundHandler<WebSocketFrame
     @Override
     public void userEventTriggered(ChannelHandlerContext present, Object event) {
         context = present;
-        if (event == ClientHandshakeStateEvent.HANDSHAKE_COMPLETE) {
+ if (ended) {
+ present.close();
+} else if (event == ClientHandshakeStateEvent.HANDSHAKE_COMPLETE) {
             send(Command.newBuilder()
                     .setId(CONNECT)
                     .setConnect(ConnectRequest.newBuilder().setName("skein-bench"))
@@ -151,6 +153,11 @@ public final class EdgeSocket extends SimpleChannelInboundHandler<WebSocketFrame
     @Override
     public void exceptionCaught(ChannelHandlerContext present, Throwable failure) {
         end(failure.toString());
+    }
+
+    /** Closes the connection, as a client that leaves. Call it on the event loop. */
+    void leave() {
+        end("the client has left");
     }
 
     private void end(String why) {

@@ -1,5 +1,7 @@
 package dev.skein.benchmarks.system;
 
+import java.util.function.IntFunction;
+import dev.skein.benchmarks.harness.RunningTarget.Aim;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.SectionClient;
 import dev.skein.benchmarks.harness.ServerProcess;
@@ -20,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** A started Skein cluster. */
-final class RunningSkein implements RunningTarget {
+final class RunningSkein implements RunningGateways {
 
     private static final Duration WHOLE_WITHIN = Duration.ofSeconds(120);
     private static final int REPLICAS = 3;
@@ -29,10 +31,15 @@ final class RunningSkein implements RunningTarget {
     private final List<String> endpoints;
     private final List<String> edges;
     private final int shards;
+    private final IntFunction<GatewayPool> gateways;
 
-    /** @param servers filled while they start */
-    RunningSkein(List<ServerProcess> servers, List<NodeRecord> nodes, int shards) {
-        this.servers = servers;
+    /**
+     * @param servers filled while they start
+     * @param gateways makes a pool whose gateways hold at most that many sessions each
+     */
+    RunningSkein(List<ServerProcess> servers, List<NodeRecord> nodes, int shards, IntFunction<GatewayPool> gateways) {
+ this.gateways = gateways;
+ this.servers = servers;
         this.endpoints = nodes.stream().map(NodeRecord::client).toList();
         this.edges = nodes.stream().map(NodeRecord::edge).toList();
         this.shards = shards;
@@ -42,6 +49,11 @@ final class RunningSkein implements RunningTarget {
     public List<ServerProcess> servers() {
         return List.copyOf(servers);
     }
+
+    @Override
+    public GatewayPool newGatewayPool(int sessionsMax) {
+ return gateways.apply(sessionsMax);
+}
 
     @Override
     public TargetClient connect(Aim aim, int inFlightMax) {

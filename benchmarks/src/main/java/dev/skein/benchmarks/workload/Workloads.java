@@ -23,7 +23,7 @@ public final class Workloads {
             Failover.stopping(),
             new Idle(),
             new IdleSockets(),
-            new SocketOutage());
+            new SocketOutage(), new GatewayScaling(), new GatewayRamp());
 
     private Workloads() {}
 

@@ -1,0 +1,168 @@
+package dev.skein.benchmarks.system;
+
+import dev.skein.local.launch.NodeRecord;
+import dev.skein.local.launch.Position;
+import dev.skein.benchmarks.harness.ServerProcess;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpClient;
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import dev.skein.client.SkeinClient;
+import java.io.IOException;
+import dev.skein.local.launch.ClusterState;
+import dev.skein.benchmarks.harness.TargetClient;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import dev.skein.local.launch.Layout;
+import java.util.Map;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.File;
+import dev.skein.local.launch.ClusterDirectory;
+/**
+ * Gateway-only nodes as processes, behind a round-robin load balancer that follows their readiness. Used by one thread,
+ * except {@link #nextEdge}.
+ */
+public final class GatewayPool implements AutoCloseable {
+
+    private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(3);
+
+    /**
+     * What a ready gateway reports.
+     *
+     * @param sockets its WebSockets
+     * @param utilization the autoscaler's metric
+     */
+    public record Reading(int sockets, double utilization) {}
+
+    private record Gateway(NodeRecord node, ServerProcess process) {}
+
+    private final ClusterDirectory directory;
+    private final List<String> jvmFlags;
+    private final int sessionsMax;
+    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final List<Gateway> wanted = new ArrayList<>();
+    private final List<ServerProcess> stopping = new ArrayList<>();
+    private final AtomicInteger turn = new AtomicInteger();
+    private ClusterState state;
+    private volatile List<String> ready = List.of();
+
+    GatewayPool(ClusterState state, ClusterDirectory directory, List<String> jvmFlags, int sessionsMax) {
+        this.state = state;
+        this.directory = directory;
+        this.jvmFlags = jvmFlags;
+        this.sessionsMax = sessionsMax;
+    }
+
+    /** Starts gateways, or sends SIGTERM to the newest ones. Does not wait. */
+    public void scaleTo(int count) throws IOException {
+        while (wanted.size() < count) {
+            wanted.add(launch());
+        }
+        while (wanted.size() > count) {
+            ServerProcess process = wanted.remove(wanted.size() - 1).process();
+            process.terminate();
+            stopping.add(process);
+        }
+    }
+
+    /** The count that was last asked for. */
+    public int size() {
+        return wanted.size();
+    }
+
+    /** Whether a gateway that was told to stop still runs. */
+    public boolean isDraining() {
+        return stopping.stream().anyMatch(ServerProcess::isAlive);
+    }
+
+    /** Reads the metrics of the ready gateways, and sends new connections to those from now on. */
+    public List<Reading> probe() throws IOException {
+        List<Reading> readings = new ArrayList<>();
+        List<String> edges = new ArrayList<>();
+        for (Gateway gateway : wanted) {
+            gateway.process().checkAlive();
+            String metrics = scrape(gateway.node());
+            if (value(metrics, "skein_node_ready") == 1) {
+                edges.add(gateway.node().edge());
+                readings.add(new Reading((int) value(metrics, "skein_edge_sessions"), value(metrics, "skein_node_utilization")));
+            }
+        }
+        if (!edges.isEmpty()) {
+            ready = List.copyOf(edges);
+        }
+        return readings;
+    }
+
+    /** Where the next connection goes. Needs a probe that has found a ready gateway. */
+    public String nextEdge() {
+        List<String> edges = ready;
+        return edges.get(Math.floorMod(turn.getAndIncrement(), edges.size()));
+    }
+
+    /** A Java client that enters through the oldest gateway. */
+    public TargetClient connect() {
+        return new SkeinTargetClient(client());
+    }
+
+    /** The last serial of each channel, by the name that {@link #written} gives. */
+    public Map<String, Long> ends(List<String> channels) {
+        try (SkeinClient client = client()) {
+            return written(channels).stream().collect(Collectors.toMap(channel -> channel, channel -> client.blocking().describeChannel(channel).lastSerial()));
+        }
+    }
+
+    /** The channels' names with their namespace. */
+    public static List<String> written(List<String> channels) {
+        return channels.stream().map(channel -> SkeinTarget.NAMESPACE + ":" + channel).toList();
+    }
+
+    @Override
+    public void close() {
+        wanted.forEach(gateway -> stopping.add(gateway.process()));
+        ServerProcess.stopAll(stopping);
+    }
+
+    private SkeinClient client() {
+        return SkeinClient.builder().endpoints(wanted.get(0).node().client()).agent("skein-bench").build();
+    }
+
+    private Gateway launch() throws IOException {
+        String id = "gateway-" + (wanted.size() + stopping.size() + 1);
+        NodeRecord node = Layout.joining(state, id, Position.gateway(state.regions().get(0)));
+        state = state.with(node);
+        Layout.write(state, node, directory);
+        // The other workloads switch shedding off.
+        YAMLMapper yaml = new YAMLMapper();
+        File file = directory.config(id).toFile();
+        JsonNode config = yaml.readTree(file);
+        ((ObjectNode) config.get("node")).put("sessionsMax", sessionsMax).remove("shedding");
+        yaml.writeValue(file, config);
+        return new Gateway(node, SkeinTarget.launch(node, directory, jvmFlags));
+    }
+
+    /** Empty while the gateway does not respond. */
+    private String scrape(NodeRecord node) throws IOException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.metrics() + "/metrics")).timeout(SCRAPE_TIMEOUT).build();
+        try {
+            return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        } catch (IOException starting) {
+            return "";
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while reading metrics", e);
+        }
+    }
+
+    private static double value(String metrics, String name) {
+        return metrics.lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElse(0);
+    }
+}
