@@ -115,8 +115,8 @@ public final class ServerProcess {
 
     /** Sends SIGTERM and does not wait. */
     public void terminate() {
- process.destroy();
-}
+        process.destroy();
+    }
 
     /** Ends it, politely first. */
     public void stop() {

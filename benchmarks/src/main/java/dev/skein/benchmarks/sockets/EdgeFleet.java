@@ -1,10 +1,10 @@
 package dev.skein.benchmarks.sockets;
 
-import java.util.Map;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +50,8 @@ public final class EdgeFleet implements AutoCloseable {
      * @param addresses at least two; the others are for later
      */
     EdgeFleet(List<String> addresses, List<String> channels) throws IOException {
-        this((client, attempt) -> addresses.get(attempt == 0 ? 0 : 1 + (client + attempt - 1) % (addresses.size() - 1)));
+        this((client, attempt) ->
+                addresses.get(attempt == 0 ? 0 : 1 + (client + attempt - 1) % (addresses.size() - 1)));
         try {
             for (String channel : channels) {
                 if (!opening.tryAcquire(START_SECONDS, TimeUnit.SECONDS)) {
@@ -91,7 +92,9 @@ public final class EdgeFleet implements AutoCloseable {
 
     /** Messages that the clients have yet to receive, given the last offset of each channel. */
     public long missing(Map<String, Long> ends) {
-        return clients.stream().mapToLong(client -> ends.get(client.channel) - client.last).sum();
+        return clients.stream()
+                .mapToLong(client -> ends.get(client.channel) - client.last)
+                .sum();
     }
 
     /** What has become of them until now. */
@@ -136,8 +139,8 @@ public final class EdgeFleet implements AutoCloseable {
         private volatile long resumedNanos;
 
         Client(String channel, int number) {
- this.channel = channel;
- this.number = number;
+            this.channel = channel;
+            this.number = number;
         }
 
         void dial() {
@@ -166,7 +169,7 @@ public final class EdgeFleet implements AutoCloseable {
                 return;
             }
             last = position.offset();
- begun = true;
+            begun = true;
             subscribed.incrementAndGet();
             opening.release();
         }
@@ -185,8 +188,8 @@ public final class EdgeFleet implements AutoCloseable {
         @Override
         public void ended(String why) {
             if (closed || left) {
- return;
-}
+                return;
+            }
             long spread = Math.min(DELAY_MILLIS_MAX, DELAY_MILLIS_MIN << Math.min(step++, STEPS_MAX));
             long delay = DELAY_MILLIS_MIN + ThreadLocalRandom.current().nextLong(spread);
             dialer.later(this::dial, Math.min(DELAY_MILLIS_MAX, delay));

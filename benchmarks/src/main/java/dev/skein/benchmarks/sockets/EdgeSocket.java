@@ -71,9 +71,9 @@ public final class EdgeSocket extends SimpleChannelInboundHandler<WebSocketFrame
     @Override
     public void userEventTriggered(ChannelHandlerContext present, Object event) {
         context = present;
- if (ended) {
- present.close();
-} else if (event == ClientHandshakeStateEvent.HANDSHAKE_COMPLETE) {
+        if (ended) {
+            present.close();
+        } else if (event == ClientHandshakeStateEvent.HANDSHAKE_COMPLETE) {
             send(Command.newBuilder()
                     .setId(CONNECT)
                     .setConnect(ConnectRequest.newBuilder().setName("skein-bench"))

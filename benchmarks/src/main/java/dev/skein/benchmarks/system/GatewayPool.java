@@ -1,28 +1,29 @@
 package dev.skein.benchmarks.system;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.client.SkeinClient;
+import dev.skein.local.launch.ClusterDirectory;
+import dev.skein.local.launch.ClusterState;
+import dev.skein.local.launch.Layout;
 import dev.skein.local.launch.NodeRecord;
 import dev.skein.local.launch.Position;
-import dev.skein.benchmarks.harness.ServerProcess;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpClient;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import dev.skein.client.SkeinClient;
-import java.io.IOException;
-import dev.skein.local.launch.ClusterState;
-import dev.skein.benchmarks.harness.TargetClient;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import dev.skein.local.launch.Layout;
 import java.util.Map;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import java.io.File;
-import dev.skein.local.launch.ClusterDirectory;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
 /**
  * Gateway-only nodes as processes, behind a round-robin load balancer that follows their readiness. Used by one thread,
  * except {@link #nextEdge}.
@@ -44,7 +45,8 @@ public final class GatewayPool implements AutoCloseable {
     private final ClusterDirectory directory;
     private final List<String> jvmFlags;
     private final int sessionsMax;
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<Gateway> wanted = new ArrayList<>();
     private final List<ServerProcess> stopping = new ArrayList<>();
     private final AtomicInteger turn = new AtomicInteger();
@@ -89,7 +91,8 @@ public final class GatewayPool implements AutoCloseable {
             String metrics = scrape(gateway.node());
             if (value(metrics, "skein_node_ready") == 1) {
                 edges.add(gateway.node().edge());
-                readings.add(new Reading((int) value(metrics, "skein_edge_sessions"), value(metrics, "skein_node_utilization")));
+                readings.add(new Reading(
+                        (int) value(metrics, "skein_edge_sessions"), value(metrics, "skein_node_utilization")));
             }
         }
         if (!edges.isEmpty()) {
@@ -112,13 +115,17 @@ public final class GatewayPool implements AutoCloseable {
     /** The last serial of each channel, by the name that {@link #written} gives. */
     public Map<String, Long> ends(List<String> channels) {
         try (SkeinClient client = client()) {
-            return written(channels).stream().collect(Collectors.toMap(channel -> channel, channel -> client.blocking().describeChannel(channel).lastSerial()));
+            return written(channels).stream().collect(Collectors.toMap(channel -> channel, channel -> client.blocking()
+                    .describeChannel(channel)
+                    .lastSerial()));
         }
     }
 
     /** The channels' names with their namespace. */
     public static List<String> written(List<String> channels) {
-        return channels.stream().map(channel -> SkeinTarget.NAMESPACE + ":" + channel).toList();
+        return channels.stream()
+                .map(channel -> SkeinTarget.NAMESPACE + ":" + channel)
+                .toList();
     }
 
     @Override
@@ -128,12 +135,16 @@ public final class GatewayPool implements AutoCloseable {
     }
 
     private SkeinClient client() {
-        return SkeinClient.builder().endpoints(wanted.get(0).node().client()).agent("skein-bench").build();
+        return SkeinClient.builder()
+                .endpoints(wanted.get(0).node().client())
+                .agent("skein-bench")
+                .build();
     }
 
     private Gateway launch() throws IOException {
         String id = "gateway-" + (wanted.size() + stopping.size() + 1);
-        NodeRecord node = Layout.joining(state, id, Position.gateway(state.regions().get(0)));
+        NodeRecord node =
+                Layout.joining(state, id, Position.gateway(state.regions().get(0)));
         state = state.with(node);
         Layout.write(state, node, directory);
         // The other workloads switch shedding off.
@@ -147,7 +158,9 @@ public final class GatewayPool implements AutoCloseable {
 
     /** Empty while the gateway does not respond. */
     private String scrape(NodeRecord node) throws IOException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.metrics() + "/metrics")).timeout(SCRAPE_TIMEOUT).build();
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.metrics() + "/metrics"))
+                .timeout(SCRAPE_TIMEOUT)
+                .build();
         try {
             return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
         } catch (IOException starting) {

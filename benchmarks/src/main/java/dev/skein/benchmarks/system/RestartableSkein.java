@@ -40,7 +40,10 @@ public final class RestartableSkein implements AutoCloseable {
         state = Layout.assign(plan, new Random());
         Layout.write(state, directory);
         running = new RunningSkein(
-                servers, state.nodes(), plan.namespaces().get(0).shards(), max -> new GatewayPool(state, directory, List.of(), max));
+                servers,
+                state.nodes(),
+                plan.namespaces().get(0).shards(),
+                max -> new GatewayPool(state, directory, List.of(), max));
     }
 
     /** Launches the nodes without delay between them. Does not wait for them. */

@@ -1,6 +1,7 @@
 package dev.skein.benchmarks.system;
 
 import dev.skein.benchmarks.harness.RunningTarget;
+
 /** A started system that can have gateway-only nodes. */
 public interface RunningGateways extends RunningTarget {
 

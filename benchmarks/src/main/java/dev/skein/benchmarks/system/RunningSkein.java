@@ -1,8 +1,6 @@
 package dev.skein.benchmarks.system;
 
-import java.util.function.IntFunction;
 import dev.skein.benchmarks.harness.RunningTarget.Aim;
-import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.SectionClient;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.TargetClient;
@@ -19,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /** A started Skein cluster. */
@@ -38,8 +37,8 @@ final class RunningSkein implements RunningGateways {
      * @param gateways makes a pool whose gateways hold at most that many sessions each
      */
     RunningSkein(List<ServerProcess> servers, List<NodeRecord> nodes, int shards, IntFunction<GatewayPool> gateways) {
- this.gateways = gateways;
- this.servers = servers;
+        this.gateways = gateways;
+        this.servers = servers;
         this.endpoints = nodes.stream().map(NodeRecord::client).toList();
         this.edges = nodes.stream().map(NodeRecord::edge).toList();
         this.shards = shards;
@@ -52,8 +51,8 @@ final class RunningSkein implements RunningGateways {
 
     @Override
     public GatewayPool newGatewayPool(int sessionsMax) {
- return gateways.apply(sessionsMax);
-}
+        return gateways.apply(sessionsMax);
+    }
 
     @Override
     public TargetClient connect(Aim aim, int inFlightMax) {

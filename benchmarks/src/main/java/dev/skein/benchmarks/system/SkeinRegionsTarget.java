@@ -74,7 +74,8 @@ record SkeinRegionsTarget(List<String> moreJvmFlags) implements Target {
         Layout.write(state, directory);
         List<ServerProcess> servers = new ArrayList<>();
         ServerProcess wan = startWan(directory);
-        RunningSkein cluster = new RunningSkein(servers, state.nodes(), plan.shards(), max -> new GatewayPool(state, directory, List.of(), max));
+        RunningSkein cluster = new RunningSkein(
+                servers, state.nodes(), plan.shards(), max -> new GatewayPool(state, directory, List.of(), max));
         RunningSkeinRegions running = new RunningSkeinRegions(
                 cluster, wan, state.nodes(), directory.root().resolve("logs"));
         try {

@@ -95,7 +95,8 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
         ClusterState state = Layout.assign(clusterPlan(plan), new Random());
         Layout.write(state, directory);
         List<ServerProcess> servers = new ArrayList<>();
-        RunningSkein running = new RunningSkein(servers, state.nodes(), plan.shards(), max -> new GatewayPool(state, directory, moreJvmFlags, max));
+        RunningSkein running = new RunningSkein(
+                servers, state.nodes(), plan.shards(), max -> new GatewayPool(state, directory, moreJvmFlags, max));
         try {
             for (NodeRecord node : state.nodes()) {
                 servers.add(launch(node, directory));

@@ -1,9 +1,10 @@
 package dev.skein.benchmarks.workload;
 
-import java.util.Collections;
-import java.util.List;
-import java.util.Deque;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+
 /** The rule of Kubernetes' HorizontalPodAutoscaler, applied to the gateways' utilization. Used by one thread. */
 final class Autoscaler {
 

@@ -1,16 +1,15 @@
 package dev.skein.benchmarks.workload;
 
-import dev.skein.benchmarks.system.GatewayPool;
-import dev.skein.benchmarks.system.RunningGateways;
-import dev.skein.benchmarks.system.GatewayPool.Reading;
-import dev.skein.benchmarks.sockets.EdgeFleet;
-import dev.skein.benchmarks.report.Figure;
-import dev.skein.benchmarks.report.Shape;
-import dev.skein.benchmarks.workload.Workload.Exercise;
-import dev.skein.benchmarks.report.Figures;
 import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.report.Figure;
+import dev.skein.benchmarks.report.Figures;
+import dev.skein.benchmarks.report.Shape;
+import dev.skein.benchmarks.system.GatewayPool;
+import dev.skein.benchmarks.system.GatewayPool.Reading;
+import dev.skein.benchmarks.workload.Workload.Exercise;
 import java.io.IOException;
 import java.util.List;
+
 /**
  * WebSockets rise from a tenth to all and fall again, while an autoscaler sees only {@code skein_node_utilization}. A
  * gateway holds half of the peak, so that the peak needs four at the target of 0.6.
@@ -78,7 +77,8 @@ final class GatewayRamp implements OwnWorkload {
             seconds = (System.nanoTime() - start) / 1e9;
             double height = Math.max(0, Math.min(1, Math.min(seconds, end - seconds) / ramp));
             traffic.resize(base + (int) (height * (peak - base)));
-            List<Double> utilizations = pool.probe().stream().map(Reading::utilization).toList();
+            List<Double> utilizations =
+                    pool.probe().stream().map(Reading::utilization).toList();
             pool.scaleTo(autoscaler.turn(pool.size(), utilizations));
             gatewaysPeak = Math.max(gatewaysPeak, pool.size());
             utilizationPeak = utilizations.stream().reduce(utilizationPeak, Math::max);

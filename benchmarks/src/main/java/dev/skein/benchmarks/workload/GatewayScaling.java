@@ -1,17 +1,16 @@
 package dev.skein.benchmarks.workload;
 
-import dev.skein.benchmarks.system.GatewayPool;
-import dev.skein.benchmarks.system.RunningGateways;
-import dev.skein.benchmarks.system.GatewayPool.Reading;
-import dev.skein.benchmarks.sockets.EdgeFleet;
-import dev.skein.benchmarks.report.Figure;
-import dev.skein.benchmarks.report.Shape;
-import dev.skein.core.Limits;
-import dev.skein.benchmarks.workload.Workload.Exercise;
-import dev.skein.benchmarks.report.Figures;
 import dev.skein.benchmarks.harness.RunningTarget;
+import dev.skein.benchmarks.report.Figure;
+import dev.skein.benchmarks.report.Figures;
+import dev.skein.benchmarks.report.Shape;
+import dev.skein.benchmarks.system.GatewayPool;
+import dev.skein.benchmarks.system.GatewayPool.Reading;
+import dev.skein.benchmarks.workload.Workload.Exercise;
+import dev.skein.core.Limits;
 import java.io.IOException;
 import java.util.List;
+
 /** Gateways go from one to three and back to one while WebSockets receive messages through a load balancer. */
 final class GatewayScaling implements OwnWorkload {
 
@@ -70,7 +69,9 @@ final class GatewayScaling implements OwnWorkload {
 
         long terminated = System.nanoTime();
         pool.scaleTo(1);
-        traffic.await("all sockets at one gateway", readings -> !pool.isDraining() && GatewayTraffic.sockets(readings) >= sockets);
+        traffic.await(
+                "all sockets at one gateway",
+                readings -> !pool.isDraining() && GatewayTraffic.sockets(readings) >= sockets);
         return Figures.none()
                 .with(Figure.READY_SECONDS, ready)
                 .with(Figure.EVEN_SECONDS, even)
@@ -83,7 +84,10 @@ final class GatewayScaling implements OwnWorkload {
         double mean = (double) sockets / GATEWAYS;
         return readings.size() < GATEWAYS
                 ? 100
-                : readings.stream().mapToDouble(each -> 100 * Math.abs(each.sockets() - mean) / mean).max().orElseThrow();
+                : readings.stream()
+                        .mapToDouble(each -> 100 * Math.abs(each.sockets() - mean) / mean)
+                        .max()
+                        .orElseThrow();
     }
 
     private static double secondsSince(long nanos) {

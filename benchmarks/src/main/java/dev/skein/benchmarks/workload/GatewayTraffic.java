@@ -1,24 +1,25 @@
 package dev.skein.benchmarks.workload;
 
-import dev.skein.benchmarks.system.GatewayPool;
-import dev.skein.benchmarks.system.RunningGateways;
-import dev.skein.benchmarks.system.GatewayPool.Reading;
-import dev.skein.benchmarks.sockets.EdgeFleet;
-import dev.skein.benchmarks.report.Figure;
-import dev.skein.benchmarks.report.Shape;
 import dev.skein.benchmarks.harness.RunningTarget;
-import dev.skein.benchmarks.sockets.FleetReport;
-import java.io.IOException;
 import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.Waiting;
+import dev.skein.benchmarks.report.Figure;
 import dev.skein.benchmarks.report.Figures;
-import java.util.function.Predicate;
+import dev.skein.benchmarks.report.Shape;
+import dev.skein.benchmarks.sockets.EdgeFleet;
+import dev.skein.benchmarks.sockets.FleetReport;
+import dev.skein.benchmarks.system.GatewayPool;
+import dev.skein.benchmarks.system.GatewayPool.Reading;
+import dev.skein.benchmarks.system.RunningGateways;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import dev.skein.benchmarks.harness.Waiting;
-import java.util.Map;
-import java.util.ArrayDeque;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+
 /**
  * WebSockets behind the load balancer of a gateway pool, and a Java client that publishes to their channels. Checks
  * that every acknowledged message is stored once and reaches every socket once. Used by one thread.
@@ -116,14 +117,26 @@ final class GatewayTraffic implements AutoCloseable {
             throw new IOException(String.format(
                     Locale.ROOT,
                     "%d sent, %d failed, %d stored; sockets: %d missing, %d gaps, %d duplicates. %s",
-                    acks.sentCount(), acks.failedCount(), stored, missing, report.gaps(), report.duplicates(), acks.note()));
+                    acks.sentCount(),
+                    acks.failedCount(),
+                    stored,
+                    missing,
+                    report.gaps(),
+                    report.duplicates(),
+                    acks.note()));
         }
         load.go(rate);
-        return figures.with(Figure.MISSING, missing).with(Figure.GAPS, report.gaps()).with(Figure.DUPLICATES, report.duplicates());
+        return figures.with(Figure.MISSING, missing)
+                .with(Figure.GAPS, report.gaps())
+                .with(Figure.DUPLICATES, report.duplicates());
     }
 
     String note() {
-        return String.format(Locale.ROOT, "%,d messages, %,d deliveries", acks.ackedCount(), fleet.report().delivered());
+        return String.format(
+                Locale.ROOT,
+                "%,d messages, %,d deliveries",
+                acks.ackedCount(),
+                fleet.report().delivered());
     }
 
     @Override

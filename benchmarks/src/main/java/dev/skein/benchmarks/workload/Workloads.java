@@ -23,7 +23,9 @@ public final class Workloads {
             Failover.stopping(),
             new Idle(),
             new IdleSockets(),
-            new SocketOutage(), new GatewayScaling(), new GatewayRamp());
+            new SocketOutage(),
+            new GatewayScaling(),
+            new GatewayRamp());
 
     private Workloads() {}
 

@@ -1,8 +1,10 @@
 package dev.skein.benchmarks.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.junit.jupiter.api.Test;
+
 import java.util.List;
+import org.junit.jupiter.api.Test;
+
 class AutoscalerTest {
 
     private final Autoscaler autoscaler = new Autoscaler(4, 2);

@@ -7,6 +7,7 @@ import dev.skein.proto.node.v1.ControlFrame;
 import dev.skein.proto.node.v1.ControlHeartbeat;
 import dev.skein.proto.node.v1.WatchControlRequest;
 import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.Balancing;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
@@ -140,9 +141,10 @@ public final class ControlFeed {
             if (sent != null && stream.isReady()) {
                 boolean hasLeader = replication.controlLeader().isPresent()
                         && replication.disk().takesEntries();
-                stream.onNext(ControlFrame.newBuilder()
-                        .setHeartbeat(ControlHeartbeat.newBuilder().setHasLeader(hasLeader))
-                        .build());
+                ControlHeartbeat.Builder heartbeat =
+                        ControlHeartbeat.newBuilder().setHasLeader(hasLeader);
+                replication.balancing().map(Balancing::status).ifPresent(heartbeat::setBalancer);
+                stream.onNext(ControlFrame.newBuilder().setHeartbeat(heartbeat).build());
             }
         }
     }

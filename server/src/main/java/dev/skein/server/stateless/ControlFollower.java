@@ -3,11 +3,14 @@ package dev.skein.server.stateless;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.BalancerStatus;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.replication.Balancing;
+import dev.skein.replication.ClusterLoad;
 import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicaRole;
 import dev.skein.replication.Replication;
@@ -168,6 +171,11 @@ public final class ControlFollower implements Replication {
     }
 
     @Override
+    public Optional<Balancing> balancing() {
+        return source.balancer().map(ReportedBalancing::new);
+    }
+
+    @Override
     public Optional<ShardReplica> replica(ShardId shard) {
         return Optional.empty();
     }
@@ -198,6 +206,14 @@ public final class ControlFollower implements Replication {
     @Override
     public void close() {
         source.close();
+    }
+
+    private record ReportedBalancing(BalancerStatus status) implements Balancing {
+        @Override
+        public CompletableFuture<ClusterLoad> load() {
+            return CompletableFuture.failedFuture(
+                    new ReplicationException(Reason.REASON_NO_REPLICA, "a gateway does not collect the nodes' sizes"));
+        }
     }
 
     private final class Receiver implements ControlSource.Receiver {

@@ -1,5 +1,6 @@
 package dev.skein.server.stateless;
 
+import dev.skein.proto.admin.v1.BalancerStatus;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.node.v1.ControlFrame;
 import dev.skein.proto.node.v1.GatewaysGrpc;
@@ -58,6 +59,7 @@ final class ControlSource implements AutoCloseable {
     private long loggedNanos;
 
     private volatile @Nullable ManagedChannel connected;
+    private volatile Optional<BalancerStatus> balancer = Optional.empty();
     private volatile long contactNanos;
     private volatile long confirmedNanos;
     private boolean closed;
@@ -80,6 +82,11 @@ final class ControlSource implements AutoCloseable {
     /** The channel to the storage node that responded last. Any thread. */
     Optional<Channel> channel() {
         return Optional.ofNullable(connected);
+    }
+
+    /** The balancer's status in the last heartbeat that had one. Any thread. */
+    Optional<BalancerStatus> balancer() {
+        return balancer;
     }
 
     /** Time since any storage node sent something. Any thread. */
@@ -140,6 +147,9 @@ final class ControlSource implements AutoCloseable {
         }
         long now = context.time().nanoTime();
         contactNanos = now;
+        if (frame.getHeartbeat().hasBalancer()) {
+            balancer = Optional.of(frame.getHeartbeat().getBalancer());
+        }
         if (frame.getHeartbeat().getHasLeader() && from.upToDate) {
             confirmedNanos = now;
             from.usefulNanos = now;

@@ -1,0 +1,269 @@
+package dev.skein.systemtests.tls;
+
+import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.client.ClientTls;
+import dev.skein.client.ConnectionEvent;
+import dev.skein.client.Deletion;
+import dev.skein.client.HistoryQuery;
+import dev.skein.client.Message;
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Reason;
+import dev.skein.client.Routes;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
+import dev.skein.client.SubscribeOptions;
+import dev.skein.client.admin.AuditQuery;
+import dev.skein.client.admin.Capability;
+import dev.skein.client.admin.CreatedKey;
+import dev.skein.client.admin.KeySpec;
+import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.Permission;
+import dev.skein.client.admin.Quota;
+import dev.skein.client.backup.BackupOptions;
+import dev.skein.client.backup.BackupReport;
+import dev.skein.local.process.Ports;
+import dev.skein.proto.admin.v1.AuditCopiesGrpc;
+import dev.skein.proto.admin.v1.AuditHoldings;
+import dev.skein.proto.admin.v1.SyncAuditRequest;
+import dev.skein.proto.gossip.v1.ExchangeRequest;
+import dev.skein.proto.gossip.v1.GossipGrpc;
+import dev.skein.proto.gossip.v1.MemberRecord;
+import dev.skein.proto.node.v1.NodeServiceGrpc;
+import dev.skein.server.SkeinServer;
+import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.startup.ExitCode;
+import dev.skein.server.startup.StartException;
+import dev.skein.systemtests.tls.Caller.Outcome;
+import io.grpc.MethodDescriptor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One storage node and its gateway-only nodes, with TLS and access control, used through the Java client. */
+@Timeout(180)
+class GatewayNodesIT {
+
+    private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
+    private static final String GATEWAYS = "skein://test/gateway/us";
+    private static final TestAuthority AUTHORITY = new TestAuthority();
+
+    @TempDir
+    private static Path directory;
+
+    private static TlsNodes nodes;
+    private static String access;
+    private static SkeinServer storage;
+    private static SkeinServer gateway;
+    private static SkeinClient root;
+
+    @BeforeAll
+    static void start() throws IOException {
+        nodes = new TlsNodes(directory, AUTHORITY, "us");
+        AUTHORITY.server(GATEWAYS).write(directory, "gateways");
+        access = "  access: {rootKey: \"" + Files.writeString(directory.resolve("root"), ROOT) + "\"}\n";
+        storage = SkeinServer.start(SkeinConfig.parse(nodes.text("us") + access, "test.yaml"));
+        gateway = startGateway("gw-1", access);
+        root = client(gateway, ROOT);
+        root.admin()
+                .createNamespace(NamespaceSpec.named("default").withShards(1))
+                .join();
+    }
+
+    @AfterAll
+    static void stop() {
+        root.close();
+        gateway.closeAtOnce();
+        storage.closeAtOnce();
+    }
+
+    @Test
+    void aStoppingGatewayHandsOverItsClientsWhichLoseAndRepeatNothing() throws IOException {
+        SkeinServer leaving = startGateway("gw-2", access);
+        List<String> sent = new ArrayList<>();
+        List<String> received = new CopyOnWriteArrayList<>();
+        List<String> visited = new CopyOnWriteArrayList<>();
+        try (SkeinClient client = client(leaving, ROOT)) {
+            client.onConnection(event -> {
+                if (event instanceof ConnectionEvent.Connected connected) {
+                    visited.add(connected.node());
+                }
+            });
+            client.subscribe("moving", SubscribeOptions.fromLatest(), event -> {
+                        if (event instanceof Message message) {
+                            received.add(message.payload().utf8());
+                        }
+                    })
+                    .started()
+                    .join();
+            eventually(() -> assertEquals(Set.of("us-a", "gw-1", "gw-2"), routedBy(client)));
+
+            CompletableFuture<Void> stopped =
+                    CompletableFuture.runAsync(leaving::close, task -> new Thread(task).start());
+            boolean last = false;
+            while (!last) {
+                last = stopped.isDone();
+                sent.add("m" + sent.size());
+                client.publish("moving", OutgoingMessage.of(sent.get(sent.size() - 1)))
+                        .join();
+            }
+
+            eventually(() -> assertEquals(sent, received));
+            eventually(() -> assertTrue(visited.stream().anyMatch(node -> !node.equals("gw-2")), visited::toString));
+        }
+    }
+
+    @Test
+    void aKeyWorksAtTheGatewayOnceItsCreationReturnsAndStopsWithItsRevocation() {
+        Capability reading = new Capability("default:*", List.of(Permission.HISTORY));
+        CreatedKey key = root.admin()
+                .createKey(new KeySpec("reader", List.of(reading), Quota.unlimited(), Optional.empty()))
+                .join();
+        try (SkeinClient reader = client(gateway, key.text())) {
+            reader.history(HistoryQuery.oldestFirst("room")).join();
+            assertEquals(Reason.PERMISSION_DENIED, refusal(reader.admin().drain("us-a")));
+
+            root.admin().revokeKey(key.key().id()).join();
+
+            assertEquals(Reason.UNAUTHENTICATED, refusal(reader.history(HistoryQuery.oldestFirst("room"))));
+        }
+    }
+
+    @Test
+    void relayedAndOwnActionsOfAGatewayAreAuditedOnceOnTheStorageNode() {
+        root.publish("purged", OutgoingMessage.of("x")).join();
+        root.deletions().delete(Deletion.purge("purged")).join();
+
+        eventually(() -> assertEquals(List.of("gw-1 127.0.0.1 SUCCEEDED"), audited("channel.purge")));
+        eventually(() -> assertEquals(List.of("us-a 127.0.0.1 SUCCEEDED"), audited("namespace.create")));
+    }
+
+    @Test
+    void aBackupStreamsThroughAGateway() {
+        for (int i = 0; i < 20; i++) {
+            root.publish("large", OutgoingMessage.of(new byte[60_000])).join();
+        }
+
+        BackupReport report = root.backups()
+                .create(directory.resolve("backup"), BackupOptions.defaults())
+                .join();
+
+        assertTrue(report.namespaces().get(0).messageBytes() >= 20 * 60_000, report::toString);
+    }
+
+    @Test
+    void theGatewaysCertificateOpensNoRpcOfStorageOrAdministration() throws Exception {
+        Caller caller = new Caller(storage.peerAddress(), Credential.of("gateway", AUTHORITY.server(GATEWAYS)));
+        Set<String> forGateways = Set.of("NodeService", "Gateways", "Gossip", "Discovery", "AuditCopies");
+        Map<String, Outcome> reached = new TreeMap<>();
+        for (MethodDescriptor<?, ?> method : EveryRpc.list()) {
+            boolean needed = forGateways.contains(method.getServiceName().replaceAll(".*\\.", ""));
+            Outcome outcome = needed ? Outcome.REFUSED : caller.call(method);
+            if (outcome != Outcome.REFUSED && outcome != Outcome.UNKNOWN_RPC) {
+                reached.put(method.getFullMethodName(), outcome);
+            }
+        }
+
+        assertEquals(Map.of(), reached);
+        assertEquals(Outcome.REFUSED, caller.call(NodeServiceGrpc.getProposeControlMethod()));
+        assertEquals(
+                Outcome.REFUSED,
+                caller.call(
+                        AuditCopiesGrpc.getSyncAuditMethod(),
+                        SyncAuditRequest.newBuilder()
+                                .setHoldings(AuditHoldings.getDefaultInstance())
+                                .build()));
+        assertEquals(Outcome.REFUSED, caller.call(GossipGrpc.getExchangeMethod(), gossip("us-a", "us", true)));
+        assertEquals(Outcome.REFUSED, caller.call(GossipGrpc.getExchangeMethod(), gossip("gw-9", "eu", true)));
+        assertEquals(Outcome.REFUSED, caller.call(GossipGrpc.getExchangeMethod(), gossip("gw-9", "us", false)));
+        assertEquals(Outcome.SERVED, caller.call(GossipGrpc.getExchangeMethod(), gossip("gw-9", "us", true)));
+    }
+
+    @Test
+    void aGatewayWithoutAccessControlIsRefused() {
+        StartException refused = assertThrows(StartException.class, () -> startGateway("gw-open", ""));
+
+        assertEquals(ExitCode.BAD_CONFIGURATION, refused.exitCode());
+        assertTrue(refused.getMessage().contains("node.access: missing"), refused::getMessage);
+    }
+
+    private static ExchangeRequest gossip(String node, String region, boolean isGateway) {
+        return ExchangeRequest.newBuilder()
+                .setFrom(node)
+                .setSelf(MemberRecord.newBuilder()
+                        .setNode(node)
+                        .setRegion(region)
+                        .setGateway(isGateway))
+                .build();
+    }
+
+    private static Set<String> routedBy(SkeinClient client) {
+        return client.routes().join().regions().stream()
+                .flatMap(region -> region.nodes().stream())
+                .map(Routes.NodeRoute::node)
+                .collect(Collectors.toSet());
+    }
+
+    private static List<String> audited(String action) {
+        return root.admin().audit(AuditQuery.newest().withAction(action)).join().records().stream()
+                .map(record -> record.node() + " " + record.address() + " " + record.outcome())
+                .toList();
+    }
+
+    private static Reason refusal(CompletableFuture<?> call) {
+        return ((SkeinException)
+                        assertThrows(CompletionException.class, call::join).getCause())
+                .reason();
+    }
+
+    private static SkeinClient client(SkeinServer at, String key) {
+        return SkeinClient.builder()
+                .endpoints(at.clientAddress())
+                .followRoutes(false)
+                .tls(ClientTls.trusting(nodes.trust()))
+                .credential(dev.skein.client.Credential.apiKey(key))
+                .build();
+    }
+
+    private static SkeinServer startGateway(String id, String options) throws IOException {
+        List<Integer> ports = Ports.free(2);
+        String text =
+                """
+                cluster: {name: test, seeds: ["%s"]}
+                node:
+                  id: %s
+                  role: gateway
+                  region: us
+                  peer: "127.0.0.1:%d"
+                  client: "127.0.0.1:%d"
+                  tls: {certificate: "%s", key: "%s", trust: "%s"}
+                """
+                        .formatted(
+                                nodes.peer("us"),
+                                id,
+                                ports.get(0),
+                                ports.get(1),
+                                directory.resolve("gateways.pem"),
+                                directory.resolve("gateways-key.pem"),
+                                nodes.trust());
+        return SkeinServer.start(SkeinConfig.parse(text + options, "gateway.yaml"));
+    }
+}
