@@ -33,7 +33,7 @@ final class GatewayTraffic implements AutoCloseable {
     /** Connections that open at once: fewer than a listening socket lets wait. */
     private static final int OPENING_MAX = 100;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final GatewayPool pool;
     private final List<String> channels;
@@ -126,9 +126,9 @@ final class GatewayTraffic implements AutoCloseable {
                     acks.note()));
         }
         load.go(rate);
-        return figures.with(Figure.MISSING, missing)
-                .with(Figure.GAPS, report.gaps())
-                .with(Figure.DUPLICATES, report.duplicates());
+        return figures.with(Figure.MISSING, (double) missing)
+                .with(Figure.GAPS, (double) report.gaps())
+                .with(Figure.DUPLICATES, (double) report.duplicates());
     }
 
     String note() {
