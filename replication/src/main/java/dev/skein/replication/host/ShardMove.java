@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Takes a shard that this node leads to its placement: copy, transfer leadership if this replica is to go, switch
@@ -68,15 +69,17 @@ final class ShardMove {
         return new ShardDirective(placed.policy(), stage.voters(), stage.learners(), leader);
     }
 
-    /** The placed voters that vote already. During the copy this leader stands in for the voter that replaces it. */
+    /**
+     * The placed voters that vote already. During the copy, this leader stands in for the voter that replaces it, and
+     * the other retiring voters are the last resort.
+     */
     private List<String> candidates(MemberStage present, boolean copying) {
         boolean standsIn = copying && isRetiring();
-        return wanted.voters().stream()
+        Stream<NodeId> placed = wanted.voters().stream()
                 .filter(voter -> standsIn || present.voters().contains(voter))
-                .map(voter -> present.voters().contains(voter) ? Members.node(voter) : self)
-                .map(NodeId::value)
-                .distinct()
-                .toList();
+                .map(voter -> present.voters().contains(voter) ? Members.node(voter) : self);
+        Stream<NodeId> others = present.voters().stream().filter(voter -> copying).map(Members::node);
+        return Stream.concat(placed, others).map(NodeId::value).distinct().toList();
     }
 
     private boolean isRetiring() {

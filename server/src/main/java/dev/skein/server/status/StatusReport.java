@@ -98,6 +98,7 @@ final class StatusReport {
             return;
         }
         status.setShardsLed(shardsLed(record, controlGroup))
+                .setUtilizationPercent(record.getLoadPercent())
                 .setSessions(record.getSessions())
                 .setRssBytes(record.getRssBytes());
         List<ReplicaSummary> fetching = record.getReplicasList().stream()
