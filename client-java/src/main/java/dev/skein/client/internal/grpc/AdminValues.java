@@ -43,7 +43,9 @@ final class AdminValues {
                 .setDedupWindowMs(spec.dedupWindow().toMillis())
                 .setMessageBytesMax(spec.messageBytesMax())
                 .setPresence(presence(spec.presence()))
-                .setPayload(payload(spec.payload()));
+                .setPayload(payload(spec.payload()))
+                .addAllRegions(spec.regions())
+                .setAutoHome(spec.autoHome());
         if (!spec.edge().equals(EdgeOptions.defaults())) {
             wire.setEdge(EdgeValues.options(spec.edge()));
         }
@@ -55,6 +57,7 @@ final class AdminValues {
                 AlterNamespaceRequest.newBuilder().setName(change.name()).setPayload(payload(change.payload()));
         change.survivalGoal().ifPresent(goal -> request.setSurvivalGoal(goal(goal)));
         change.homeRegion().ifPresent(request::setHomeRegion);
+        change.regions().ifPresent(regions -> request.getResidencyBuilder().addAllRegions(regions));
         change.fsync().ifPresent(mode -> request.setFsync(fsync(mode)));
         change.retention().ifPresent(retention -> request.setRetention(retention(retention)));
         change.dedupWindow().ifPresent(window -> request.setDedupWindowMs(window.toMillis()));
@@ -81,11 +84,11 @@ final class AdminValues {
                         spec.getMessageBytesMax(),
                         presence(spec.getPresence()),
                         EdgeValues.options(spec.getEdge()),
-                        payload(spec.getPayload())),
+                        payload(spec.getPayload()), spec.getRegionsList(), spec.getAutoHome()),
                 namespace.getVersion(),
                 namespace.getEpoch(),
                 namespace.getPlacementsList().stream()
-                        .map(at -> new Namespace.Placement(at.getShard(), at.getVotersList(), at.getLearnersList()))
+                        .map(at -> new Namespace.Placement(at.getShard(), at.getVotersList(), at.getLearnersList(), at.getHomeRegion()))
                         .toList(),
                 namespace.getRestoring());
     }
