@@ -87,7 +87,16 @@ final class MoveSchedule {
                 obstacle = obstacle.isEmpty() ? objection.orElse("") : obstacle;
             }
         }
-        return new Round(start, redirected, finished, pending, obstacle);
+        return new Round(start, redirected, finished, pending, obstacle.isEmpty() ? awaited(survey) : obstacle);
+    }
+
+    /** The planner postpones balancing around an unreachable node, so an empty plan does not prove balance. */
+    private static String awaited(Survey survey) {
+        return survey.absent().values().stream()
+                .filter(node -> !node.getDead())
+                .findFirst()
+                .map(node -> "waiting for " + node.getNode() + " to return")
+                .orElse("");
     }
 
     /** A shard makes one move at a time. Only a repair or a removal overrides a move, and only a blocked one. */

@@ -78,7 +78,8 @@ final class ShardMove {
         Stream<NodeId> placed = wanted.voters().stream()
                 .filter(voter -> standsIn || present.voters().contains(voter))
                 .map(voter -> present.voters().contains(voter) ? Members.node(voter) : self);
-        Stream<NodeId> others = present.voters().stream().filter(voter -> copying).map(Members::node);
+        Stream<NodeId> others =
+                present.voters().stream().filter(voter -> copying).map(Members::node);
         return Stream.concat(placed, others).map(NodeId::value).distinct().toList();
     }
 

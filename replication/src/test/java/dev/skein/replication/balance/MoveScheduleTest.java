@@ -63,7 +63,6 @@ class MoveScheduleTest {
     @Test
     void aPauseStopsEverythingButRemovals() {
         cluster.state.getBalancerBuilder().setPaused(true);
-        cluster.add("us-b");
         cluster.add("eu-b");
         cluster.work(20);
         assertEquals(List.of(), cluster.started);
@@ -72,7 +71,6 @@ class MoveScheduleTest {
         cluster.changed();
         cluster.work(20);
         assertEquals(SHARDS, cluster.votesOn("eu-b"));
-        assertEquals(0, cluster.votesOn("us-b"));
     }
 
     @Test

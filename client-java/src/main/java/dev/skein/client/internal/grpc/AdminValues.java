@@ -84,11 +84,14 @@ final class AdminValues {
                         spec.getMessageBytesMax(),
                         presence(spec.getPresence()),
                         EdgeValues.options(spec.getEdge()),
-                        payload(spec.getPayload()), spec.getRegionsList(), spec.getAutoHome()),
+                        payload(spec.getPayload()),
+                        spec.getRegionsList(),
+                        spec.getAutoHome()),
                 namespace.getVersion(),
                 namespace.getEpoch(),
                 namespace.getPlacementsList().stream()
-                        .map(at -> new Namespace.Placement(at.getShard(), at.getVotersList(), at.getLearnersList(), at.getHomeRegion()))
+                        .map(at -> new Namespace.Placement(
+                                at.getShard(), at.getVotersList(), at.getLearnersList(), at.getHomeRegion()))
                         .toList(),
                 namespace.getRestoring());
     }
