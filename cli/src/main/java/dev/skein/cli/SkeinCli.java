@@ -13,6 +13,7 @@ import dev.skein.cli.operate.DrainCommand;
 import dev.skein.cli.operate.DumpCommand;
 import dev.skein.cli.operate.KeysCommand;
 import dev.skein.cli.operate.NamespacesCommand;
+import dev.skein.cli.operate.PlanCommand;
 import dev.skein.cli.operate.RegionsCommand;
 import dev.skein.cli.operate.RemoveCommand;
 import dev.skein.cli.operate.RoutesCommand;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Spec;
             DrainCommand.class,
             RemoveCommand.class,
             BalancerCommand.class,
+            PlanCommand.class,
             RegionsCommand.class,
             RecoverCommand.class,
             TransferCommand.class,

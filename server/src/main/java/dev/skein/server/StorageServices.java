@@ -21,6 +21,7 @@ import dev.skein.server.home.HomeLoop;
 import dev.skein.server.home.SurveyService;
 import dev.skein.server.locate.Neighbours;
 import dev.skein.server.locate.RouterNeighbours;
+import dev.skein.server.plan.PlanningService;
 import dev.skein.server.recovery.RecoveryService;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.stateless.ControlFeed;
@@ -64,6 +65,8 @@ final class StorageServices implements RoleServices {
         List<ServerServiceDefinition> clientServices = new ArrayList<>();
         clientServices.add(admin);
         clientServices.add(new BalancerService(node, shared.control()).bindService());
+        List<String> founding = context.config().cluster().regions();
+        clientServices.add(new PlanningService(founding, node, shared.house().dumps()).bindService());
         clientServices.add(
                 new TopologyService(context.config().cluster().regions(), node, shared.control(), shared.view())
                         .bindService());

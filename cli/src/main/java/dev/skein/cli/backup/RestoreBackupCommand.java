@@ -66,6 +66,12 @@ final class RestoreBackupCommand implements Runnable {
     private @Nullable String homeRegion;
 
     @Option(
+            names = "--regions",
+            paramLabel = "REGION,...",
+            description = "The only regions that may store it, or all. Default: as in the backup.")
+    private @Nullable String regions;
+
+    @Option(
             names = "--survival-goal",
             paramLabel = "GOAL",
             description = "ZONE or REGION. Default: as in the backup, if possible.")
@@ -104,6 +110,9 @@ final class RestoreBackupCommand implements Runnable {
         }
         if (until != null) {
             options = options.withUntil(Times.parse("--until", until, Clock.system(ZoneId.systemDefault())));
+        }
+        if (regions != null) {
+            options = options.withRegions(regions.equals("all") ? List.of() : List.of(regions.split(",", -1)));
         }
         return homeRegion == null ? options : options.withHomeRegion(homeRegion);
     }

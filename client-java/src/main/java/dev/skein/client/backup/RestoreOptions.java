@@ -22,6 +22,7 @@ public final class RestoreOptions {
     private boolean undoRemovals;
     private int shards;
     private @Nullable String homeRegion;
+    private @Nullable List<String> regions;
     private SurvivalGoal survivalGoal = SurvivalGoal.DEFAULT;
     private boolean keys;
     private long bytesPerSecond = BackupOptions.BYTES_PER_SECOND_DEFAULT;
@@ -73,6 +74,15 @@ public final class RestoreOptions {
         return with(copy -> copy.homeRegion = region);
     }
 
+    /**
+     * Other regions that may store the namespace; empty: all. By default they are those of the backup, and a cluster
+     * that lacks one of them refuses the restore.
+     */
+    public RestoreOptions withRegions(List<String> regions) {
+        List<String> wanted = List.copyOf(regions);
+        return with(copy -> copy.regions = wanted);
+    }
+
     /** Another survival goal. By default it is that of the backup if the cluster can meet it. */
     public RestoreOptions withSurvivalGoal(SurvivalGoal goal) {
         Objects.requireNonNull(goal, "goal");
@@ -120,6 +130,10 @@ public final class RestoreOptions {
         return Optional.ofNullable(homeRegion);
     }
 
+    public Optional<List<String>> regions() {
+        return Optional.ofNullable(regions);
+    }
+
     public SurvivalGoal survivalGoal() {
         return survivalGoal;
     }
@@ -144,6 +158,7 @@ public final class RestoreOptions {
         copy.undoRemovals = undoRemovals;
         copy.shards = shards;
         copy.homeRegion = homeRegion;
+        copy.regions = regions;
         copy.survivalGoal = survivalGoal;
         copy.keys = keys;
         copy.bytesPerSecond = bytesPerSecond;

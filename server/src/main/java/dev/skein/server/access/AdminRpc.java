@@ -15,6 +15,7 @@ import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.DeletionGrpc;
 import dev.skein.proto.admin.v1.ErasureGrpc;
 import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.admin.v1.PlanningGrpc;
 import dev.skein.proto.admin.v1.RecoveryGrpc;
 import dev.skein.proto.admin.v1.TopologyGrpc;
 import dev.skein.proto.backup.v1.BackupGrpc;
@@ -74,6 +75,7 @@ public record AdminRpc(List<Permission> anyOf, String action, boolean polled) {
         table.accept(AdminGrpc.getRevokeKeyMethod(), action("key.revoke", PERMISSION_ADMIN));
         table.accept(AdminGrpc.getRevokeTokensMethod(), action("token.revoke", PERMISSION_ADMIN));
         table.accept(AuditGrpc.getReadAuditMethod(), unrecorded(PERMISSION_AUDIT));
+        table.accept(PlanningGrpc.getPlanMethod(), unrecorded(PERMISSION_ADMIN));
         table.accept(BalancerGrpc.getGetBalancerMethod(), unrecorded(PERMISSION_ADMIN));
         table.accept(BalancerGrpc.getConfigureBalancerMethod(), action("balancer.configure", PERMISSION_ADMIN));
         table.accept(BackupGrpc.getBeginBackupMethod(), action("backup.create", PERMISSION_BACKUP));

@@ -14,6 +14,7 @@ import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.FinishRestore;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.NamespaceRules;
 import dev.skein.replication.control.Topology;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.admin.NamespaceChecks;
@@ -39,9 +40,14 @@ final class Restores {
         checkId(request.getRestoreId());
         NamespaceSpec wanted = request.getSpec();
         List<String> regions = Topology.stayingRegions(replication.control(), foundingRegions);
-        boolean foreignHome = request.getAdaptHomeRegion() && !regions.contains(wanted.getHomeRegion());
-        NamespaceSpec spec = foreignHome ? wanted.toBuilder().clearHomeRegion().build() : wanted;
-        NamespaceChecks.check(spec, regions);
+        boolean foreignHome = request.getAdaptHomeRegion()
+                && !(regions.contains(wanted.getHomeRegion())
+                        && NamespaceRules.permits(wanted, wanted.getHomeRegion()));
+        NamespaceSpec spec = NamespaceChecks.accepted(
+                foreignHome ? wanted.toBuilder().clearHomeRegion().build() : wanted, regions);
+        NamespaceRules.requireLevel(
+                replication.control(),
+                ControlCommand.newBuilder().setCreateNamespace(spec).build());
         if (Replicas.find(replication.control(), spec.getName()).isPresent()) {
             return CompletableFuture.completedFuture(begun(request, true));
         }

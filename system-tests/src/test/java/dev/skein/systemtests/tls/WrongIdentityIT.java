@@ -69,6 +69,7 @@ class WrongIdentityIT {
             "skein.admin.v1.Admin",
             "skein.admin.v1.Audit",
             "skein.admin.v1.Balancer",
+            "skein.admin.v1.Planning",
             "skein.admin.v1.Deletion",
             "skein.admin.v1.Erasure",
             "skein.admin.v1.Recovery",

@@ -89,7 +89,8 @@ final class RestoreRun {
     private BeginRestoreRequest request(BackupDirectory backup, RestorePlan plan) {
         NamespaceSpec.Builder spec = plan.spec().toBuilder();
         options.newName().ifPresent(spec::setName);
-        options.homeRegion().ifPresent(spec::setHomeRegion);
+        options.homeRegion().ifPresent(region -> spec.setHomeRegion(region).clearAutoHome());
+        options.regions().ifPresent(regions -> spec.clearRegions().addAllRegions(regions));
         if (options.shards() != 0) {
             spec.setShards(options.shards());
         }
