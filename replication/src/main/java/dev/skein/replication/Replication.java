@@ -63,6 +63,11 @@ public interface Replication extends AutoCloseable {
     /** Shards this node leads now. */
     int leaderships();
 
+    /** Whether this node has learned that it was removed from the cluster. */
+    default boolean isRemoved() {
+        return false;
+    }
+
     /** Why this node's storage takes no part, if it doesn't. */
     Optional<String> quarantined();
 

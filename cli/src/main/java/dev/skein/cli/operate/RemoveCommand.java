@@ -66,7 +66,7 @@ public final class RemoveCommand implements Callable<Integer> {
                             now.removed()
                                     ? node + " is removed; stop its process"
                                     : "still on " + node + ": " + now.shardsLeft() + " shards, " + now.sessionsLeft()
-                                            + " sessions");
+                                            + " sessions" + (now.shardsLeft() + now.sessionsLeft() == 0 ? "; waiting for the control group" : ""));
                 }
                 if (now.removed()) {
                     return 0;

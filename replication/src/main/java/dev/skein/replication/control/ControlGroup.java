@@ -56,6 +56,8 @@ public final class ControlGroup implements GroupMachine {
 
     private volatile Optional<NodeId> leader = Optional.empty();
     private volatile Optional<String> failure = Optional.empty();
+    private volatile long membersVersion;
+    private volatile long snapshotVersion;
     private int commandsSinceSnapshot;
     private BiConsumer<Long, Long> applied = (index, term) -> {};
     private IntConsumer markLevel = level -> {};
@@ -214,20 +216,45 @@ public final class ControlGroup implements GroupMachine {
             if (proposal instanceof PendingCommand pending) {
                 pending.applied(index, refusal);
             }
+            if (refusal == null && isElastic() && changesMembers(command)) {
+                membersVersion = index;
+            }
         });
     }
 
     /**
      * Whether a command must be in the snapshot, which is all that a starting node knows until a leader is elected: the
-     * present voters, and where they listen, are not in the configuration file.
+     * voters that a recovery chose, and where they listen, are not in the configuration file.
      */
     private boolean isNeededAtStart(ControlCommand command) {
-        boolean elastic = FeatureGate.level(machine.state()) >= FeatureLevel.ELASTIC;
         return command.hasRemoveLostNodes()
-                || command.getRaiseFeatureLevel().getLevel() >= FeatureLevel.ELASTIC
-                || (elastic && (command.hasRegisterNode() || command.hasRemoveNode() || command.hasSetControlVoters()))
                 || command.hasDeleteNamespace()
-                || (command.hasRegisterNode() && machine.state().getControlVotersCount() > 0);
+                || (command.hasRegisterNode() && machine.state().getControlVotersCount() > 0 && !isElastic());
+    }
+
+    private boolean isElastic() {
+        return FeatureGate.level(machine.state()) >= FeatureLevel.ELASTIC;
+    }
+
+    private static boolean changesMembers(ControlCommand command) {
+        return command.hasRegisterNode()
+                || command.hasRemoveNode()
+                || command.hasSetControlVoters()
+                || command.hasRaiseFeatureLevel();
+    }
+
+    /**
+     * Starts a snapshot if the members have changed since the last one, so that a restarted node knows them before it
+     * has a leader. Called once a second, which combines many changes and repeats a snapshot that failed.
+     */
+    public void snapshotMembers() {
+        ShardLog attached = log;
+        if (attached != null && failure.isEmpty() && snapshotVersion < membersVersion) {
+            attached.snapshot().exceptionally(failed -> {
+                LOG.debug("control group: snapshot postponed: {}", failed.getMessage());
+                return null;
+            });
+        }
     }
 
     private void change(Runnable change) {
@@ -286,13 +313,17 @@ public final class ControlGroup implements GroupMachine {
 
     @Override
     public SnapshotWrite captureSnapshot() {
-        ByteString state = machine.state().toByteString();
-        return directory -> CheckedFile.write(directory.resolve(SNAPSHOT_FILE), state);
+        ControlState state = machine.state();
+        return directory -> {
+            CheckedFile.write(directory.resolve(SNAPSHOT_FILE), state.toByteString());
+            snapshotVersion = state.getVersion();
+        };
     }
 
     @Override
     public void loadSnapshot(Path directory, long index, long term) throws IOException {
         ControlState snapshot = ControlState.parseFrom(CheckedFile.read(directory.resolve(SNAPSHOT_FILE)));
+        snapshotVersion = snapshot.getVersion();
         if (snapshot.getVersion() >= machine.state().getVersion()) {
             change(() -> machine.load(snapshot));
         }

@@ -83,7 +83,6 @@ public final class ReplicationNode implements Replication {
     private volatile boolean closed;
 
     // Owned by the host thread.
-    private boolean wasMember;
     private boolean toldRemoved;
 
     /** A command of this node's own is on its way to another node; the next waits for the next look. */
@@ -163,7 +162,7 @@ public final class ReplicationNode implements Replication {
                 .filter(record -> record.getNode().equals(wanted.getNode()))
                 .findFirst();
         boolean drainKnown = control.state().getDrainingList().contains(wanted.getNode());
-        if (known.isEmpty() && wasMember) {
+        if (isRemoved()) {
             if (!toldRemoved) {
                 toldRemoved = true;
                 LOG.warn(
@@ -173,7 +172,6 @@ public final class ReplicationNode implements Replication {
             }
             return;
         }
-        wasMember |= known.isPresent();
         if (known.isEmpty() || !known.get().equals(wanted)) {
             send(config.command()
                     .setRegisterNode(RegisterNode.newBuilder().setNode(wanted))
@@ -368,6 +366,15 @@ public final class ReplicationNode implements Replication {
     @Override
     public int leaderships() {
         return (int) hosted().stream().filter(HostedShard::isLeader).count();
+    }
+
+    @Override
+    public boolean isRemoved() {
+        RunningNode node = running;
+        // A state that is older than the storage may not know it yet.
+        return node != null
+                && members.state().getVersion() >= node.fence().incarnation()
+                && members.state().getNodesList().stream().noneMatch(each -> each.getNode().equals(config.self().getNode()));
     }
 
     @Override

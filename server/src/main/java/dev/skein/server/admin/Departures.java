@@ -46,11 +46,9 @@ public final class Departures implements Runnable {
         }
     }
 
-    /** A node that has been removed stays drained. */
     private void drainIfLeaving(ControlState state) {
-        String self = view.self().value();
-        boolean leaving = state.getLeavingList().contains(self);
-        if (leaving || (drained && NodeRemoval.isMember(state, self))) {
+        boolean leaving = state.getLeavingList().contains(view.self().value()) || replication.isRemoved();
+        if (leaving || drained) {
             drained = leaving;
             drain.drain(DrainRequest.newBuilder().setUndo(!leaving).build());
         }

@@ -40,7 +40,7 @@ final class NodeRemoval {
         this.drain = drain;
     }
 
-    static boolean isMember(ControlState state, String node) {
+    private static boolean isMember(ControlState state, String node) {
         return state.getNodesList().stream().anyMatch(each -> each.getNode().equals(node));
     }
 
