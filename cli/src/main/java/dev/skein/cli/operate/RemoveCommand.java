@@ -66,7 +66,10 @@ public final class RemoveCommand implements Callable<Integer> {
                             now.removed()
                                     ? node + " is removed; stop its process"
                                     : "still on " + node + ": " + now.shardsLeft() + " shards, " + now.sessionsLeft()
-                                            + " sessions" + (now.shardsLeft() + now.sessionsLeft() == 0 ? "; waiting for the control group" : ""));
+                                            + " sessions"
+                                            + (now.shardsLeft() + now.sessionsLeft() == 0
+                                                    ? "; waiting for the control group"
+                                                    : ""));
                 }
                 if (now.removed()) {
                     return 0;

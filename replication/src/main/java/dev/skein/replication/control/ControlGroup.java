@@ -10,6 +10,7 @@ import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.UnsupportedFormatException;
+import dev.skein.replication.balance.plan.Conditions;
 import dev.skein.replication.group.CheckedFile;
 import dev.skein.replication.group.GroupMachine;
 import dev.skein.replication.group.Proposal;
@@ -28,6 +29,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +58,7 @@ public final class ControlGroup implements GroupMachine {
 
     private volatile Optional<NodeId> leader = Optional.empty();
     private volatile Optional<String> failure = Optional.empty();
+    private volatile Supplier<Conditions> conditions = () -> Conditions.NONE;
     private volatile long membersVersion;
     private volatile long snapshotVersion;
     private int commandsSinceSnapshot;
@@ -87,6 +90,11 @@ public final class ControlGroup implements GroupMachine {
     @Override
     public void verifySnapshot(Path directory) throws IOException {
         CheckedFile.read(directory.resolve(SNAPSHOT_FILE));
+    }
+
+    /** Sets where the planning of commands learns which nodes are alive and how full they are. */
+    public void planWith(Supplier<Conditions> observed) {
+        conditions = observed;
     }
 
     /** Connects the group to its log, once both exist. */
@@ -297,7 +305,7 @@ public final class ControlGroup implements GroupMachine {
     @Override
     public void leaderStarted(long term) {
         leadingTerm = term;
-        planner = new CommandPlanner(machine, command -> append(command, term));
+        planner = new CommandPlanner(machine, command -> append(command, term), () -> conditions.get());
     }
 
     @Override

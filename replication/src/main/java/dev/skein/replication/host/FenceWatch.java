@@ -13,8 +13,8 @@ import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.Fence;
 import dev.skein.replication.control.KnownMembers;
+import dev.skein.replication.control.LinkGuard;
 import dev.skein.replication.jraft.rpc.RaftLinks;
-import dev.skein.replication.jraft.stream.LinkFence;
 import io.grpc.ManagedChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * all nodes while it has no control leader, because then it may have tried none. Without a leader it asks the seeds too,
  * and the responses tell {@link KnownMembers} of nodes that have joined or moved. On the host thread.
  */
-final class FenceWatch implements LinkFence {
+final class FenceWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(FenceWatch.class);
     private static final long TICK_MILLIS = 1_000;
@@ -76,21 +76,11 @@ final class FenceWatch implements LinkFence {
         this.request = OpenStorage.joinRequest(config, FeatureLevel.SUPPORTED).setFresh(true);
     }
 
-    void start(ByteString storageId) {
+    void start(ByteString storageId, LinkGuard guard) {
         request.setStorageId(storageId);
-        links.refuse(this);
+        guard.whenRefused(node -> learn(() -> fence.refusedBy(node.value())));
         control.onState(state -> fence.add(state.getFencedList()));
         threads.repeat(TICK_MILLIS, TICK_MILLIS, "checking for a fence failed", this::tick);
-    }
-
-    @Override
-    public boolean excludes(String node, long incarnation) {
-        return fence.excludes(node, incarnation);
-    }
-
-    @Override
-    public void refusedBy(NodeId node) {
-        learn(() -> fence.refusedBy(node.value()));
     }
 
     private void learn(Runnable change) {

@@ -374,7 +374,8 @@ public final class ReplicationNode implements Replication {
         // A state that is older than the storage may not know it yet.
         return node != null
                 && members.state().getVersion() >= node.fence().incarnation()
-                && members.state().getNodesList().stream().noneMatch(each -> each.getNode().equals(config.self().getNode()));
+                && members.state().getNodesList().stream()
+                        .noneMatch(each -> each.getNode().equals(config.self().getNode()));
     }
 
     @Override

@@ -22,6 +22,7 @@ import dev.skein.replication.control.ControlGroup;
 import dev.skein.replication.control.ControlVoters;
 import dev.skein.replication.control.Fence;
 import dev.skein.replication.control.KnownMembers;
+import dev.skein.replication.control.LinkGuard;
 import dev.skein.replication.disk.DiskWatch;
 import dev.skein.replication.erasure.NodeEraser;
 import dev.skein.replication.group.ShardLog;
@@ -33,6 +34,7 @@ import dev.skein.replication.jraft.storage.NodeLogEntries;
 import dev.skein.replication.jraft.storage.PeerRecords;
 import dev.skein.replication.jraft.stream.LinkConfig;
 import dev.skein.replication.jraft.stream.LinkEnvironment;
+import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.replication.nodelog.ReclaimConditions;
 import dev.skein.replication.nodelog.datadir.DiskProbe;
 import dev.skein.replication.nodelog.datadir.NodeStorage;
@@ -65,6 +67,7 @@ final class RunningNode {
     private final KnownMembers members;
     private final NodeStorage storage;
     private final Fence fence;
+    private final LinkGuard guard;
     private final Optional<String> quarantined;
     private final @Nullable SegmentedNodeLog nodeLog;
     private final @Nullable NodeStore store;
@@ -93,6 +96,12 @@ final class RunningNode {
         this.nodeLog = opened.nodeLog();
         this.store = opened.store();
         this.quarantined = opened.quarantined();
+        this.guard = new LinkGuard(
+                record(),
+                fence,
+                members,
+                reason -> threads.mend.execute(
+                        () -> new FatalStorage(storage, config).failed(new NodeLogDamagedException(reason))));
     }
 
     /** Opens the storage; a damaged one is marked and takes no part. */
@@ -180,7 +189,7 @@ final class RunningNode {
                         config.time(),
                         config.random(),
                         watch));
-        started.refuse(fence::excludes);
+        started.refuse(guard);
         started.start();
         service.open((RaftLinkGrpc.RaftLinkImplBase) started.services().get(0));
         links = started;
@@ -285,7 +294,7 @@ final class RunningNode {
                     host.retire();
                     replica.stop();
                 })
-                .start(record().getStorageId());
+                .start(record().getStorageId(), guard);
     }
 
     private List<String> controlVoters() {

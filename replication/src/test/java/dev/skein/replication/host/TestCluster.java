@@ -141,6 +141,10 @@ final class TestCluster implements AutoCloseable {
         seeds.add(record(node).getPeerAddress());
     }
 
+    void forgetSeeds() {
+        seeds.clear();
+    }
+
     boolean hasControlSnapshot(String node) {
         String[] names = controlDirectoryOf(node).resolve("snapshot").toFile().list();
         return names != null && Stream.of(names).anyMatch(name -> name.startsWith("snapshot_"));

@@ -100,6 +100,26 @@ class TopologyIT {
         }
     }
 
+    @Test
+    void aWipedSoleFounderWithoutSeedsIsStoppedByTheNodesThatJoined() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, "us/a").startAll()) {
+            cluster.add("us/b").start("us-b");
+            eventually(
+                    "registered",
+                    () -> !record(cluster, "us-b", "us-a").getStorageId().isEmpty());
+            cluster.stop("us-a");
+            cluster.wipe("us-a");
+            cluster.forgetSeeds();
+
+            cluster.start("us-a");
+
+            eventually("stopped", () -> cluster.fatal().stream().anyMatch(reason -> reason.contains("still runs on")));
+            cluster.stop("us-a");
+            cluster.start("us-a");
+            assertTrue(cluster.node("us-a").quarantined().isPresent());
+        }
+    }
+
     private TestCluster elastic() throws Exception {
         TestCluster cluster = new TestCluster(directory, "us/a", "eu/a", "ap/a").startAll();
         FOUNDERS.forEach(node -> eventually(

@@ -8,8 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Reason;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.SkeinException;
 import dev.skein.client.admin.Admin;
+import dev.skein.client.topology.Region;
+import dev.skein.client.topology.Regions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,9 +49,6 @@ class NodeRemovalIT {
             publishEverywhere(client);
             Admin admin = client.admin();
 
-            CompletionException refused = assertThrows(
-                    CompletionException.class, () -> admin.removeNode("us-a").join());
-            assertTrue(refused.getMessage().contains("control group"), refused::getMessage);
             assertTrue(admin.removeNode("us-d").join().shardsLeft() > 0, "it holds replicas");
             eventually(() -> assertTrue(admin.removeNode("us-d").join().removed()));
 
@@ -62,6 +63,45 @@ class NodeRemovalIT {
 
             CompletionException removed = assertThrows(CompletionException.class, () -> cluster.start(List.of("us-d")));
             assertTrue(removed.getMessage().contains("was removed from the cluster"), removed::getMessage);
+        }
+    }
+
+    @Test
+    void theFirstRegionLeavesWithItsControlVoteAndTheNextIsRefused() throws IOException {
+        try (RunningCluster cluster = aCluster()
+                        .withRegions("us", "eu", "ap", "sa")
+                        .withZones(1)
+                        .withSurvivalGoal("REGION")
+                        .withShards(2)
+                        .start(directory);
+                SkeinClient client = SkeinClient.builder()
+                        .endpoints(cluster.endpoints("eu"))
+                        .publishTimeout(Duration.ofSeconds(20))
+                        .build()) {
+            publishEverywhere(client);
+            Regions regions = client.regions();
+            eventually(() -> regions.add("af").join());
+
+            regions.remove("us", "ap").join();
+
+            eventually(() -> assertEquals(
+                    List.of("eu", "ap", "sa", "af"),
+                    regions.list().join().stream().map(Region::name).toList()));
+            assertTrue(regions.remove("us").join().removed());
+            cluster.crash(List.of("us-a"));
+            publishEverywhere(client);
+            assertEquals(List.of("default"), regions.list().join().get(1).homeOf());
+            assertEquals(
+                    2,
+                    client.history(HistoryQuery.oldestFirst(ROOMS.get(0)))
+                            .join()
+                            .messages()
+                            .size());
+
+            CompletionException refused = assertThrows(
+                    CompletionException.class, () -> regions.remove("eu").join());
+            assertEquals(Reason.UNSAFE_CHANGE, ((SkeinException) refused.getCause()).reason(), refused::getMessage);
+            assertTrue(regions.list().join().stream().noneMatch(Region::leaving));
         }
     }
 

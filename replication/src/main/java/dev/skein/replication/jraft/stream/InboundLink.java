@@ -99,6 +99,10 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         if (closeIfFenced(greeted)) {
             return false;
         }
+        if (!setup.fence().get().admits(hello)) {
+            close(Status.FAILED_PRECONDITION.withDescription("this is not the storage that was called"));
+            return false;
+        }
         metrics = setup.metrics().peer(node);
         eventLoop = setup.environment().eventLoop().get();
         peer = greeted;

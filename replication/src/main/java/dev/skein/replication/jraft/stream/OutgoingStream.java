@@ -96,7 +96,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
                     .withMaxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX)
                     .withExecutor(Runnable::run)
                     .link(this)
-                    .onNext(LinkFrames.newBuilder().setHello(hello(config)).build());
+                    .onNext(LinkFrames.newBuilder().setHello(callersHello()).build());
         } catch (RuntimeException e) {
             end(e);
         }
@@ -107,6 +107,12 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         ProtocolVersions ours = new ProtocolVersions(VERSION, VERSION);
         ProtocolVersions theirs = ProtocolVersions.ofHello(hello.getVersion(), hello.getVersionMax());
         Checks.check(ours.agreeWith(theirs).isPresent(), "link version", theirs, "a range that includes " + ours);
+    }
+
+    private LinkHello callersHello() {
+        LinkHello.Builder hello = hello(config).toBuilder();
+        setup.fence().get().describeCallee(peer, hello);
+        return hello.build();
     }
 
     static LinkHello hello(LinkConfig config) {
