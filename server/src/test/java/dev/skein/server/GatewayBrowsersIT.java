@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.skein.core.TimeSource;
 import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
@@ -22,6 +23,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -38,6 +41,9 @@ class GatewayBrowsersIT {
 
     private static final Tokens ISSUER = new Tokens();
     private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
+
+    /** Added to the gateways' monotonic clock. */
+    private static final AtomicLong SKIPPED_NANOS = new AtomicLong();
 
     @TempDir
     private static Path directory;
@@ -115,7 +121,7 @@ class GatewayBrowsersIT {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE)
+    @Order(Integer.MAX_VALUE - 1)
     void aGatewayFollowsAnotherRegionOnceTheStorageNodeOfItsOwnIsLost() {
         try (EdgeClient client = client(first)) {
             client.ask("subscribe", "{\"channel\":\"chat:failover\"}");
@@ -133,6 +139,21 @@ class GatewayBrowsersIT {
             eventually("the gateway knows it", () -> !client.ask("presence_stats", "{\"channel\":\"chat:failover\"}")
                     .has("presence_stats"));
         }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aGatewayThatReachesNoStorageNodeIsNotReady() {
+        List<SkeinServer> stored = running.stream()
+                .filter(node -> !List.of(first, second).contains(node))
+                .toList();
+        running.removeAll(stored);
+        TestNodes.stopAll(stored);
+
+        eventually("the gateway says why", () -> {
+            SKIPPED_NANOS.addAndGet(TimeUnit.SECONDS.toNanos(1));
+            return EdgeHttpCall.get(edge(first), "/ready").body().contains("cannot reach any storage node");
+        });
     }
 
     private static boolean turnPresenceOff(SkeinServer at) {
@@ -193,7 +214,17 @@ class GatewayBrowsersIT {
                   transport: plaintext
                 """
                         .formatted(running.get(1).peerAddress(), id, ports.get(0), ports.get(1));
-        SkeinServer gateway = SkeinServer.start(SkeinConfig.parse(text + options, "gateway.yaml"));
+        SkeinServer gateway = SkeinServer.start(SkeinConfig.parse(text + options, "gateway.yaml"), new TimeSource() {
+            @Override
+            public long wallMillis() {
+                return System.currentTimeMillis();
+            }
+
+            @Override
+            public long nanoTime() {
+                return System.nanoTime() + SKIPPED_NANOS.get();
+            }
+        });
         running.add(gateway);
         return gateway;
     }

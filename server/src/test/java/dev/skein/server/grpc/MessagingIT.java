@@ -408,6 +408,19 @@ class MessagingIT {
     }
 
     @Test
+    void aNodeWithoutAReplicaDoesNotFollowOneThatIsBehind() {
+        try (var cluster = LoopbackCluster.start(3, 2)) {
+            cluster.shard().leader(cluster.node(1).id());
+            cluster.replica(0).fallBehind(true);
+            ScriptedClient reader = cluster.connect(2);
+            reader.subscribe(1, Start.newBuilder().setSerial(1), 100);
+            subscribed(reader, 1);
+            cluster.connect(1).publishAll(1, 2);
+            assertEquals(List.of(1L, 2L), serials(reader.messages(1, 2)));
+        }
+    }
+
+    @Test
     void resumesWhatBeganBeforeTheHistory() {
         try (var cluster = LoopbackCluster.start(1, 1)) {
             ScriptedClient client = cluster.connect(0);

@@ -100,7 +100,9 @@ final class FollowAdapter implements StreamObserver<FollowRequest> {
         Optional<ShardReplica> replica = replica(channel);
         Entry entry = new Entry(id);
         Error refusal = replica.isEmpty()
-                ? Errors.of(Reason.REASON_NO_REPLICA, Checks.text("channel", channel, "one with a replica here"))
+                ? Errors.of(
+                        Reason.REASON_NO_REPLICA,
+                        Checks.text("channel", channel, "one with an up-to-date replica here"))
                 : admit(entry);
         if (refusal != null) {
             enqueue(ended(id, refusal));
@@ -110,11 +112,12 @@ final class FollowAdapter implements StreamObserver<FollowRequest> {
                 .whenComplete((following, failure) -> began(entry, following, failure));
     }
 
+    /** A replica that is catching up, as a new one does during a move, would keep the caller's subscribers waiting. */
     private Optional<ShardReplica> replica(String channel) {
         try {
             return shards.shardOf(ChannelName.parse(channel))
                     .flatMap(replication::replica)
-                    .filter(ShardReplica::hasState);
+                    .filter(replica -> replica.hasState() && !replica.isBehind());
         } catch (IllegalArgumentException notAChannel) {
             return Optional.empty();
         }

@@ -69,10 +69,15 @@ public final class Sources implements AutoCloseable {
         Optional<ChannelSource> here = local(shard);
         boolean hereFirst = hasNewest(shard);
         here.filter(source -> hereFirst).ifPresent(sources::add);
+        // A gateway has no Raft link that would tell it of a follower that is cut off, so among equals it takes the
+        // leader.
+        Optional<NodeId> leader = shards.node(self).isEmpty() ? neighbours.leaderOf(shard) : Optional.empty();
         shards.replicas(shard).stream()
                 .filter(node -> !node.equals(self))
                 .map(node -> new Ranked(node, doubtful(node), rtt(node)))
-                .sorted(Comparator.comparing(Ranked::doubtful).thenComparing(Ranked::rttMicros))
+                .sorted(Comparator.comparing(Ranked::doubtful)
+                        .thenComparing(Ranked::rttMicros)
+                        .thenComparing(ranked -> !leader.equals(Optional.of(ranked.node()))))
                 .forEach(ranked -> remote(ranked.node()).ifPresent(sources::add));
         here.filter(source -> !hereFirst).ifPresent(sources::add);
         return sources;
