@@ -128,7 +128,8 @@ final class UpCommand implements Callable<Integer> {
                 wan == null ? from.wan() : wan,
                 shards == null ? from.namespaces() : withShards(from.namespaces(), shards),
                 basePort == 0 ? from.basePort() : basePort,
-                launch(from.launch()));
+                launch(from.launch()),
+                from.measuredTiming());
     }
 
     private static List<NamespacePlan> withShards(List<NamespacePlan> namespaces, int shards) {

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
  * @param namespaces created at first start
  * @param basePort first of a block of ports; 0: a free block
  * @param launch how node processes are run
+ * @param measuredTiming whether the timing follows measured round trips instead
  */
 public record ClusterPlan(
         String name,
@@ -26,7 +27,8 @@ public record ClusterPlan(
         String wan,
         List<NamespacePlan> namespaces,
         int basePort,
-        NodeLaunch launch) {
+        NodeLaunch launch,
+        boolean measuredTiming) {
 
     private static final int ZONES_MAX = 9;
     static final int REGIONS_MAX = 16;
@@ -55,23 +57,27 @@ public record ClusterPlan(
         String goal = regions.size() >= 3 ? "REGION" : "ZONE";
         String home = regions.isEmpty() ? "" : regions.get(0);
         NamespacePlan namespace = new NamespacePlan("default", shards, goal, home, Map.of());
-        return new ClusterPlan("local", regions, zones, wan, List.of(namespace), 0, NodeLaunch.small());
+        return new ClusterPlan("local", regions, zones, wan, List.of(namespace), 0, NodeLaunch.small(), false);
     }
 
     public ClusterPlan withName(String name) {
-        return new ClusterPlan(name, regions, zones, wan, namespaces, basePort, launch);
+        return new ClusterPlan(name, regions, zones, wan, namespaces, basePort, launch, measuredTiming);
     }
 
     public ClusterPlan withNamespaces(List<NamespacePlan> namespaces) {
-        return new ClusterPlan(name, regions, zones, wan, namespaces, basePort, launch);
+        return new ClusterPlan(name, regions, zones, wan, namespaces, basePort, launch, measuredTiming);
     }
 
     public ClusterPlan withLaunch(NodeLaunch launch) {
-        return new ClusterPlan(name, regions, zones, wan, namespaces, basePort, launch);
+        return new ClusterPlan(name, regions, zones, wan, namespaces, basePort, launch, measuredTiming);
     }
 
     public ClusterPlan withBasePort(int port) {
-        return new ClusterPlan(name, regions, zones, wan, namespaces, port, launch);
+        return new ClusterPlan(name, regions, zones, wan, namespaces, port, launch, measuredTiming);
+    }
+
+    public ClusterPlan withMeasuredTiming(boolean measured) {
+        return new ClusterPlan(name, regions, zones, wan, namespaces, basePort, launch, measured);
     }
 
     /** Names of the nodes. */

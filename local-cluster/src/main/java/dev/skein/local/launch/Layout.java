@@ -131,7 +131,9 @@ public final class Layout {
         Map<String, Object> cluster = new LinkedHashMap<>();
         cluster.put("name", plan.name());
         cluster.put("regions", plan.regions());
-        cluster.put("timing", plan.wan().equals("none") ? "lan" : plan.wan());
+        if (!plan.measuredTiming()) {
+            cluster.put("timing", plan.wan().equals("none") ? "lan" : plan.wan());
+        }
         cluster.put("nodes", state.founders().stream().map(Layout::member).toList());
         cluster.put(
                 "namespaces",

@@ -65,11 +65,7 @@ public final class Scaling {
         int total = state.nodes().size() + positions.size();
         Checks.check(total <= NODES_MAX, "nodes", total, "at most " + NODES_MAX + " in all regions together");
         for (Position position : positions) {
-            Checks.check(
-                    state.regions().contains(position.region()),
-                    "region",
-                    position.region(),
-                    "one of " + String.join(", ", state.regions()));
+            checkKnown(position.region());
         }
         List<NodeRecord> added = new ArrayList<>();
         try {
@@ -138,9 +134,10 @@ public final class Scaling {
 
     /** Removes a region with all its nodes. Its clients can still reach the other regions. */
     public void removeRegion(String region, Duration timeout) throws IOException {
-        List<NodeRecord> nodes = PlaceName.region(region).in(cluster.state());
+        checkKnown(region);
         decommissionRegion(region, timeout);
-        retire(nodes.stream().map(NodeRecord::id).toList());
+        retire(cluster.state().nodes().stream().filter(node -> node.region().equals(region)).map(NodeRecord::id).toList());
+        progress.say("region " + region + " removed");
     }
 
     /** Stops gateways or decommissioned nodes with SIGTERM, and deletes everything of them but their logs. */
@@ -176,6 +173,11 @@ public final class Scaling {
         }
         Layout.write(directory.update(now -> now.withNodes(List.of(id), same -> moved)), moved, directory);
         cluster.startNodes(List.of(moved));
+    }
+
+    private void checkKnown(String region) throws IOException {
+        List<String> known = cluster.state().regions();
+        Checks.check(known.contains(region), "region", region, "one of " + String.join(", ", known));
     }
 
     private NodeRecord find(String id) throws IOException {

@@ -98,6 +98,7 @@ class LayoutTest {
         File file = data.resolve("cluster.json").toFile();
         ObjectNode json = (ObjectNode) new ObjectMapper().readTree(file);
         json.remove(List.of("founders", "regions"));
+        ((ObjectNode) json.get("plan")).remove("measuredTiming");
         json.get("nodes").forEach(node -> ((ObjectNode) node).remove("gateway"));
         new ObjectMapper().writeValue(file, json);
 

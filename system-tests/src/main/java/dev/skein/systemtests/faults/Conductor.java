@@ -154,6 +154,7 @@ final class Conductor {
         }
         return ClusterPlan.of(plan.regions(), plan.zones(), plan.wan(), plan.shards())
                 .withName("faults")
+                .withMeasuredTiming(plan.isChange() && plan.released().isEmpty())
                 .withNamespaces(namespaces);
     }
 

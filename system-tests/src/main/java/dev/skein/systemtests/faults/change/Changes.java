@@ -21,7 +21,7 @@ public final class Changes {
 
     private static final double GAP_MILLIS_MAX = 1_000;
 
-    /** Without faults, these may pause publishing and delivery for {@link #GAP_MILLIS_MAX} only. */
+    /** Without faults, these keep every goal, and pause traffic for {@link #GAP_MILLIS_MAX} at most. */
     private static final Set<FaultKind> SEAMLESS =
             Set.of(FaultKind.ADD_NODE, FaultKind.REPLACE_FOUNDER, FaultKind.ADD_REGION, FaultKind.REMOVE_REGION);
 
@@ -52,10 +52,17 @@ public final class Changes {
         Disturbance faults = new Disturbance(
                 ground, round.number(), Scenario.named(round.scenario()).company(), change.dice());
         Step step = new Step(ground, name, faults, slack, targets::add);
+        boolean isSeamless = SEAMLESS.contains(change.kind()) && !faults.isOn();
         long start = System.nanoTime();
         try {
-            try (faults) {
+            try (faults; GoalWatch goals = new GoalWatch(ground.cluster(), ground.progress())) {
+                if (isSeamless) {
+                    goals.start();
+                }
                 make(change.kind(), step);
+                if (isSeamless) {
+                    step.require("samples in which a survival goal was unmet", goals.unmetSamples(), 0);
+                }
             }
             ground.cluster().waitUntilWhole(step.timeout());
         } catch (IOException failed) {
@@ -65,7 +72,7 @@ public final class Changes {
         problems.addAll(faults.problems());
         List<Episode> episodes = new ArrayList<>(faults.episodes());
         episodes.add(0, new Episode(round.number(), change.kind(), change.kind().word(), start, end));
-        long gapMax = SEAMLESS.contains(change.kind()) && !faults.isOn() ? (long) (GAP_MILLIS_MAX * slack) : 0;
+        long gapMax = isSeamless ? (long) (GAP_MILLIS_MAX * slack) : 0;
         return new Outcome(new Trouble(name, start, end, true, gapMax), episodes, targets, problems);
     }
 
