@@ -2,7 +2,6 @@ package dev.skein.local.check;
 
 import dev.skein.local.history.Mark;
 import dev.skein.local.history.Publish;
-import dev.skein.local.history.Sighting;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -37,8 +36,7 @@ final class ExpiresOnTime implements Checker {
 
     private void look(Ledger ledger, Mark mark, long serial, Map<Long, Long> timesToLive, Finding finding) {
         finding.looked();
-        Sighting stored = ledger.stored(mark.channel(), serial);
-        long id = stored == null ? -1 : ledger.idOf(stored);
+        long id = ledger.idAt(mark.channel(), serial);
         Long timeToLive = timesToLive.get(id);
         String reported = ledger.sources().get(mark.source()) + " was told that " + ledger.place(mark.channel(), serial)
                 + " had expired";

@@ -20,7 +20,7 @@ final class Gapless implements Checker {
         finding.looked();
         int last = ledger.last(channel);
         for (int serial = 1; serial <= last; serial++) {
-            if (ledger.at(source, channel, serial) == null) {
+            if (ledger.at(source, channel, serial) == null && !ledger.mayBeErased(channel, serial)) {
                 finding.broken(
                         "%s lacks %s (the channel ends at %d)",
                         ledger.sources().get(source), ledger.place(channel, serial), last);

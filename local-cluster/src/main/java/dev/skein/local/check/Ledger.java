@@ -1,5 +1,6 @@
 package dev.skein.local.check;
 
+import java.util.concurrent.TimeUnit;
 import dev.skein.local.history.History;
 import dev.skein.local.history.Publish;
 import dev.skein.local.history.Sighting;
@@ -31,12 +32,21 @@ public final class Ledger {
     /** Learned where payloads are shown: of hundreds of thousands of messages a few share a checksum, but not the producer sequence. */
     private final Map<Content, Long> idByContent = new HashMap<>();
 
+    private final Map<Long, Long> timesToLive;
+
+    /** Acknowledged messages with a time to live, by channel and serial. */
+    private final Map<Long, Publish> expiring = new HashMap<>();
+
+    /** When the last final source was read. */
+    private long readNanos = Long.MIN_VALUE;
+
     /** What a replica's row tells of a message. */
     private record Content(int channel, int crc, long producer) {}
 
     private Ledger(History history) {
         this.history = history;
         this.sources = history.sources();
+        this.timesToLive = history.timesToLive();
         this.rows = new int[sources.size()][history.channelCount()][0];
         this.last = new int[history.channelCount()];
         this.serialMax = history.publishCount() * 4 + 10_000;
@@ -58,6 +68,9 @@ public final class Ledger {
         idByDigest.put(digest(publish.channel(), publish.crc()), publish.id());
         if (publish.isAcknowledged() && isReasonable(publish.serial())) {
             last[publish.channel()] = Math.max(last[publish.channel()], (int) publish.serial());
+            if (timesToLive.containsKey((long) publish.id())) {
+                expiring.put(digest(publish.channel(), (int) publish.serial()), publish);
+            }
         }
     }
 
@@ -71,6 +84,7 @@ public final class Ledger {
         if (!sources.get(seen.source()).isFinal() || !isReasonable(seen.serial())) {
             return;
         }
+        readNanos = Math.max(readNanos, seen.nanos());
         int serial = (int) seen.serial();
         int[] bySerial = rows[seen.source()][seen.channel()];
         if (serial >= bySerial.length) {
@@ -107,6 +121,26 @@ public final class Ledger {
         int[] bySerial = rows[source][channel];
         int row = serial >= 1 && serial < bySerial.length ? bySerial[(int) serial] : 0;
         return row == 0 ? null : history.sighting(row - 1);
+    }
+
+    /** Whether a replica may lack the message: nodes erase expired messages, each at a time of its own. */
+    boolean mayBeErased(int channel, long serial) {
+        Publish publish = expiring.get(digest(channel, (int) serial));
+        if (publish == null) {
+            return false;
+        }
+        long timeToLive = TimeUnit.MILLISECONDS.toNanos(timesToLive.getOrDefault((long) publish.id(), 0L));
+        return publish.invokedNanos() + timeToLive <= readNanos;
+    }
+
+    /** The number of the message at a serial, from a final source or else from the receipt of an erased one; or -1. */
+    long idAt(int channel, long serial) {
+        Sighting stored = stored(channel, serial);
+        if (stored != null) {
+            return idOf(stored);
+        }
+        Publish erased = expiring.get(digest(channel, (int) serial));
+        return erased == null ? -1 : erased.id();
     }
 
     /** What the first final source that has the serial shows there. */

@@ -25,7 +25,7 @@ final class OnlyCommitted implements Checker {
                 continue;
             }
             Sighting there = ledger.at(source, seen.channel(), seen.serial());
-            if (there == null || there.crc() != seen.crc()) {
+            if (there == null ? !ledger.mayBeErased(seen.channel(), seen.serial()) : there.crc() != seen.crc()) {
                 finding.broken(
                         "%s got message %d at %s, but %s has %s there",
                         ledger.sources().get(seen.source()),

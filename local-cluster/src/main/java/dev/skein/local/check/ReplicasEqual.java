@@ -40,7 +40,8 @@ final class ReplicasEqual implements Checker {
         for (int serial = 1; serial <= ledger.last(channel); serial++) {
             long here = digest(ledger.at(one, channel, serial));
             long there = digest(ledger.at(other, channel, serial));
-            if (here != there) {
+            boolean isErased = (here == 0 || there == 0) && ledger.mayBeErased(channel, serial);
+            if (here != there && !isErased) {
                 finding.broken(
                         "%s and %s differ at %s: %s and %s",
                         ledger.sources().get(one),

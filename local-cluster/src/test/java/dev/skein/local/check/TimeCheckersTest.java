@@ -80,10 +80,30 @@ class TimeCheckersTest {
         assertEquals(2, verdict(new ExpiresOnTime(List.of())).violations());
     }
 
-    private int storedAt(long second) {
+    @Test
+    void aReplicaMayLackOnlyThoseMessagesThatHadExpiredWhenItWasRead() {
+        history.cover(replica, channel);
+        history.timeToLive(acknowledged(), 1_000);
+        history.timeToLive(acknowledged(), 25_000);
+        acknowledged();
+        int kept = acknowledged();
+        history.sighted(new Sighting(replica, channel, 1, kept + 1, -1, kept, 0, 0, 110 * SECOND));
+        expired(1, 1, 105);
+
+        assertEquals(2, verdict(new AckedNotLost()).violations());
+        assertTrue(verdict(new Gapless()).examples().get(0).contains("lacks default:room@2"));
+        assertTrue(verdict(new ExpiresOnTime(List.of())).isKept());
+    }
+
+    private int acknowledged() {
         int id = history.invoked(client, channel, 100 * SECOND);
         history.payload(id, id);
         history.acknowledged(id, 1, id + 1, false, 101 * SECOND);
+        return id;
+    }
+
+    private int storedAt(long second) {
+        int id = acknowledged();
         history.sighted(new Sighting(replica, channel, 1, id + 1, -1, id, 0, history.wallMillis(second * SECOND), 0));
         return id;
     }
