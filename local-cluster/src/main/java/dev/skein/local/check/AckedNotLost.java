@@ -28,7 +28,9 @@ final class AckedNotLost implements Checker {
             }
             shown = true;
             Sighting there = ledger.at(source, publish.channel(), publish.serial());
-            if (there == null ? !ledger.mayBeErased(publish.channel(), publish.serial()) : there.crc() != publish.crc()) {
+            if (there == null
+                    ? !ledger.mayBeErased(publish.channel(), publish.serial())
+                    : there.crc() != publish.crc()) {
                 finding.looked();
                 finding.broken(
                         "message %d was acknowledged as %s, but %s has %s there",

@@ -1,6 +1,5 @@
 package dev.skein.local.check;
 
-import java.util.concurrent.TimeUnit;
 import dev.skein.local.history.History;
 import dev.skein.local.history.Publish;
 import dev.skein.local.history.Sighting;
@@ -9,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,6 +5,7 @@ import dev.skein.local.history.History;
 import dev.skein.local.history.Publish;
 import dev.skein.local.history.Sighting;
 import dev.skein.local.history.Source;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -96,12 +97,18 @@ public final class Recovers {
                     never ? "at all" : "for " + waited + " ms",
                     bounds.recovery());
         }
-        long stood = standstillMillis(nanos, trouble);
+        Pause pause = longestPause(nanos, trouble);
         long longest = trouble.standstillMillisMax() > 0 ? trouble.standstillMillisMax() : bounds.standstill();
-        if (trouble.survivable() && stood > longest) {
+        if (trouble.survivable() && pause.millis() > longest) {
             finding.broken(
-                    "in %s: no %s in %s on %s for %d ms (expected: at most %d)",
-                    trouble.name(), line.what(), line.region(), history.channelName(line.channel()), stood, longest);
+                    "in %s: no %s in %s on %s for %d ms from %s (expected: at most %d)",
+                    trouble.name(),
+                    line.what(),
+                    line.region(),
+                    history.channelName(line.channel()),
+                    pause.millis(),
+                    Instant.ofEpochMilli(history.wallMillis(pause.beginNanos())),
+                    longest);
         }
     }
 
@@ -117,21 +124,27 @@ public final class Recovers {
     /** The longest time without a receipt, or a delivery, from the trouble's beginning on; over all regions and channels. */
     public long longestMillis(Trouble trouble) {
         return lines.values().stream()
-                .mapToLong(nanos -> standstillMillis(nanos, trouble))
+                .mapToLong(nanos -> longestPause(nanos, trouble).millis())
                 .max()
                 .orElse(0);
     }
 
-    private static long standstillMillis(long[] nanos, Trouble trouble) {
-        long longest = 0;
+    private record Pause(long beginNanos, long millis) {}
+
+    private static Pause longestPause(long[] nanos, Trouble trouble) {
+        Pause longest = new Pause(trouble.beginNanos(), 0);
         for (int i = Math.max(1, after(nanos, trouble.beginNanos())); i < nanos.length; i++) {
             if (nanos[i - 1] > trouble.healedNanos()) {
                 break;
             }
             // What stood still before belongs to the trouble before.
-            longest = Math.max(longest, nanos[i] - Math.max(nanos[i - 1], trouble.beginNanos()));
+            long begin = Math.max(nanos[i - 1], trouble.beginNanos());
+            long millis = (nanos[i] - begin) / NANOS_PER_MILLI;
+            if (millis > longest.millis()) {
+                longest = new Pause(begin, millis);
+            }
         }
-        return longest / NANOS_PER_MILLI;
+        return longest;
     }
 
     /** The index of the first instant that is not before the moment. */

@@ -97,7 +97,11 @@ final class ScaleCommand implements Callable<Integer> {
     private RegionSize size(ClusterState state, String region) {
         int wanted =
                 Objects.requireNonNullElse(nodes, state.storageNodes(region).size());
-        Checks.check(nodes != null || wanted > 0, "region", region, "one of " + String.join(", ", state.regionsWithNodes()) + "; or --nodes to add it");
+        Checks.check(
+                nodes != null || wanted > 0,
+                "region",
+                region,
+                "one of " + String.join(", ", state.regionsWithNodes()) + "; or --nodes to add it");
         int kept = wanted == 0 ? 0 : state.gateways(region).size();
         return new RegionSize(region, wanted, Objects.requireNonNullElse(gateways, kept));
     }

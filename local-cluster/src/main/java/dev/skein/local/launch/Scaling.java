@@ -136,7 +136,10 @@ public final class Scaling {
     public void removeRegion(String region, Duration timeout) throws IOException {
         checkKnown(region);
         decommissionRegion(region, timeout);
-        retire(cluster.state().nodes().stream().filter(node -> node.region().equals(region)).map(NodeRecord::id).toList());
+        retire(cluster.state().nodes().stream()
+                .filter(node -> node.region().equals(region))
+                .map(NodeRecord::id)
+                .toList());
         progress.say("region " + region + " removed");
     }
 

@@ -2,7 +2,6 @@ package dev.skein.systemtests.faults.change;
 
 import dev.skein.local.check.Target;
 import dev.skein.local.check.Trouble;
-import dev.skein.local.launch.NodeRecord;
 import dev.skein.local.traffic.Tally;
 import dev.skein.systemtests.faults.environment.Ground;
 import dev.skein.systemtests.faults.plan.FaultKind;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Runs the rounds that change the cluster, and collects what they measure. Used by the conductor's thread. */
@@ -55,7 +55,8 @@ public final class Changes {
         boolean isSeamless = SEAMLESS.contains(change.kind()) && !faults.isOn();
         long start = System.nanoTime();
         try {
-            try (faults; GoalWatch goals = new GoalWatch(ground.cluster(), ground.progress())) {
+            try (faults;
+                    GoalWatch goals = new GoalWatch(ground.cluster(), ground.progress())) {
                 if (isSeamless) {
                     goals.start();
                 }
@@ -78,12 +79,13 @@ public final class Changes {
 
     /** After a snapshot, a new replica has to install it and fetch the older messages, as in a cluster of any age. */
     private void snapshot() throws IOException {
-        for (NodeRecord node : ground.cluster().state().storageNodes()) {
-            try {
-                ground.operator().adminAt(node.client()).snapshot().join();
-            } catch (CompletionException failed) {
-                ground.progress().say("  no snapshot on " + node.id() + ": " + failed.getMessage());
-            }
+        CompletableFuture<?>[] snapshots = ground.cluster().state().storageNodes().stream()
+                .map(node -> ground.operator().adminAt(node.client()).snapshot())
+                .toArray(CompletableFuture<?>[]::new);
+        try {
+            CompletableFuture.allOf(snapshots).join();
+        } catch (CompletionException failed) {
+            ground.progress().say("  a node took no snapshot: " + failed.getMessage());
         }
     }
 
