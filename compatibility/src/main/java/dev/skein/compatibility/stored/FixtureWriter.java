@@ -105,6 +105,8 @@ public final class FixtureWriter {
         cluster.awaitFeatureLevel();
         createNamespace();
         createJsonNamespace();
+        FixtureTopology topology = new FixtureTopology(cluster);
+        topology.writeToSnapshot();
         traffic.conversation();
         leaveGapsInTheLog();
 
@@ -126,6 +128,7 @@ public final class FixtureWriter {
         createKey("late", "aged:*");
         revoke(revoked);
         removals.writeToLog();
+        topology.writeToLog();
         node.admin()
                 .alterNamespace(AlterNamespaceRequest.newBuilder()
                         .setName("aged")

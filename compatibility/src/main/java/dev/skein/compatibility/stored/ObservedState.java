@@ -5,16 +5,22 @@ import com.google.protobuf.TextFormat;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.AuditGrpc;
 import dev.skein.proto.admin.v1.AuditRecord;
+import dev.skein.proto.admin.v1.BalancerGrpc;
+import dev.skein.proto.admin.v1.BalancerSettings;
 import dev.skein.proto.admin.v1.ChannelSummary;
+import dev.skein.proto.admin.v1.GetBalancerRequest;
 import dev.skein.proto.admin.v1.ListChannelsRequest;
 import dev.skein.proto.admin.v1.ListKeysRequest;
 import dev.skein.proto.admin.v1.ListKeysResponse;
 import dev.skein.proto.admin.v1.ListNamespacesRequest;
+import dev.skein.proto.admin.v1.ListRegionsRequest;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.ReadAuditRequest;
+import dev.skein.proto.admin.v1.Region;
 import dev.skein.proto.admin.v1.TokenRevocation;
+import dev.skein.proto.admin.v1.TopologyGrpc;
 import dev.skein.proto.client.v1.ChannelMember;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.HistoryRequest;
@@ -110,6 +116,10 @@ final class ObservedState {
         if (retention.getLatestPerKey()) {
             add("latest per key", name, namespace.getGeneration());
         }
+        if (spec.getRegionsCount() > 0) {
+            add("residency", name, spec.getRegionsList(), spec.getAutoHome());
+            topology();
+        }
         if (name.equals(FixtureRemovals.EDITED)) {
             audit(name);
         }
@@ -119,6 +129,17 @@ final class ObservedState {
                 members(channel);
             }
         }
+    }
+
+    private void topology() {
+        List<Region> regions = TopologyGrpc.newBlockingStub(node.channel())
+                .listRegions(ListRegionsRequest.getDefaultInstance())
+                .getRegionsList();
+        add("regions", regions.stream().map(Region::getName).toList());
+        BalancerSettings settings = BalancerGrpc.newBlockingStub(node.channel())
+                .getBalancer(GetBalancerRequest.getDefaultInstance())
+                .getSettings();
+        add("balancer", settings.getPaused(), settings.getMovesMax(), settings.getDeadAfterMs());
     }
 
     private void history(String channel) {
