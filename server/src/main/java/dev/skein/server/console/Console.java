@@ -55,21 +55,6 @@ public final class Console {
         this.samples = new Samples(metrics);
     }
 
-    /** A console that cannot drain nodes. */
-    public Console(
-            Supplier<StatusResponse> status,
-            Supplier<List<MemberView>> members,
-            MetricRegistry metrics,
-            TimeSource time) {
-        this(
-                status,
-                members,
-                (request, sender) ->
-                        java.util.concurrent.CompletableFuture.failedFuture(new UnsupportedOperationException()),
-                metrics,
-                time);
-    }
-
     /** Looks; called every {@link #LOOK_MILLIS} by one thread. */
     public void look() {
         long now = time.wallMillis();

@@ -41,7 +41,7 @@ record Document(StatusResponse status, List<MemberView> members, NodeFigures fig
         document.put(
                 "namespaces",
                 status.getNamespacesList().stream().map(Document::namespace).toList());
-        document.put("balancer", Moves.write(dev.skein.proto.admin.v1.BalancerStatus.getDefaultInstance()));
+        document.put("balancer", Moves.write(status.getBalancer()));
         document.put("lines", lines);
         document.put(
                 "events",
