@@ -1,0 +1,134 @@
+package dev.skein.dist.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What helm and promtool say about the files, and what the chart renders. No node starts. */
+@Tag(Host.TOOLS)
+class HelmChartSystemTest {
+
+    private Host host;
+
+    @BeforeEach
+    void open(@TempDir Path directory) throws IOException {
+        host = new Host(directory);
+    }
+
+    @AfterEach
+    void close() {
+        if (host != null) {
+            host.close();
+        }
+    }
+
+    @Test
+    void helmFindsNoProblem() throws IOException {
+        host.start("helm", "lint", "--strict", Release.CHART, "--set", "region=us,monitoring.podMonitor=true")
+                .succeeded();
+    }
+
+    @Test
+    void everyAlertIsSilentWhenHealthyAndFiresOnItsFault() throws IOException {
+        String rules = DeployFiles.path("monitoring/alerts.yaml").toString();
+        host.start("promtool", "check", "rules", rules).succeeded();
+        host.start("promtool", "test", "rules", rules.replace(".yaml", "-test.yaml"))
+                .succeeded();
+    }
+
+    @Test
+    void eachRoleHasOneDisruptionBudgetAndSpreadsOverZones() throws IOException {
+        Release release = Release.render(host, "us", "");
+        for (String kind : List.of("StatefulSet", "Deployment")) {
+            JsonNode pod = release.all(kind).get(0).at("/spec/template");
+            assertEquals(1, release.selecting(kind, pod).size());
+            assertEquals(1, release.selecting("PodDisruptionBudget", pod).size());
+            assertEquals(
+                    NodeApi.ZONE_LABEL,
+                    pod.at("/spec/topologySpreadConstraints/0/topologyKey").asText());
+        }
+    }
+
+    @Test
+    void onlyTheAutoscalerSetsTheNumberOfGateways() throws IOException {
+        Release release = Release.render(host, "us", "");
+        JsonNode scaler = release.all("HorizontalPodAutoscaler").get(0).get("spec");
+        JsonNode gateways = release.get("Deployment", scaler.at("/scaleTargetRef/name").asText());
+        assertFalse(gateways.get("spec").has("replicas"));
+        assertEquals("600m", scaler.at("/metrics/0/pods/target/averageValue").asText());
+    }
+
+    @Test
+    void withoutGatewaysClientsReachTheStorageNodes() throws IOException {
+        Release release = Release.render(host, "us", "gateways: {enabled: false}");
+        JsonNode pod = release.get("StatefulSet", "skein-us").at("/spec/template");
+        assertEquals(release.all("Service"), release.selecting("Service", pod));
+        assertEquals(List.of(), release.all("Deployment"));
+    }
+
+    @Test
+    void scalingRestartsNoPodButANewConfigurationDoes() throws IOException {
+        JsonNode before = storagePod("");
+        assertEquals(before, storagePod("storage: {replicas: 5}"));
+        assertNotEquals(before, storagePod("storage: {config: {catchUpBytesPerSecond: 8MiB}}"));
+    }
+
+    @Test
+    void theRulesAndTheDashboardAreInstalledUnchanged() throws IOException {
+        String files = "monitoring.rules=%s,monitoring.dashboard=%s"
+                .formatted(DeployFiles.path("monitoring/alerts.yaml"), DeployFiles.path("monitoring/dashboard.json"));
+        String rendered =
+                Release.template(host, "us", "", "--set-file", files).succeeded();
+        Release release = new Release(DeployFiles.documents(rendered), "");
+        assertEquals(
+                DeployFiles.tree("monitoring/alerts.yaml"),
+                release.get("PrometheusRule", "skein-us").get("spec"));
+        JsonNode dashboard = release.get("ConfigMap", "skein-us-dashboard").at("/data/skein.json");
+        assertEquals(DeployFiles.tree("monitoring/dashboard.json"), DeployFiles.JSON.readTree(dashboard.asText()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    mars | {}                                           | region: mars (expected: one of us, eu, ap)
+                    us   | storage: {replicas: 2}                       | storage.replicas: 2 (expected: at least 3
+                    us   | storage: {replica: 4}                        | replica
+                    us   | gateways: {autoscaling: {minReplicas: 30}}   | minReplicas: 30 (expected: at most
+                    us   | cluster: {regions: [{name: us, founders: 0, namespace: x}]} | namespace: messaging (expected: x
+                    """)
+    void valuesThatCannotWorkAreRefused(String region, String values, String message) throws IOException {
+        Host.Running helm = Release.template(host, region, values);
+        assertEquals(1, helm.exitCode());
+        assertTrue(helm.output().contains(message), helm::output);
+    }
+
+    @Test
+    void aMachineWithoutAZoneIsNamed() throws Exception {
+        Release release = Release.render(host, "us", "");
+        try (Kubernetes kubernetes = new Kubernetes(host)) {
+            AssertionError failed = assertThrows(
+                    AssertionError.class, () -> kubernetes.start(release, "StatefulSet", "skein-us-0", ""));
+            assertTrue(failed.getMessage().contains("(expected: a label of the Kubernetes node machine-0)"));
+        }
+    }
+
+    private JsonNode storagePod(String values) throws IOException {
+        return Release.render(host, "us", values).get("StatefulSet", "skein-us").at("/spec/template");
+    }
+}
