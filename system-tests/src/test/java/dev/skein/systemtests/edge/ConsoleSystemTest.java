@@ -118,6 +118,7 @@ class ConsoleSystemTest {
         cluster.restore(PlaceName.region("us"));
         console.await("document.querySelectorAll('[data-health=healthy]').length === 3")
                 .await("document.querySelectorAll('.shard[data-leader=us-a]').length === " + SHARDS);
+        drainAndUndo(console, "ap-a");
         for (Page each : List.of(console, phone, ann, bob)) {
             each.assertNoProblems();
         }
@@ -132,6 +133,17 @@ class ConsoleSystemTest {
             String policy =
                     response.headers().firstValue("content-security-policy").orElse("");
             assertTrue(policy.startsWith("default-src 'none'; script-src 'self'"), policy);
+        }
+    }
+
+    private static void drainAndUndo(Page console, String node) {
+        String row = "document.querySelector('[data-row=" + node + "]')";
+        console.await(row + ".querySelector('[data-column=disk]').innerText.includes('free')");
+        for (String state : List.of("draining", "alive")) {
+            console.evaluate(row + ".querySelector('button').click()");
+            console.evaluate("document.querySelector('#drain-confirm').click()");
+            console.await("!document.querySelector('#drain').open")
+                    .await(row + ".querySelector('[data-column=state]').innerText === '" + state + "'");
         }
     }
 
