@@ -1,6 +1,6 @@
 package dev.skein.dist.deploy;
 
-import static dev.skein.core.testing.Eventually.eventually;
+import static dev.skein.dist.deploy.Slowly.eventuallyPasses;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -59,7 +59,7 @@ final class Container {
 
     /** Waits until a readiness probe passes. */
     void awaitReady(Host.Running node, int port, String path) {
-        eventually(node::output, () -> !node.process().isAlive() || status(port, path) == 200);
+        eventuallyPasses(() -> assertTrue(!node.process().isAlive() || status(port, path) == 200, node::output));
         assertTrue(node.process().isAlive(), node::output);
     }
 

@@ -1,6 +1,6 @@
 package dev.skein.dist.deploy;
 
-import static dev.skein.core.testing.Eventually.eventuallyPasses;
+import static dev.skein.dist.deploy.Slowly.eventuallyPasses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
