@@ -8,8 +8,11 @@
 #   docker compose --profile monitoring up --detach              Grafana at http://localhost:3000
 #   docker compose --profile monitoring down --volumes
 #
-# Nodes advertise their service names, which the host cannot resolve. A client on the host must use only the endpoints
-# that it is given: localhost:7201, localhost:7211 and localhost:7221.
+# Nodes advertise their service names, which the host cannot resolve. On the host, use:
+#
+#   docker compose cp us-a:/etc/skein/secrets/ca.pem .
+#   export SKEIN_TLS_TRUST=ca.pem SKEIN_API_KEY=$(docker compose exec -T us-a cat /etc/skein/secrets/root.key)
+#   skein status --endpoints localhost:7201,localhost:7211,localhost:7221 --only-given-endpoints
 name: skein
 
 x-container: &container

@@ -2,12 +2,13 @@
 {{- define "skein.certificateCommands" -}}
 {{- $name := include "skein.name" . }}
 {{- $domain := include "skein.serviceDomain" . }}
+{{- $nodes := printf "%s-nodes.%s" $name $domain }}
 {{- $files := list -}}
 skein certificates --directory tls --cluster {{ .Values.cluster.name }}
 {{- range until (int .Values.storage.replicas) }}
 {{- $pod := printf "%s-%d" $name . }}
 {{- $files = append $files $pod }} \
-  --node {{ $.Values.region }}/{{ $pod }}={{ $pod }}.{{ $name }}-nodes.{{ $domain }},{{ $name }}.{{ $domain }}
+  --node {{ $.Values.region }}/{{ $pod }}={{ $pod }}.{{ $nodes }},{{ $nodes }},{{ $name }}.{{ $domain }}
 {{- end }}
 {{- if .Values.gateways.enabled }}
 {{- $files = append $files (printf "gateway-%s" .Values.region) }} \

@@ -6,7 +6,8 @@
 {{- range .Values.cluster.regions }}
   {{- $name := printf "%s-%s" $.Values.cluster.name .name }}
   {{- $namespace := .namespace | default $.Release.Namespace }}
-  {{- $seeds = append $seeds (printf "%s-nodes.%s.svc.%s:7200" $name $namespace (.clusterDomain | default "cluster.local")) }}
+  {{- $domain := .clusterDomain | default "cluster.local" }}
+  {{- $seeds = append $seeds (printf "%s-nodes.%s.svc.%s:7200" $name $namespace $domain) }}
   {{- if .founders }}{{ $regions = append $regions .name }}{{ end }}
   {{- range until (int .founders) }}{{ $founders = append $founders (printf "%s-%d" $name .) }}{{ end }}
 {{- end -}}

@@ -1,4 +1,4 @@
-{{/* The StatefulSet's name, and the prefix of all others. Other regions derive it, so it ignores the release's name. */}}
+{{/* The prefix of all names. Other regions derive it, so it ignores the release's name. */}}
 {{- define "skein.name" -}}
 {{ .Values.cluster.name }}-{{ .Values.region }}
 {{- end }}

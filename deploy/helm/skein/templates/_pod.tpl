@@ -83,7 +83,8 @@ spec:
           valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .Values.storage.zoneLabel }}']"}}
         {{- end }}
         # For commands that run with `kubectl exec`.
-        - {name: SKEIN_ENDPOINTS, value: "{{ include "skein.name" . }}.{{ include "skein.serviceDomain" . }}:7201"}
+        - name: SKEIN_ENDPOINTS
+          value: {{ include "skein.name" . }}-nodes.{{ include "skein.serviceDomain" . }}:7201
         - {name: SKEIN_TLS_TRUST, value: /etc/skein/tls/ca.pem}
         {{- with .settings.env }}{{ toYaml . | nindent 8 }}{{ end }}
       ports:

@@ -43,7 +43,8 @@ class ConsoleIT {
         Path jwks = Files.writeString(directory.resolve("jwks"), new Tokens().jwks());
         nodes = new TestNodes(directory, "[{name: default, shards: 2}]", "us", "eu", "ap")
                 .withNodeOptions("  access:\n    rootKey: " + root + "\n    tokens: {jwks: " + jwks + ", audience: "
-                        + Tokens.AUDIENCE + "}\n  edge: {listen: \"127.0.0.1:0\", origins: [\"https://app.example\"]}\n")
+                        + Tokens.AUDIENCE
+                        + "}\n  edge: {listen: \"127.0.0.1:0\", origins: [\"https://app.example\"]}\n")
                 .startAll();
     }
 

@@ -67,7 +67,8 @@ class HelmChartSystemTest {
     void onlyTheAutoscalerSetsTheNumberOfGateways() throws IOException {
         Release release = Release.render(host, "us", "");
         JsonNode scaler = release.all("HorizontalPodAutoscaler").get(0).get("spec");
-        JsonNode gateways = release.get("Deployment", scaler.at("/scaleTargetRef/name").asText());
+        JsonNode gateways =
+                release.get("Deployment", scaler.at("/scaleTargetRef/name").asText());
         assertFalse(gateways.get("spec").has("replicas"));
         assertEquals("600m", scaler.at("/metrics/0/pods/target/averageValue").asText());
     }
@@ -91,8 +92,7 @@ class HelmChartSystemTest {
     void theRulesAndTheDashboardAreInstalledUnchanged() throws IOException {
         String files = "monitoring.rules=%s,monitoring.dashboard=%s"
                 .formatted(DeployFiles.path("monitoring/alerts.yaml"), DeployFiles.path("monitoring/dashboard.json"));
-        String rendered =
-                Release.template(host, "us", "", "--set-file", files).succeeded();
+        String rendered = Release.template(host, "us", "", "--set-file", files).succeeded();
         Release release = new Release(DeployFiles.documents(rendered), "");
         assertEquals(
                 DeployFiles.tree("monitoring/alerts.yaml"),

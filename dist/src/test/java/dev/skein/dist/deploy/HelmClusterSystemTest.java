@@ -51,7 +51,8 @@ class HelmClusterSystemTest {
             Pod gateway = kubernetes.start(us, "Deployment", "skein-us-gateway-7d4b9c6f5-x2k8q", "us-east-1a");
             gateway.awaitReady();
             assertFalse(Files.exists(gateway.container().path("/etc/skein/tls/skein-us-0-key.pem")));
-            first.exec("skein publish greetings 'through the gateway' --timeout 60s");
+            first.exec("skein publish greetings 'through the gateway' --timeout 60s --only-given-endpoints"
+                    + " --endpoints skein-us.messaging.svc.cluster.local:7201");
 
             Pod added = kubernetes.start(us, STORAGE, "skein-us-1", "us-east-1b");
             added.awaitReady();

@@ -86,10 +86,14 @@ final class Kubernetes implements AutoCloseable {
         Container container = new Container(host, name);
         host.name(container.address(), dnsNames(release, workload, name, container.address()));
         Map<String, String> fields = Map.of(
-                "metadata.name", name,
-                "status.podIP", container.address(),
-                "spec.nodeName", api.addMachine(zone),
-                "metadata.labels['" + NodeApi.ZONE_LABEL + "']", zone);
+                "metadata.name",
+                name,
+                "status.podIP",
+                container.address(),
+                "spec.nodeName",
+                api.addMachine(zone),
+                "metadata.labels['" + NodeApi.ZONE_LABEL + "']",
+                zone);
         container.set("KUBERNETES_SERVICE_HOST", "127.0.0.1");
         container.set("KUBERNETES_SERVICE_PORT", Integer.toString(api.port()));
         for (JsonNode init : spec.path("initContainers")) {

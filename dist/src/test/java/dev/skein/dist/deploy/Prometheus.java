@@ -27,7 +27,10 @@ final class Prometheus {
     Prometheus(Host host, List<Kubernetes.Pod> pods) throws IOException {
         String targets = pods.stream()
                 .map(pod -> "{targets: ['%s:7202'], labels: {instance: %s, region: %s}}"
-                        .formatted(pod.container().address(), pod.name(), pod.name().split("-", -1)[1]))
+                        .formatted(
+                                pod.container().address(),
+                                pod.name(),
+                                pod.name().split("-", -1)[1]))
                 .collect(Collectors.joining(", "));
         Path file = Files.writeString(
                 host.directory().resolve("prometheus.yaml"),
@@ -35,7 +38,8 @@ final class Prometheus {
         String address = host.newAddress() + ":9090";
         this.host = host;
         this.url = "http://" + address;
-        host.start("prometheus", "--config.file=" + file, "--storage.tsdb.path=tsdb", "--web.listen-address=" + address);
+        host.start(
+                "prometheus", "--config.file=" + file, "--storage.tsdb.path=tsdb", "--web.listen-address=" + address);
         eventuallyPasses(() -> query("up"));
     }
 
