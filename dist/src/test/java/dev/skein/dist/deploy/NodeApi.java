@@ -10,6 +10,7 @@ import dev.skein.cli.certificates.CertificateRequest;
 import dev.skein.cli.certificates.CertifiedKey;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -49,7 +50,7 @@ final class NodeApi implements AutoCloseable {
         Instant until = from.plus(Duration.ofDays(2));
         CertificateAuthority ca = CertificateAuthority.create("Kubernetes", from, until);
         authority = ca.certified().certificate();
-        server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(
                 context(ca.issue(new CertificateRequest("api", List.of(), List.of("127.0.0.1"), true, from, until)))));
         server.createContext(PATH, this::respond);
