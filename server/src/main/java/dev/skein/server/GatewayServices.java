@@ -1,5 +1,6 @@
 package dev.skein.server;
 
+import dev.skein.router.RouterNode;
 import dev.skein.server.console.ConsoleDrain;
 import dev.skein.server.stateless.AdminRelay;
 import dev.skein.server.stateless.ControlFollower;
@@ -14,6 +15,12 @@ final class GatewayServices implements RoleServices {
 
     /** Enough for 30,000 sessions if only one node takes them, at the default rate. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(60);
+
+    /** A silent control stream means a cut only if gossip agrees: shedding every session makes an overload worse. */
+    private static final Duration SILENCE_MIN = Duration.ofSeconds(10);
+
+    /** Whatever gossip says, the gateway does not serve with keys and revocations that are older than this. */
+    private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
 
     private final Shared shared;
     private final ControlFollower follower;
@@ -54,7 +61,15 @@ final class GatewayServices implements RoleServices {
 
     @Override
     public boolean isCutOff() {
-        return follower.isCutOff();
+        Duration silence = follower.silence();
+        return silence.compareTo(SILENCE_MAX) > 0 || (silence.compareTo(SILENCE_MIN) > 0 && !seesStorageNode());
+    }
+
+    private boolean seesStorageNode() {
+        return shared.router().members().stream()
+                .filter(member ->
+                        !member.record().getGateway() && !member.record().getRouterOnly())
+                .anyMatch(member -> member.state() == RouterNode.MemberState.ALIVE);
     }
 
     @Override

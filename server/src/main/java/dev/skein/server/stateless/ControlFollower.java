@@ -48,9 +48,6 @@ public final class ControlFollower implements Replication {
     /** One refusal may come from a node that lags, or from a stale seed. */
     private static final int REFUSALS_MAX = 10;
 
-    /** After this time without any storage node, clients are better served elsewhere. */
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
-
     private final NodeContext context;
     private final Consumer<StartException> failed;
     private final ControlSource source;
@@ -86,9 +83,9 @@ public final class ControlFollower implements Replication {
         }
     }
 
-    /** Whether no storage node has responded for a while. */
-    public boolean isCutOff() {
-        return source.silence().compareTo(SILENCE_MAX) > 0;
+    /** The time since a storage node sent a state or a heartbeat. */
+    public Duration silence() {
+        return source.silence();
     }
 
     Optional<Channel> storageNode() {

@@ -38,6 +38,9 @@ final class ControlSource implements AutoCloseable {
     /** Three heartbeats and a slow round trip. */
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(3_500);
 
+    /** Between busy machines a new connection may take longer, and starting again each time would never end. */
+    private static final int PATIENCE_DOUBLINGS_MAX = 2;
+
     private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Receives what the stream brings, on the housekeeping thread. */
@@ -56,6 +59,7 @@ final class ControlSource implements AutoCloseable {
     private final Deque<String> untried = new ArrayDeque<>();
     private @Nullable Stream stream;
     private boolean everConnected;
+    private int timeouts;
     private long loggedNanos;
 
     private volatile @Nullable ManagedChannel connected;
@@ -110,7 +114,9 @@ final class ControlSource implements AutoCloseable {
     }
 
     private synchronized void turn() {
-        if (stream != null && context.time().nanoTime() - stream.usefulNanos > PATIENCE_NANOS) {
+        long patience = PATIENCE_NANOS << timeouts;
+        if (stream != null && context.time().nanoTime() - stream.usefulNanos > patience) {
+            timeouts = Math.min(timeouts + 1, PATIENCE_DOUBLINGS_MAX);
             warn(stream.address, "it has not confirmed the state in time");
             drop();
         }
@@ -153,6 +159,7 @@ final class ControlSource implements AutoCloseable {
         if (frame.getHeartbeat().getHasLeader() && from.upToDate) {
             confirmedNanos = now;
             from.usefulNanos = now;
+            timeouts = 0;
             untried.clear();
         } else if (frame.hasNamespace()) {
             from.usefulNanos = now;
