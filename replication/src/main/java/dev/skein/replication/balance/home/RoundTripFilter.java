@@ -17,8 +17,11 @@ import java.util.function.BiFunction;
  */
 final class RoundTripFilter {
 
-    /** A value is raised only if this many samples in a row were higher. */
-    static final int WINDOW = 12;
+    /** A value is raised only if this many samples in a row were higher: three minutes, to outlast an overload. */
+    static final int WINDOW = 36;
+
+    /** Small corrections are made together, once in this many samples. */
+    static final int CORRECTION_INTERVAL = 12;
 
     /** Samples before a pair gets its first value. */
     static final int SAMPLES_MIN = 2;
@@ -31,9 +34,12 @@ final class RoundTripFilter {
     private static final int RAISE_PERCENT_MIN = 10;
     private static final int LOWER_MILLIS_MIN = 3;
     private static final int LOWER_PERCENT_MIN = 3;
+    private static final int LOWER_AT_ONCE_PERCENT = 25;
 
     /** One entry for each pair of the present regions. */
     private final Map<Pair, Deque<Integer>> samples = new HashMap<>();
+
+    private long rounds;
 
     /**
      * Takes one sample of each pair and returns the round trips that should be committed now. A pair that cannot be
@@ -43,6 +49,7 @@ final class RoundTripFilter {
      */
     RoundTrips sample(Set<String> regions, BiFunction<String, String, Optional<Long>> micros, RoundTrips committed) {
         samples.keySet().removeIf(pair -> !regions.contains(pair.first()) || !regions.contains(pair.second()));
+        rounds++;
         Map<Pair, Integer> next = new HashMap<>();
         for (String first : regions) {
             for (String second : regions) {
@@ -75,7 +82,7 @@ final class RoundTripFilter {
         return (int) Math.max(0, Math.min(MILLIS_MAX, Math.round(micros / 1_000.0)));
     }
 
-    private static OptionalInt settle(Deque<Integer> window, OptionalInt committed) {
+    private OptionalInt settle(Deque<Integer> window, OptionalInt committed) {
         if (window.size() < SAMPLES_MIN) {
             return committed;
         }
@@ -86,6 +93,8 @@ final class RoundTripFilter {
         int old = committed.getAsInt();
         boolean lower = old - least >= Math.max(LOWER_MILLIS_MIN, old * LOWER_PERCENT_MIN / 100);
         boolean higher = least - old >= Math.max(RAISE_MILLIS_MIN, old * RAISE_PERCENT_MIN / 100);
-        return lower || (higher && window.size() == WINDOW) ? OptionalInt.of(least) : committed;
+        boolean muchLower = lower && old - least >= old * LOWER_AT_ONCE_PERCENT / 100;
+        boolean corrected = rounds % CORRECTION_INTERVAL == 0 && (lower || (higher && window.size() == WINDOW));
+        return muchLower || corrected ? OptionalInt.of(least) : committed;
     }
 }

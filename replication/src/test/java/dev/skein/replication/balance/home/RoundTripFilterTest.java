@@ -27,13 +27,24 @@ class RoundTripFilterTest {
 
     @Test
     void aLongerRoundTripCountsOnlyWhenItLasts() {
-        sample(215);
-        sample(215);
+        for (int i = 0; i < RoundTripFilter.CORRECTION_INTERVAL; i++) {
+            sample(215);
+        }
         for (int i = 1; i < RoundTripFilter.WINDOW; i++) {
             assertEquals(OptionalInt.of(215), sample(400));
         }
         assertEquals(OptionalInt.of(400), sample(400));
         assertEquals(OptionalInt.of(215), sample(215));
+    }
+
+    @Test
+    void aSlowlyFallingValueIsCorrectedOnceAMinute() {
+        for (int i = 0; i < 2 * RoundTripFilter.CORRECTION_INTERVAL; i++) {
+            sample(300 - 3 * i);
+        }
+
+        assertEquals(3, commits);
+        assertEquals(OptionalInt.of(231), committed.millis("us", "ap"));
     }
 
     @Test
