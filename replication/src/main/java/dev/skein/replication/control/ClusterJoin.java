@@ -179,7 +179,7 @@ public final class ClusterJoin {
             checkNotFenced(fence);
             answers.removeIf(fence::isFromFenced);
             checkNoDuplicate(answers);
-            answers.forEach(members::learn);
+            answers.stream().filter(fence::trusts).forEach(members::learn);
             return Optional.of(answers);
         } catch (ReplicationException refused) {
             boolean duplicate = refused.error().getReason() == Reason.REASON_DUPLICATE_NODE;

@@ -86,8 +86,13 @@ public final class Fence {
         }
     }
 
+    /** Whether the members that a response names count here: neither its sender nor this storage is fenced. */
+    public boolean trusts(JoinResponse response) {
+        return !isFromFenced(response) && !excludes(self, incarnation);
+    }
+
     /** Whether a fenced storage has sent the response. */
-    public boolean isFromFenced(JoinResponse response) {
+    boolean isFromFenced(JoinResponse response) {
         return isFromFenced(nodes, response);
     }
 

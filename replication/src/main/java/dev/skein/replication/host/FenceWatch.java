@@ -128,7 +128,7 @@ final class FenceWatch {
                 JoinResponse response = Objects.requireNonNull(Futures.getDone(call));
                 learn(() -> {
                     fence.learn(response);
-                    if (!fence.isFromFenced(response)) {
+                    if (fence.trusts(response)) {
                         members.learn(response);
                     }
                 });
