@@ -20,6 +20,7 @@ import dev.skein.replication.control.NamespaceLifecycle;
 import dev.skein.replication.jraft.rpc.RaftLinks;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -55,6 +56,8 @@ public final class Balancer implements Balancing {
 
     private volatile BalancerStatus own = BalancerStatus.getDefaultInstance();
     private volatile @Nullable Received received;
+
+    /** What new and altered namespaces are placed by; unknown unless this node leads the control group. */
     private volatile ClusterLoad lastLoad = ClusterLoad.UNKNOWN;
 
     public Balancer(ReplicationConfig config, ControlGroup control, RaftLinks links, LocalLoad local) {
@@ -67,6 +70,7 @@ public final class Balancer implements Balancing {
 
     /** @param thread a single thread, which may block for the disk and the network */
     public void start(ScheduledExecutorService thread) {
+        control.planWith(() -> PlannerInput.of(lastLoad, Set.of()));
         thread.scheduleWithFixedDelay(this::tick, 0, ROUND_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -102,7 +106,7 @@ public final class Balancer implements Balancing {
             return;
         }
         Survey survey = new Survey(state, reports);
-        lastLoad = survey.load();
+        lastLoad = survey.confirmedLoad();
         long now = config.time().nanoTime();
         MoveSchedule.Round round = moves.next(survey, now);
         metrics.finished.mark(round.finished());
@@ -193,10 +197,5 @@ public final class Balancer implements Balancing {
         ControlState state = control.state();
         return poll.ask(state, ReportLoadRequest.getDefaultInstance())
                 .thenApplyAsync(reports -> new Survey(state, reports).load());
-    }
-
-    /** The load of the last round; {@link ClusterLoad#UNKNOWN} unless this node leads the control group. Any thread. */
-    public ClusterLoad lastLoad() {
-        return lastLoad;
     }
 }

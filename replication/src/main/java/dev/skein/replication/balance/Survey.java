@@ -31,6 +31,8 @@ import java.util.stream.Collectors;
  */
 final class Survey {
 
+    private static final long CONFIRMED_SILENCE_MILLIS = 2_000;
+
     private final ControlState state;
     private final BalancerSettings settings;
     private final Map<String, LoadReport> reports;
@@ -143,6 +145,16 @@ final class Survey {
                 .filter(AbsentNode::getDead)
                 .map(AbsentNode::getNode)
                 .collect(Collectors.toSet());
+    }
+
+    /** The load in which a node is down only if no node has reached it for a while, and not for one late report. */
+    ClusterLoad confirmedLoad() {
+        ClusterLoad load = load();
+        Set<String> down = absent.keySet().stream()
+                .filter(node -> reports.values().stream()
+                        .allMatch(report -> report.getSilentMsOrDefault(node, 0) >= CONFIRMED_SILENCE_MILLIS))
+                .collect(Collectors.toSet());
+        return new ClusterLoad(load.shardBytes(), load.disks(), down, load.dead());
     }
 
     ClusterLoad load() {

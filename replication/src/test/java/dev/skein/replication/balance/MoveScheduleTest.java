@@ -110,6 +110,23 @@ class MoveScheduleTest {
     }
 
     @Test
+    void oneMissedReportDoesNotAffectThePlacementOfNewNamespaces() {
+        cluster.stop("eu-a");
+        cluster.idle(1);
+        assertEquals(
+                Set.of(),
+                new Survey(cluster.state.build(), cluster.reports())
+                        .confirmedLoad()
+                        .down());
+        cluster.idle(1);
+        assertEquals(
+                Set.of("eu-a"),
+                new Survey(cluster.state.build(), cluster.reports())
+                        .confirmedLoad()
+                        .down());
+    }
+
+    @Test
     void shardsWithAnUnreachableVoterAreNotRebalanced() {
         cluster.stop("ap-a");
         cluster.add("us-b");
