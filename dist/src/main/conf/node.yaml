@@ -3,13 +3,11 @@
 #   skein server --config node.yaml --check-config    reports every problem
 #   skein server --config node.yaml --print-config    shows and explains every key, with its default
 
-# This part is the same on every node. It is the cluster's identity, and cannot change after the first start.
+# This part is the same on the founding nodes. A node that joins later needs only `name` and `seeds`.
 cluster:
   name: example
-  # In order of preference. Regions cannot be added later, so also name those that have no nodes yet.
+  # In order of preference. Afterwards, change them with `skein regions`.
   regions: [us, eu, ap]
-  # How far apart the regions are: lan, close, atlantic or global.
-  timing: global
   # The founding nodes. Nodes connect to the peer address, and clients to the client address.
   nodes:
     - {id: us-a, region: us, zone: a, peer: "us-a.example.com:7200", client: "us-a.example.com:7201"}

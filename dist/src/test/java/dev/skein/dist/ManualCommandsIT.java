@@ -16,7 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the shell commands of the manual's first pages against the unpacked archive. */
+/**
+ * Runs the {@code sh} blocks of the README and the getting-started guide against the unpacked archive. An HTML comment
+ * before a block directs it: {@code test: skip REASON}, {@code test: expect TEXT}, {@code test: background TEXT}
+ * (continue once TEXT is printed) or {@code test: interrupt} (stop the background commands first).
+ */
 class ManualCommandsIT {
 
     /** Blocks are separate scripts. These lines carry exported variables and the working directory to the next. */
