@@ -31,7 +31,12 @@ public final class Probes implements AutoCloseable {
     }
 
     public void start() {
-        timer.scheduleAtFixedRate(this::publish, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        start(1);
+    }
+
+    /** @param thinning multiplies the time between two probes */
+    public void start(int thinning) {
+        timer.scheduleAtFixedRate(this::publish, 0, PERIOD_MILLIS * thinning, TimeUnit.MILLISECONDS);
     }
 
     private void publish() {

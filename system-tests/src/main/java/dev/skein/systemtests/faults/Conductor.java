@@ -93,6 +93,9 @@ final class Conductor {
     /** Traffic without faults, before, between and after the rounds: a pace, nothing is waited for. */
     private static final int CALM_MILLIS = 2_500;
 
+    /** A change starts further processes. With the full traffic, two cores would cause the pauses that it measures. */
+    private static final int CHANGE_THINNING = 2;
+
     private static final int LOOKS_IN_THE_END = 3;
     private static final int LEFT_SESSIONS = 20;
     private static final int LEFT_THREADS = 60;
@@ -159,7 +162,9 @@ final class Conductor {
     }
 
     private LocalCluster startCluster(Rig rig) throws ClusterStartException {
-        NodeLaunch launch = NodeLaunch.small().withNodeSettings(BUSY).withMoreJvmFlags(flags());
+        NodeLaunch launch = NodeLaunch.small()
+                .withNodeSettings(plan.isChange() ? Map.of() : BUSY)
+                .withMoreJvmFlags(flags());
         try {
             ClusterPlan lodged = rig.applied(wanted().withLaunch(launch.withClassPaths(classPaths())));
             LocalCluster running = LocalCluster.start(lodged, plan.data(), progress);
@@ -231,16 +236,17 @@ final class Conductor {
                     new MachineGround(rig, powerOns, plan.messages()),
                     plan.released(),
                     progress);
+            int thinning = plan.isChange() ? CHANGE_THINNING : 1;
             long start = System.nanoTime();
             pacer.start();
-            probes.start();
-            workload.start();
+            probes.start(thinning);
+            workload.start(thinning);
             expiring.start();
             released.start(channels);
             deleting.start();
             members.start();
-            questions.start();
-            watch.start();
+            questions.start(thinning);
+            watch.start(thinning);
             Thread.sleep(CALM_MILLIS);
             // The first traffic can stall cold nodes on a busy machine for longer than one status request waits.
             cluster.waitUntilAllLed(LED_TIMEOUT);

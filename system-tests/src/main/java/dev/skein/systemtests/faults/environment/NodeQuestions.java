@@ -74,8 +74,10 @@ public final class NodeQuestions implements AutoCloseable {
         }
     }
 
-    public void start() {
-        timer.scheduleAtFixedRate(() -> nodes.values().forEach(this::ask), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    /** @param thinning multiplies the time between two turns */
+    public void start(int thinning) {
+        timer.scheduleAtFixedRate(
+                () -> nodes.values().forEach(this::ask), 0, PERIOD_MILLIS * thinning, TimeUnit.MILLISECONDS);
         timer.scheduleAtFixedRate(this::followChanges, 1, 1, TimeUnit.SECONDS);
     }
 

@@ -35,8 +35,9 @@ public final class NodeWatch implements AutoCloseable {
         this.history = history;
     }
 
-    public void start() {
-        timer.scheduleWithFixedDelay(this::look, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    /** @param thinning multiplies the time between two turns */
+    public void start(int thinning) {
+        timer.scheduleWithFixedDelay(this::look, 0, PAUSE_MILLIS * thinning, TimeUnit.MILLISECONDS);
     }
 
     public void look() {

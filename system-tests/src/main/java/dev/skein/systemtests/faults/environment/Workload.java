@@ -78,9 +78,10 @@ public final class Workload implements AutoCloseable {
         return List.of(RACE_CHANNEL, BULK_CHANNEL);
     }
 
-    public void start() {
+    /** @param thinning multiplies the time between two turns */
+    public void start(int thinning) {
         visitors.forEach(Visitor::start);
-        timer.scheduleAtFixedRate(this::turn, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleAtFixedRate(this::turn, 0, PERIOD_MILLIS * thinning, TimeUnit.MILLISECONDS);
     }
 
     /** What went wrong with those who do the work. */
