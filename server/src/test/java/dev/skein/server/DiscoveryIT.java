@@ -1,5 +1,7 @@
 package dev.skein.server;
 
+import java.net.HttpURLConnection;
+import java.net.URI;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -39,7 +41,9 @@ class DiscoveryIT {
     private Path directory;
 
     private final List<Integer> ports = FreePorts.take(10);
+    private final List<Integer> metricsPorts = FreePorts.take(3);
     private final Map<Integer, SkeinServer> running = new ConcurrentHashMap<>();
+    private String host = "localhost";
 
     @AfterEach
     void stopAll() {
@@ -67,6 +71,8 @@ class DiscoveryIT {
     @Test
     void aNodeJoinsWithANameAndASeedAndRestartsWithoutTheSeed() {
         CompletableFuture<Void> early = starting(1, "{name: test, seeds: [%s]}".formatted(peer(0)));
+        eventually("the waiting node is healthy", () -> probe(1, "/health") == 200);
+        assertEquals(503, probe(1, "/ready"));
         start(0, founding(0));
         early.join();
         awaitAlive(1, 2);
@@ -94,10 +100,14 @@ class DiscoveryIT {
         awaitRemembered(0);
         stop(0);
 
+        host = "127.0.0.1";
         start(0, founding(0).replace("[us]", "[us, eu], timing: global").replace("chat", "other"));
 
         assertEquals(clusterId, status(0).getClusterId());
         assertEquals(1, status(0).getNamespacesCount());
+        eventually(
+                "the new address is reported",
+                () -> status(0).getNodes(0).getEndpoint().equals("127.0.0.1:" + ports.get(1)));
     }
 
     @Test
@@ -135,6 +145,7 @@ class DiscoveryIT {
                   peer: %s
                   client: %s
                   listen: {peer: "127.0.0.1:%d", client: "127.0.0.1:%d"}
+                  metrics: "127.0.0.1:%d"
                   transport: plaintext
                   dataDirectory: %s
                   logSegmentBytes: 4MiB
@@ -147,7 +158,7 @@ class DiscoveryIT {
                                 client(node),
                                 ports.get(2 * node),
                                 ports.get(2 * node + 1),
-                                data(node)),
+                                metricsPorts.get(node), data(node)),
                 "test.yaml");
     }
 
@@ -156,11 +167,11 @@ class DiscoveryIT {
     }
 
     private String peer(int node) {
-        return "'localhost:" + ports.get(2 * node) + "'";
+        return "'" + host + ":" + ports.get(2 * node) + "'";
     }
 
     private String client(int node) {
-        return "'localhost:" + ports.get(2 * node + 1) + "'";
+        return "'" + host + ":" + ports.get(2 * node + 1) + "'";
     }
 
     private Path data(int node) {
@@ -194,6 +205,16 @@ class DiscoveryIT {
                                 .filter(node -> node.getState().equals("alive"))
                                 .count()
                         == nodes);
+    }
+
+    /** The HTTP status, or 0 if nothing listens. */
+    private int probe(int node, String path) {
+        try {
+            URI page = URI.create("http://127.0.0.1:" + metricsPorts.get(node) + path);
+            return ((HttpURLConnection) page.toURL().openConnection()).getResponseCode();
+        } catch (IOException closed) {
+            return 0;
+        }
     }
 
     private StatusResponse status(int node) {

@@ -139,7 +139,7 @@ public final class DevMain implements Callable<Integer> {
         ExitCode ended =
                 new ForegroundNode(err(), server -> announce(node, directory), afterSignal).run(node.config(directory));
         if (ended == ExitCode.DATA_DIRECTORY_REFUSED) {
-            fail(ended, "--data needs a new directory, or one that skein dev used before with the same --port.");
+            fail(ended, "--data needs a new directory, or one that skein dev used before.");
         }
         return ended.number();
     }

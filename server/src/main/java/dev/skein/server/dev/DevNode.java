@@ -27,7 +27,7 @@ record DevNode(int port, Optional<String> tokenSecret) {
     private static final int ATTEMPTS = 100;
     private static final String HOST = "127.0.0.1";
 
-    /** The cluster part is the identity of a kept data directory. If it changes, earlier directories are refused. */
+    /** A directory below feature level 5 is identified by this cluster part, so it must not change. */
     private static final String CONFIGURATION =
             """
             cluster:

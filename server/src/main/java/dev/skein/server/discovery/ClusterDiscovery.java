@@ -1,5 +1,8 @@
 package dev.skein.server.discovery;
 
+import dev.skein.server.startup.PortInUse;
+import dev.skein.server.config.Address;
+import dev.skein.server.metrics.MetricsPages;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
@@ -139,7 +142,12 @@ public final class ClusterDiscovery {
             return stored.get();
         }
         if (!describes) {
-            return search.isFirstFounder() ? foundOrJoin(search) : search.await(founder -> Optional.empty());
+            Optional<MetricsPages> probes = file.node().metrics().map(this::serveProbes);
+            try {
+                return search.isFirstFounder() ? foundOrJoin(search) : search.await(founder -> Optional.empty());
+            } finally {
+                probes.ifPresent(MetricsPages::close);
+            }
         }
         DiscoverResponse own = describe(Founding.of(file));
         if (storedId.isPresent() && search.accepts(own)) {
@@ -148,6 +156,16 @@ public final class ClusterDiscovery {
         Optional<DiscoverResponse> told = search.askOnce().found();
         assumed = told.isEmpty();
         return told.orElse(own);
+    }
+
+    /** The wait may be long, and the node must not look dead meanwhile. */
+    private MetricsPages serveProbes(String address) {
+        String waiting = "waiting for a seed of cluster " + file.cluster().name();
+        try {
+            return MetricsPages.open(Address.socket(address), new MetricsPages.Sources(() -> "", () -> "", () -> waiting));
+        } catch (IOException refused) {
+            throw PortInUse.orOther("node.metrics", address, refused);
+        }
     }
 
     /** The founding is stored before any other node sees it, so that a restart cannot make a second one. */

@@ -1,5 +1,6 @@
 package dev.skein.server.runtime;
 
+import java.util.logging.Logger;
 import dev.skein.core.Limits;
 import dev.skein.router.ReconnectingChannel;
 import dev.skein.server.tls.NodeTransport;
@@ -17,6 +18,14 @@ public final class ChannelFactory implements Function<String, ManagedChannel> {
 
     private static final long KEEP_ALIVE_MILLIS = 5_000;
     private static final long KEEP_ALIVE_TIMEOUT_MILLIS = 3_000;
+
+    /** Held, because a logger that nobody holds forgets its settings. */
+    private static final Logger CHANNEL_LOG = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
+
+    static {
+        // The name of a node that is down often does not resolve. The failed call reports it, without a stack trace.
+        CHANNEL_LOG.setFilter(entry -> !String.valueOf(entry.getMessage()).contains("Failed to resolve name"));
+    }
 
     private final EventLoops loops;
     private final NodeTransport transport;

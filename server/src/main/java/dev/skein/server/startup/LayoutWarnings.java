@@ -15,7 +15,10 @@ public final class LayoutWarnings {
 
     public static List<String> of(ClusterConfig cluster) {
         if (cluster.nodes().isEmpty()) {
-            return List.of();
+            return cluster.founders().size() == 1
+                    ? List.of("a single founder that loses its data directory founds a second cluster if it reaches no"
+                            + " seed; name three founders, or remove cluster.founders once the cluster runs")
+                    : List.of();
         }
         List<NodeRecord> founders = cluster.nodes().stream()
                 .map(node -> NodeRecord.newBuilder()
