@@ -1,7 +1,5 @@
 package dev.skein.server;
 
-import java.net.HttpURLConnection;
-import java.net.URI;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -21,6 +19,8 @@ import dev.skein.server.startup.StartException;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -158,7 +158,8 @@ class DiscoveryIT {
                                 client(node),
                                 ports.get(2 * node),
                                 ports.get(2 * node + 1),
-                                metricsPorts.get(node), data(node)),
+                                metricsPorts.get(node),
+                                data(node)),
                 "test.yaml");
     }
 

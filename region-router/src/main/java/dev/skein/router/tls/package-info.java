@@ -1,4 +1,7 @@
-/** TLS for a router that runs alone, and the parts of it that nodes use too. Start at {@link dev.skein.router.tls.RouterTls}. */
+/**
+ * TLS for a router that runs alone, and the parts of it that nodes use too. Start at {@link
+ * dev.skein.router.tls.RouterTls}.
+ */
 @NullMarked
 package dev.skein.router.tls;
 

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The cluster part. As read from a file, it may only say how to find the cluster. A running node has the part with which
- * the cluster was founded instead, which is the same on every node: see {@link Founding}. The present nodes and
+ * The cluster part. As read from a file, it may only say how to find the cluster. A running node has the part with
+ * which the cluster was founded instead, which is the same on every node: see {@link Founding}. The present nodes and
  * regions are in the control state.
  *
  * @param name the cluster's name

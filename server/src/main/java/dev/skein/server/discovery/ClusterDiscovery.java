@@ -1,8 +1,5 @@
 package dev.skein.server.discovery;
 
-import dev.skein.server.startup.PortInUse;
-import dev.skein.server.config.Address;
-import dev.skein.server.metrics.MetricsPages;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
@@ -12,16 +9,19 @@ import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.nodelog.StorageRefusedException;
 import dev.skein.replication.nodelog.datadir.StorageIdentity;
 import dev.skein.router.RouterNode;
+import dev.skein.server.config.Address;
 import dev.skein.server.config.ClusterConfig;
 import dev.skein.server.config.ConfigException;
 import dev.skein.server.config.Founding;
 import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.metrics.MetricsPages;
 import dev.skein.server.runtime.ChannelFactory;
 import dev.skein.server.runtime.EventLoops;
 import dev.skein.server.runtime.GrpcPort;
 import dev.skein.server.runtime.House;
 import dev.skein.server.runtime.PeerDirectory;
 import dev.skein.server.startup.ExitCode;
+import dev.skein.server.startup.PortInUse;
 import dev.skein.server.startup.StartException;
 import dev.skein.server.tls.NodeTransport;
 import io.grpc.ServerServiceDefinition;
@@ -162,7 +162,8 @@ public final class ClusterDiscovery {
     private MetricsPages serveProbes(String address) {
         String waiting = "waiting for a seed of cluster " + file.cluster().name();
         try {
-            return MetricsPages.open(Address.socket(address), new MetricsPages.Sources(() -> "", () -> "", () -> waiting));
+            return MetricsPages.open(
+                    Address.socket(address), new MetricsPages.Sources(() -> "", () -> "", () -> waiting));
         } catch (IOException refused) {
             throw PortInUse.orOther("node.metrics", address, refused);
         }

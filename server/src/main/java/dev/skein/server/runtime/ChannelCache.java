@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Connections by address for a part that doesn't own any: one each. Nodes come and go, so a connection that is not asked
- * for is closed after a while. Its running calls end normally.
+ * Connections by address for a part that doesn't own any: one each. Nodes come and go, so a connection that is not
+ * asked for is closed after a while. Its running calls end normally.
  */
 public final class ChannelCache implements Function<String, ManagedChannel>, AutoCloseable {
 

@@ -1,6 +1,5 @@
 package dev.skein.server.runtime;
 
-import java.util.logging.Logger;
 import dev.skein.core.Limits;
 import dev.skein.router.ReconnectingChannel;
 import dev.skein.server.tls.NodeTransport;
@@ -9,6 +8,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.logging.Logger;
 
 /**
  * Makes connections to other nodes. Making one never blocks: it connects when it is first used. Whoever asks owns and closes it;
