@@ -12,6 +12,7 @@ function isDirect(state) {
 
 function nodeRow(node, direct) {
   const state = node.state === 'alive' && node.draining ? 'draining' : node.state;
+  const leaders = node.gateway ? '' : `${count(node.shardsLed, 'leader')} · `;
   const link = direct && node.edge
     ? el('a', { href: `${location.protocol}//${node.edge}/console`, rel: 'noreferrer' }, node.name)
     : node.name;
@@ -19,7 +20,7 @@ function nodeRow(node, direct) {
     el('i', { class: 'dot' }),
     el('span', { class: 'node-name' }, link),
     el('span', { class: 'quiet' }, node.state === 'alive' && !node.draining
-      ? `${count(node.shardsLed, 'leader')} · ${count(node.sessions, 'client')} · ${Math.round(node.rssBytes / MEBIBYTE)} MiB`
+      ? `${leaders}${count(node.sessions, 'client')} · ${Math.round(node.rssBytes / MEBIBYTE)} MiB`
       : node.trouble || state));
 }
 

@@ -61,7 +61,7 @@ record Document(StatusResponse status, List<MemberView> members, NodeFigures fig
         List<Map<String, Object>> regions = new ArrayList<>();
         byRegion.forEach((name, nodes) -> regions.add(Map.of(
                 "name", name,
-                "health", health(nodes),
+                "health", health(withoutGateways(nodes)),
                 "shardsLed", nodes.stream().mapToInt(Document::shardsLed).sum(),
                 "sessions",
                         nodes.stream()
@@ -70,6 +70,12 @@ record Document(StatusResponse status, List<MemberView> members, NodeFigures fig
                                 .sum(),
                 "nodes", nodes.stream().map(this::node).toList())));
         return regions;
+    }
+
+    /** Gateways come and go with the load, so they decide a region's health only if it has no other nodes. */
+    private static List<NodeStatus> withoutGateways(List<NodeStatus> nodes) {
+        List<NodeStatus> storage = nodes.stream().filter(node -> !node.getGateway()).toList();
+        return storage.isEmpty() ? nodes : storage;
     }
 
     private static String health(List<NodeStatus> nodes) {
