@@ -31,7 +31,8 @@ class HelmClusterSystemTest {
             """;
 
     /** Series that exist only with an identity provider, or after an event that the test does not cause. */
-    private static final Set<String> NOT_EXPECTED = Set.of("skein_auth_jwks_consecutive_failures");
+    private static final Set<String> NOT_EXPECTED =
+            Set.of("skein_auth_jwks_consecutive_failures", "skein_rejected_total", "skein_shed_sessions_total");
 
     private static final String STORAGE = "StatefulSet";
 
@@ -92,10 +93,10 @@ class HelmClusterSystemTest {
     private static void assertEveryQueryFindsItsSeries(Prometheus prometheus) {
         List<String> waiting = new ArrayList<>(DeployFiles.dashboardQueries());
         DeployFiles.alertQueries().forEach(query -> waiting.addAll(DeployFiles.metricsIn(query)));
-        waiting.removeIf(query -> DeployFiles.metricsIn(query).stream().anyMatch(NOT_EXPECTED::contains));
         eventuallyPasses(() -> {
             for (String query : List.copyOf(waiting)) {
-                if (!prometheus.query(query).isEmpty()) {
+                if (!prometheus.query(query).isEmpty()
+                        || DeployFiles.metricsIn(query).stream().anyMatch(NOT_EXPECTED::contains)) {
                     waiting.remove(query);
                 }
             }

@@ -74,7 +74,8 @@ record Document(StatusResponse status, List<MemberView> members, NodeFigures fig
 
     /** Gateways come and go with the load, so they decide a region's health only if it has no other nodes. */
     private static List<NodeStatus> withoutGateways(List<NodeStatus> nodes) {
-        List<NodeStatus> storage = nodes.stream().filter(node -> !node.getGateway()).toList();
+        List<NodeStatus> storage =
+                nodes.stream().filter(node -> !node.getGateway()).toList();
         return storage.isEmpty() ? nodes : storage;
     }
 
