@@ -1,6 +1,8 @@
 package dev.skein.replication;
 
 import dev.skein.core.ShardId;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -18,7 +20,8 @@ public record ClusterLoad(Map<ShardId, Long> shardBytes, Map<String, Disk> disks
     public static final ClusterLoad UNKNOWN = new ClusterLoad(Map.of(), Map.of(), Set.of(), Set.of());
 
     public ClusterLoad {
-        shardBytes = Map.copyOf(shardBytes);
+        // Map.copyOf probes linearly, which takes seconds for 10,000 shards with adjacent hash codes.
+        shardBytes = Collections.unmodifiableMap(new HashMap<>(shardBytes));
         disks = Map.copyOf(disks);
         down = Set.copyOf(down);
         dead = Set.copyOf(dead);

@@ -121,7 +121,7 @@ final class MoveSchedule {
                 survey.state().getVersion(),
                 Set.copyOf(survey.absent().keySet()),
                 survey.dead(),
-                Set.copyOf(running.shards()));
+                new HashSet<>(running.shards()));
         if (!inputs.equals(planInputs) || now - planNanos >= REPLAN_NANOS) {
             plan = planner.apply(survey.state(), PlannerInput.of(survey.load(), running.shards()));
             planInputs = inputs;

@@ -74,6 +74,9 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     /** A replica whose shard has moved away, and that hears nothing for so long, was let go. */
     private static final long STRANDED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Longer than the log takes to notice that a replica lags. */
+    private static final long JOINING_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final ShardId shard;
     private final ShardMachine machine;
     private final MessageArchive archive;
@@ -96,6 +99,11 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     private volatile Optional<String> fenced = Optional.empty();
     private volatile boolean closed;
     private volatile boolean unsupported;
+    // A replica that was added to a running group counts as behind until it has caught up, or subscriptions would move
+    // to it and wait. Owned by the host's thread.
+    private boolean joining;
+    private long laggedNanos;
+
     // Why publishes are refused here although this replica leads; told by the host's thread.
     private volatile Optional<Error> refusal = Optional.empty();
     // The term in which this replica leads; 0 when it doesn't. Written by the apply thread.
@@ -134,6 +142,9 @@ public final class HostedShard implements ShardReplica, GroupMachine {
 
     /** Connects the replica to its log, once that has started. */
     public void attach(ShardLog started) {
+        joining = !hasState() && started.status().voters().isEmpty();
+        behind = joining;
+        laggedNanos = time.nanoTime();
         log = started;
     }
 
@@ -471,11 +482,24 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     /** Whoever follows a replica that falls behind hears more elsewhere. */
     private void lookBehind(ShardLog attached) {
         boolean before = behind;
-        behind = attached.isBehind();
+        boolean lags = attached.isBehind();
+        joining = joining && isStillJoining(attached, lags);
+        behind = lags || joining;
         if (behind && !before) {
             LOG.info("shard {}: this replica is lagging; its subscriptions move to another replica", shard);
             machine.loseFollowers();
         }
+    }
+
+    /** A replica is made a voter only once it has caught up; a learner has to show that it keeps up. */
+    private boolean isStillJoining(ShardLog attached, boolean lags) {
+        long now = time.nanoTime();
+        if (lags || !hasState()) {
+            laggedNanos = now;
+            return true;
+        }
+        return now - laggedNanos < JOINING_NANOS
+                && !nodes(attached.status().voters()).contains(self);
     }
 
     /**

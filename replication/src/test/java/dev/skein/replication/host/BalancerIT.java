@@ -60,6 +60,11 @@ class BalancerIT {
         releaseRaftLog(source, "eu-a", "ap-a");
 
         place(0, target);
+        eventually(
+                "the target has a replica",
+                () -> cluster.node(target).replica(SHARD).isPresent());
+        ShardReplica fresh = cluster.node(target).replica(SHARD).orElseThrow();
+        assertTrue(fresh.isBehind() || fresh.hasState(), "nobody may follow a replica that has nothing");
         eventually("the target fetches older messages", () -> cluster.node(target)
                 .replica(SHARD)
                 .filter(replica -> replica.catchUpReport().entriesMissing() > 0)
@@ -76,6 +81,9 @@ class BalancerIT {
             return cluster.leaderNode(SHARD).equals(target);
         });
         assertEquals(Set.of(target, "eu-a", "ap-a"), voters(SHARD));
+        eventually(
+                "the target can be followed",
+                () -> !cluster.node(target).replica(SHARD).orElseThrow().isBehind());
         eventually("the target has everything", () -> cluster.holds(target, SHARD, messages));
     }
 
