@@ -1,5 +1,6 @@
 package dev.skein.server.discovery;
 
+import com.google.common.base.Throwables;
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
@@ -133,6 +134,9 @@ final class SeedRound {
             return "runs a release without discovery, or is not a peer port";
         }
         Throwable cause = status.getCause();
+        if (cause != null && Throwables.getRootCause(cause) instanceof UnknownHostException) {
+            return "the name does not resolve";
+        }
         return String.valueOf(cause == null ? status.getDescription() : cause.getMessage());
     }
 
