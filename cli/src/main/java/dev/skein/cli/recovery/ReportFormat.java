@@ -66,6 +66,9 @@ record ReportFormat(RecoveryReport report, boolean dryRun) {
     }
 
     private static String text(Placement placed) {
+        if (placed.closed()) {
+            return "namespace " + placed.namespace() + ": no survivor in its regions; closed to clients, delete it";
+        }
         return "namespace " + placed.namespace() + ": home " + placed.homeRegion() + ", voters " + placed.voters()
                 + (placed.belowGoal() ? ", below its survival goal until nodes are added" : "");
     }
@@ -115,6 +118,7 @@ record ReportFormat(RecoveryReport report, boolean dryRun) {
         return Json.of(
                 "namespace", placed.namespace(),
                 "homeRegion", placed.homeRegion(),
+                "closed", placed.closed(),
                 "voters", placed.voters(),
                 "belowGoal", placed.belowGoal());
     }

@@ -81,6 +81,13 @@ public record RecoveryReport(
      * @param homeRegion its home region
      * @param voters the fewest voters that one of its shards has
      * @param belowGoal the remaining nodes cannot meet its survival goal; it grows again once enough nodes have joined
+     * @param closed none of the regions that may store it has a survivor, so it is empty and closed to clients
      */
-    public record Placement(String namespace, String homeRegion, int voters, boolean belowGoal) {}
+    public record Placement(String namespace, String homeRegion, int voters, boolean belowGoal, boolean closed) {
+
+        /** Open to clients. */
+        public Placement(String namespace, String homeRegion, int voters, boolean belowGoal) {
+            this(namespace, homeRegion, voters, belowGoal, false);
+        }
+    }
 }

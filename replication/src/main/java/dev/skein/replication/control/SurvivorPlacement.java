@@ -1,5 +1,7 @@
 package dev.skein.replication.control;
 
+import java.util.function.Predicate;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceRecovery;
@@ -27,6 +29,9 @@ import java.util.stream.Collectors;
  * Places the shards of lost nodes on the survivors. A namespace keeps its survival goal. If the survivors cannot meet
  * it, each shard gets up to three voters that are spread as widely as possible, until {@link SmallCluster#isOutgrown}.
  * The leader carries the result in the command.
+ *
+ * <p>A namespace stays within its regions. If they have no survivor, all its messages are lost. Its shards then restart
+ * empty elsewhere, so that the recovery can finish, but it is closed to clients and can only be deleted.
  */
 public final class SurvivorPlacement {
 
@@ -38,11 +43,11 @@ public final class SurvivorPlacement {
     private final ShardPlacer placer;
     private final String wantedHome;
 
-    private SurvivorPlacement(RemoveLostNodes removal, ControlState state, List<String> regionOrder) {
+    private SurvivorPlacement(RemoveLostNodes removal, ControlState state, List<String> regionOrder, Predicate<String> usable) {
         for (NodeRecord node : state.getNodesList()) {
             if (LostNodes.isFenced(removal.getNodesList(), node)) {
                 lost.put(node.getNode(), node);
-            } else {
+            } else if (usable.test(node.getRegion())) {
                 survivors.add(node);
             }
         }
@@ -53,23 +58,29 @@ public final class SurvivorPlacement {
 
     /** The command with its placements, home regions and control voters. */
     public static ControlCommand attach(ControlCommand command, ControlState state, List<String> regionOrder) {
-        SurvivorPlacement plan = new SurvivorPlacement(command.getRemoveLostNodes(), state, regionOrder);
+        SurvivorPlacement plan = new SurvivorPlacement(command.getRemoveLostNodes(), state, regionOrder, region -> true);
         if (plan.survivors.isEmpty()) {
             throw new ReplicationException(
                     Reason.REASON_RECOVERY_REFUSED, Checks.text("lost nodes", "all", "at least one survivor"));
         }
         ControlCommand.Builder planned = command.toBuilder().clearPlacements();
         RemoveLostNodes.Builder removal =
-                planned.getRemoveLostNodesBuilder().clearHomes().clearControlVoters();
+                planned.getRemoveLostNodesBuilder().clearHomes().clearClosed().clearControlVoters();
         for (Namespace namespace : state.getNamespacesList()) {
             NamespaceSpec spec = namespace.getSpec();
             if (namespace.getPlacementsList().stream()
                     .anyMatch(shard -> !plan.lostOf(shard).isEmpty())) {
-                String home = plan.home(spec);
-                if (!home.equals(spec.getHomeRegion())) {
+                boolean elastic = FeatureGate.level(state) >= FeatureLevel.ELASTIC;
+                SurvivorPlacement resident = new SurvivorPlacement(
+                        command.getRemoveLostNodes(), state, regionOrder, region -> !elastic || NamespaceRules.permits(spec, region));
+                SurvivorPlacement used = resident.survivors.isEmpty() ? plan : resident;
+                String home = used.home(spec);
+                if (resident.survivors.isEmpty()) {
+                    removal.addClosed(spec.getName());
+                } else if (!home.equals(spec.getHomeRegion())) {
                     removal.putHomes(spec.getName(), home);
                 }
-                planned.getPlacementsBuilder().addNamespaces(plan.place(namespace, home));
+                planned.getPlacementsBuilder().addNamespaces(used.place(namespace, home));
             }
         }
         removal.addAllControlVoters(
@@ -92,6 +103,7 @@ public final class SurvivorPlacement {
                                 .mapToInt(ShardPlacement::getVotersCount)
                                 .min()
                                 .orElse(0))
+                        .setClosed(planned.getRemoveLostNodes().getClosedList().contains(namespace.getSpec().getName()))
                         .setBelowGoal(SmallCluster.isBelowGoal(namespace, nodes)
                                 || SmallCluster.lacksRegions(namespace, nodes))
                         .build())
@@ -106,8 +118,7 @@ public final class SurvivorPlacement {
 
     private String home(NamespaceSpec spec) {
         long zones = zones(spec.getHomeRegion());
-        boolean fits = zones >= (spec.getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_ZONE ? VOTERS : 1);
-        if (!fits && zones(wantedHome) > 0) {
+        if (zones < zonesNeeded(spec) && zones(wantedHome) > 0) {
             return wantedHome;
         }
         return zones > 0
@@ -115,6 +126,10 @@ public final class SurvivorPlacement {
                 : placement.regions().stream()
                         .max(Comparator.comparingLong(this::zones))
                         .orElseThrow();
+    }
+
+    private static int zonesNeeded(NamespaceSpec spec) {
+        return spec.getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_ZONE ? VOTERS : 1;
     }
 
     private long zones(String region) {
@@ -131,8 +146,12 @@ public final class SurvivorPlacement {
         NamespacePlacements.Builder placed = NamespacePlacements.newBuilder().setNamespace(spec.getName());
         for (ShardPlacement shard : namespace.getPlacementsList()) {
             ShardPlacement.Builder next = shard.toBuilder().clearBirthVoters().clearBirthLearners();
-            if (moves || !lostOf(shard).stream().allMatch(node -> placer.replace(next, node))) {
-                placeAnew(next, shard, spec);
+            boolean ownHome = zones(shard.getHomeRegion()) >= zonesNeeded(spec);
+            if (!ownHome) {
+                next.clearHomeRegion().clearQuorumRegion();
+            }
+            if ((moves && !ownHome) || !lostOf(shard).stream().allMatch(node -> placer.replace(next, node))) {
+                placeAnew(next, shard, ownHome ? spec.toBuilder().setHomeRegion(shard.getHomeRegion()).build() : spec);
             }
             placed.addShards(next);
         }

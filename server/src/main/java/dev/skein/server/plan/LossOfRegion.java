@@ -1,7 +1,6 @@
 package dev.skein.server.plan;
 
 import dev.skein.core.Checks;
-import dev.skein.proto.admin.v1.NamespaceRecovery;
 import dev.skein.proto.admin.v1.PlanOutcome;
 import dev.skein.proto.admin.v1.PlanRequest;
 import dev.skein.proto.admin.v1.RegionLoss;
@@ -44,12 +43,25 @@ final class LossOfRegion {
         }
         ControlCommand recovery = SurvivorPlacement.attach(removal(state, lost, home), state, regions);
         SurvivorPlacement.describe(recovery, state, regions).stream()
-                .filter(NamespaceRecovery::getBelowGoal)
+                .filter(namespace -> namespace.getBelowGoal() || namespace.getClosed())
                 .forEach(namespace -> loss.addBelowGoal(namespace.getName()));
-        Projection recovered =
-                cluster.movedTo(new PlannedCommands(state, founding, cluster.conditions()).after(recovery));
+        List<String> closed = recovery.getRemoveLostNodes().getClosedList();
+        ControlState next = new PlannedCommands(state, founding, cluster.conditions()).after(recovery);
+        Projection recovered = cluster.movedTo(without(closed, next));
         Plan plan = Planner.plan(recovered.state(), recovered.conditions());
-        return loss.setRebuild(Outcomes.between(cluster, recovered.after(plan.moves()), plan.obstacles()))
+        loss.setRebuild(Outcomes.between(cluster, recovered.after(plan.moves()), plan.obstacles()));
+        if (!closed.isEmpty()) {
+            loss.getRebuildBuilder().addProblems("no surviving region may store " + String.join(", ", closed));
+        }
+        return loss.build();
+    }
+
+    private static ControlState without(List<String> namespaces, ControlState state) {
+        return state.toBuilder()
+                .clearNamespaces()
+                .addAllNamespaces(state.getNamespacesList().stream()
+                        .filter(namespace -> !namespaces.contains(namespace.getSpec().getName()))
+                        .toList())
                 .build();
     }
 

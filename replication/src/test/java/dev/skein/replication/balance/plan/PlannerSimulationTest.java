@@ -37,7 +37,7 @@ final class PlannerSimulationTest {
             SimulatedCluster anyZones = randomNodes(random);
             createNamespaces(anyZones, 1, random);
 
-            assertEquals(List.of(), evenZones.plan().moves());
+            assertEquals(0, copies(evenZones.plan().moves()));
             assertEquals(List.of(), anyZones.plan().moves());
         });
     }

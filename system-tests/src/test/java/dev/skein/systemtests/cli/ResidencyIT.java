@@ -1,0 +1,138 @@
+package dev.skein.systemtests.cli;
+
+import java.io.UncheckedIOException;
+import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.cli.SkeinCli;
+import dev.skein.local.process.Ports;
+import dev.skein.server.SkeinServer;
+import dev.skein.server.config.SkeinConfig;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Data residency and dry runs on three nodes in eu and one in us, operated through the one in us. */
+class ResidencyIT {
+
+    private static final List<String> NODES = List.of("eu-a", "eu-b", "eu-c", "us-a");
+
+    @TempDir
+    private static Path data;
+
+    private static List<SkeinServer> nodes = List.of();
+
+    @BeforeAll
+    static void start() throws IOException {
+        List<Integer> ports = Ports.free(2 * NODES.size());
+        List<String> founders = IntStream.range(0, NODES.size())
+                .mapToObj(i -> "{id: %s, region: %s, zone: %s, peer: 'localhost:%d', client: 'localhost:%d'}"
+                        .formatted(
+                                NODES.get(i),
+                                NODES.get(i).substring(0, 2),
+                                NODES.get(i).substring(3),
+                                ports.get(2 * i),
+                                ports.get(2 * i + 1)))
+                .toList();
+        List<CompletableFuture<SkeinServer>> starts = NODES.stream()
+                .map(node -> """
+                        cluster: {name: dev, regions: [eu, us], nodes: %s, namespaces: [{name: default, shards: 1}]}
+                        node: {id: %s, dataDirectory: '%s', transport: plaintext, logSegmentBytes: 4MiB}
+                        """.formatted(founders, node, data.resolve(node)))
+                .map(text -> CompletableFuture.supplyAsync(
+                        () -> SkeinServer.start(SkeinConfig.parse(text, "node.yaml")),
+                        task -> new Thread(task, "founder").start()))
+                .toList();
+        nodes = starts.stream().map(CompletableFuture::join).toList();
+        eventually(() -> skein(0, "plan"));
+    }
+
+    @AfterAll
+    static void stop() {
+        nodes.forEach(SkeinServer::closeAtOnce);
+    }
+
+    @Test
+    void aRestrictedNamespaceIsServedEverywhereAndStoredOnlyInItsRegions() {
+        assertPrints("\"regions\":[\"eu\"]", 0, "namespaces create private --shards 1 --regions eu --json");
+        skein(0, "namespaces create public --shards 1");
+
+        skein(0, "publish private:room for-eu-only");
+        skein(0, "publish public:room for-everybody");
+
+        assertPrints("for-eu-only", 0, "history private:room");
+        eventually(() -> assertTrue(stores("us-a", "for-everybody") && stores("eu-a", "for-eu-only")));
+        eventually(() -> assertFalse(stores("us-a", "for-eu-only")));
+    }
+
+    @Test
+    void aNewRestrictionRemovesTheReplicaElsewhereAsPlanned() {
+        skein(0, "publish room kept");
+        String dumpInUs = "dump default/0 --node-endpoint " + nodes.get(3).clientAddress();
+        eventually(() -> skein(0, dumpInUs));
+
+        assertPrints("default/0  us-a", 0, "plan --alter default --regions eu --moves");
+        assertPrints("auto", 0, "namespaces alter default --regions eu --home-region auto");
+
+        eventually(() -> assertPrints("a shard with a replica on node us-a", 1, "--timeout 1s " + dumpInUs));
+        assertPrints("kept", 0, "history room");
+    }
+
+    @Test
+    void aDryRunIsRefusedLikeTheChange() {
+        assertPrints("nodes in 3 zones of the home region, found 2", 1, "plan --remove-node eu-a");
+        assertPrints("nodes in 3 zones of the home region, found 2", 1, "remove eu-a");
+        assertPrints("\"hasRoom\":true", 0, "plan --add-node eu/a --remove-node eu-a --lose-region us --json");
+        System.out.println("@@ " + skein(0, "plan --add-node eu/a --remove-node eu-a --lose-region us --moves").replace("\n", "\n@@ "));
+        assertPrints("--add-node: eu (expected: REGION/ZONE", 2, "plan --add-node eu");
+        assertPrints("regions: mars (expected: one of eu, us)", 1, "namespaces create other --regions mars");
+    }
+
+    private static boolean stores(String node, String text) {
+        try (Stream<Path> files = Files.walk(data.resolve(node))) {
+            return files.filter(Files::isRegularFile).anyMatch(file -> contains(file, text));
+        } catch (IOException | UncheckedIOException changedMeanwhile) {
+            throw new AssertionError(changedMeanwhile);
+        }
+    }
+
+    private static boolean contains(Path file, String text) {
+        try (var bytes = Files.newInputStream(file)) {
+            // Only the ballast file is larger.
+            return new String(bytes.readNBytes(8 << 20), StandardCharsets.ISO_8859_1).contains(text);
+        } catch (NoSuchFileException deleted) {
+            return false;
+        } catch (IOException unreadable) {
+            throw new AssertionError(unreadable);
+        }
+    }
+
+    private static void assertPrints(String text, int exitCode, String command) {
+        String printed = skein(exitCode, command);
+        assertTrue(printed.contains(text), printed);
+    }
+
+    private static String skein(int exitCode, String command) {
+        StringWriter printed = new StringWriter();
+        int actual = SkeinCli.commandLine()
+                .setOut(new PrintWriter(printed))
+                .setErr(new PrintWriter(printed))
+                .execute(("--endpoints " + nodes.get(3).clientAddress() + " " + command).split(" "));
+        assertEquals(exitCode, actual, printed::toString);
+        return printed.toString();
+    }
+}
