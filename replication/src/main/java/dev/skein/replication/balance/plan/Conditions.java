@@ -1,5 +1,7 @@
 package dev.skein.replication.balance.plan;
 
+import java.util.HashSet;
+import java.util.Collections;
 import dev.skein.core.ShardId;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,9 +26,10 @@ public record Conditions(
 
     public Conditions {
         nodes = Map.copyOf(nodes);
-        shardBytes = Map.copyOf(shardBytes);
-        homes = Map.copyOf(homes);
-        moving = Set.copyOf(moving);
+        // Shards have consecutive hash codes, for which the linear probing of Map.copyOf takes quadratic time.
+        shardBytes = Collections.unmodifiableMap(new HashMap<>(shardBytes));
+        homes = Collections.unmodifiableMap(new HashMap<>(homes));
+        moving = Collections.unmodifiableSet(new HashSet<>(moving));
     }
 
     /** The same, once the nodes that are expected back have returned. */

@@ -1,5 +1,6 @@
 package dev.skein.replication.balance.plan;
 
+import java.util.function.ToLongFunction;
 import dev.skein.replication.balance.plan.Move.Cause;
 import java.util.Comparator;
 import java.util.List;
@@ -24,11 +25,8 @@ final class LeaderLoad implements Leveller.Load {
     }
 
     @Override
-    public Comparator<PlannedShard> preference(PlannedNode source, PlannedNode target) {
-        return Comparator.comparing((PlannedShard shard) -> !wasLedBy(shard, target))
-                .thenComparing(shard -> wasLedBy(shard, source))
-                .thenComparing(shard -> shard.moving)
-                .thenComparingInt(shard -> target.leadersOf[shard.namespace] - source.leadersOf[shard.namespace]);
+    public ToLongFunction<PlannedShard> cost(PlannedNode source, PlannedNode target) {
+return shard -> Leveller.rank(!wasLedBy(shard, target), wasLedBy(shard, source), shard.moving, 0, target.leadersOf[shard.namespace] - source.leadersOf[shard.namespace]);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.skein.replication.balance.plan;
 
+import java.util.function.ToLongFunction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Leveller {
 
     /** Of a node's shards that could move, so many are compared. It bounds the cost of one move. */
-    private static final int CANDIDATES_MAX = 128;
+    private static final int CANDIDATES_MAX = 64;
 
     /** What is evened out. */
     interface Load {
@@ -34,8 +35,8 @@ final class Leveller {
 
         boolean mayMove(PlannedShard shard, PlannedNode source, PlannedNode target);
 
-        /** Of several shards that may move, the first in this order does. */
-        Comparator<PlannedShard> preference(PlannedNode source, PlannedNode target);
+        /** Of several shards that may move, the cheapest does. */
+        ToLongFunction<PlannedShard> cost(PlannedNode source, PlannedNode target);
 
         void move(PlannedShard shard, PlannedNode source, PlannedNode target);
     }
@@ -51,6 +52,17 @@ final class Leveller {
     private Leveller(Load load, List<PlannedNode> nodes) {
         this.load = load;
         this.open = new ArrayList<>(nodes);
+    }
+
+    /**
+     * A cost that compares its criteria in order: each flag, where false is better, and then the two numbers. It is
+     * computed millions of times in a large plan, so it allocates nothing.
+     *
+     * @param misfit 0 or more
+     */
+    static long rank(boolean first, boolean second, boolean third, long misfit, int crowding) {
+        long flags = (first ? 4 : 0) + (second ? 2 : 0) + (third ? 1 : 0);
+        return (flags << 48) + (Math.min(misfit, 1 << 15) << 32) + crowding;
     }
 
     /** Returns whether anything moved. */
@@ -121,14 +133,19 @@ final class Leveller {
     }
 
     private @Nullable PlannedShard best(PlannedNode source, PlannedNode target, @Nullable Step path) {
-        Comparator<PlannedShard> preference = load.preference(source, target);
+        ToLongFunction<PlannedShard> cost = load.cost(source, target);
+        long cheapest = Long.MAX_VALUE;
         PlannedShard best = null;
         int candidates = 0;
         for (int i = 0; i < source.shards.size() && candidates < CANDIDATES_MAX; i++) {
             PlannedShard shard = source.shards.get(i);
             if (load.offers(shard, source) && load.mayMove(shard, source, target) && !isOn(path, shard)) {
                 candidates++;
-                best = best == null || preference.compare(shard, best) < 0 ? shard : best;
+                long price = cost.applyAsLong(shard);
+                if (price < cheapest) {
+                    cheapest = price;
+                    best = shard;
+                }
             }
         }
         return best;

@@ -77,6 +77,16 @@ final class PlannedShard {
         return !voters.isEmpty() && voters.get(0) == node;
     }
 
+    /** Whether another of its voters is in a node's zone. */
+    boolean sharesZone(PlannedNode node) {
+        for (PlannedNode voter : voters) {
+            if (voter != node && voter.sharesZoneWith(node)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether it may be moved for the sake of balance alone. */
     boolean isHealthy() {
         for (PlannedNode voter : voters) {

@@ -1,5 +1,7 @@
 package dev.skein.replication.balance.plan;
 
+import java.util.HashSet;
+import java.util.Set;
 import dev.skein.core.Checks;
 import dev.skein.replication.balance.plan.Move.Cause;
 import dev.skein.replication.balance.plan.Plan.Obstacle;
@@ -24,6 +26,9 @@ final class Repair {
     private final boolean command;
     private final List<Obstacle> obstacles = new ArrayList<>();
 
+    /** Shapes that were found to need no change. Most shards of a namespace have the same one. */
+    private final Set<List<Object>> soundShapes = new HashSet<>();
+
     /**
      * @param command whether the run is for a creation or alteration. The number of voters is then chosen anew, and a
      *     full node is used if there is no other, so that the replica budget refuses the command and names the node.
@@ -46,13 +51,40 @@ final class Repair {
             return Optional.of(reason);
         }
         chooseHome(shard);
+        Optional<List<Object>> shape = shape(shard);
+        if (shape.filter(soundShapes::contains).isPresent()) {
+            return Optional.empty();
+        }
         List<PlannedRegion> ring = layout.regionsOf(shard);
         VoterSpread spread = new VoterSpread(shard, ring, command);
         List<PlannedNode> voters = new ArrayList<>();
         Optional<String> problem = spread.problem().or(() -> fill(shard, spread.counts(), voters));
         apply(shard, problem.isEmpty() ? voters : belowGoal(shard, ring), ring);
         problem.ifPresent(reason -> reportStuck(shard, reason));
+        if (problem.isEmpty() && shard.replicas().equals(shard.origin) && shape.equals(shape(shard))) {
+            shape.ifPresent(soundShapes::add);
+        }
         return problem;
+    }
+
+    /**
+     * All that decides whether a shard needs a change, if its nodes are sound and it has a replica in every region that
+     * it may use. Empty otherwise.
+     */
+    private Optional<List<Object>> shape(PlannedShard shard) {
+        List<Object> shape = new ArrayList<>(List.of(shard.namespace, shard.home, shard.voters.size()));
+        for (PlannedNode node : shard.replicas()) {
+            if (!node.isAlive() || node.leaving || shard.sharesZone(node)) {
+                return Optional.empty();
+            }
+            shape.add(node.region);
+        }
+        for (PlannedRegion region : layout.regions) {
+            if (shard.mayUse(region) && region.zones() > 0 && !shape.contains(region)) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(shape);
     }
 
     private void chooseHome(PlannedShard shard) {

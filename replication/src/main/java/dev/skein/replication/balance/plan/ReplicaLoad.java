@@ -1,7 +1,7 @@
 package dev.skein.replication.balance.plan;
 
 import dev.skein.replication.balance.plan.Move.Cause;
-import java.util.Comparator;
+import java.util.function.ToLongFunction;
 import java.util.List;
 
 /** Replicas per node. The shard that moves is chosen so that leaders, bytes and namespaces even out with them. */
@@ -34,15 +34,11 @@ final class ReplicaLoad implements Leveller.Load {
     }
 
     @Override
-    public Comparator<PlannedShard> preference(PlannedNode source, PlannedNode target) {
+    public ToLongFunction<PlannedShard> cost(PlannedNode source, PlannedNode target) {
         boolean leader = source.leaders - target.leaders > 1;
         double size = (disk.fair(target) - target.bytes) / Math.max(1, meanReplicas - of(target));
         boolean sizeMatters = disk.matters(target);
-        return Comparator.comparing((PlannedShard shard) -> shard.origin.contains(source))
-                .thenComparing(shard -> shard.isLedBy(source) != leader)
-                .thenComparing(shard -> shard.moving)
-                .thenComparingLong(shard -> sizeMatters ? misfit(shard.bytes, size) : 0)
-                .thenComparingInt(shard -> target.replicasOf[shard.namespace] - source.replicasOf[shard.namespace]);
+return shard -> Leveller.rank(shard.origin.contains(source), shard.isLedBy(source) != leader, shard.moving, sizeMatters ? misfit(shard.bytes, size) : 0, target.replicasOf[shard.namespace] - source.replicasOf[shard.namespace]);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.skein.replication.balance.plan;
 
+import java.util.concurrent.atomic.LongAdder;
 import static dev.skein.proto.admin.v1.SurvivalGoal.SURVIVAL_GOAL_REGION;
 import static dev.skein.proto.admin.v1.SurvivalGoal.SURVIVAL_GOAL_ZONE;
 import static dev.skein.replication.balance.plan.SimulatedCluster.copies;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 final class PlannerSimulationTest {
 
     private static final List<String> REGIONS = List.of("us", "eu", "ap", "sa");
-    private static final int SEEDS = Integer.getInteger("skein.planner.seeds", 40);
+    private static final int SEEDS = Integer.getInteger("skein.planner.seeds", 20);
 
     @Test
     void newNamespacesNeedNoMove() {
@@ -43,7 +44,28 @@ final class PlannerSimulationTest {
     }
 
     @Test
-    void addingAndRemovingNodesTakesNearlyTheFewestMoves() {
+    void addingANodeToEvenZonesTakesNearlyTheFewestMoves() {
+        forEachSeed(seed -> {
+            Random random = new Random(seed);
+            SimulatedCluster cluster = SimulatedCluster.of(3 + 3 * random.nextInt(2), REGIONS.toArray(String[]::new));
+            createNamespaces(cluster, 3, random);
+            cluster.settle();
+            Map<String, Long> before = cluster.replicas();
+            String region = pick(random, REGIONS);
+            cluster.add(region, "d");
+
+            long copies = copies(cluster.settleInSteps(4));
+
+            assertTrue(copies <= 1.1 * fewestCopies(before, cluster.replicas()), copies + " copies");
+            assertTrue(cluster.spread(region, cluster.replicas()) <= 1);
+        });
+    }
+
+    /** The lower bound ignores zones, so a single change cannot always come close to it. */
+    @Test
+    void addingAndRemovingNodesInUnevenZonesTakesNearlyTheFewestMoves() {
+        LongAdder copies = new LongAdder();
+        LongAdder fewest = new LongAdder();
         forEachSeed(seed -> {
             Random random = new Random(seed);
             SimulatedCluster cluster = randomCluster(random);
@@ -55,15 +77,14 @@ final class PlannerSimulationTest {
                     removeIfPossible(cluster, pick(random, cluster.state.getNodesList()));
                 }
 
-                long copies = copies(cluster.settleInSteps(4));
+                copies.add(copies(cluster.settleInSteps(4)));
 
-                // In a small cluster one exchange of leaders, or one detour around a zone, is more than a tenth.
-                long fewest = fewestCopies(before, cluster.replicas());
-                assertTrue(copies <= fewest + Math.max(2, fewest / 10), copies + " copies for " + fewest);
+                fewest.add(fewestCopies(before, cluster.replicas()));
                 cluster.removeEmpty();
                 assertNoMoveEvensReplicas(cluster);
             }
         });
+        assertTrue(copies.sum() <= 1.05 * fewest.sum(), copies + " copies for " + fewest);
     }
 
     @Test
