@@ -1,8 +1,7 @@
 package dev.skein.replication.control;
 
-import java.util.function.Predicate;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceRecovery;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -23,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -43,7 +43,8 @@ public final class SurvivorPlacement {
     private final ShardPlacer placer;
     private final String wantedHome;
 
-    private SurvivorPlacement(RemoveLostNodes removal, ControlState state, List<String> regionOrder, Predicate<String> usable) {
+    private SurvivorPlacement(
+            RemoveLostNodes removal, ControlState state, List<String> regionOrder, Predicate<String> usable) {
         for (NodeRecord node : state.getNodesList()) {
             if (LostNodes.isFenced(removal.getNodesList(), node)) {
                 lost.put(node.getNode(), node);
@@ -58,7 +59,8 @@ public final class SurvivorPlacement {
 
     /** The command with its placements, home regions and control voters. */
     public static ControlCommand attach(ControlCommand command, ControlState state, List<String> regionOrder) {
-        SurvivorPlacement plan = new SurvivorPlacement(command.getRemoveLostNodes(), state, regionOrder, region -> true);
+        SurvivorPlacement plan =
+                new SurvivorPlacement(command.getRemoveLostNodes(), state, regionOrder, region -> true);
         if (plan.survivors.isEmpty()) {
             throw new ReplicationException(
                     Reason.REASON_RECOVERY_REFUSED, Checks.text("lost nodes", "all", "at least one survivor"));
@@ -72,7 +74,10 @@ public final class SurvivorPlacement {
                     .anyMatch(shard -> !plan.lostOf(shard).isEmpty())) {
                 boolean elastic = FeatureGate.level(state) >= FeatureLevel.ELASTIC;
                 SurvivorPlacement resident = new SurvivorPlacement(
-                        command.getRemoveLostNodes(), state, regionOrder, region -> !elastic || NamespaceRules.permits(spec, region));
+                        command.getRemoveLostNodes(),
+                        state,
+                        regionOrder,
+                        region -> !elastic || NamespaceRules.permits(spec, region));
                 SurvivorPlacement used = resident.survivors.isEmpty() ? plan : resident;
                 String home = used.home(spec);
                 if (resident.survivors.isEmpty()) {
@@ -103,7 +108,9 @@ public final class SurvivorPlacement {
                                 .mapToInt(ShardPlacement::getVotersCount)
                                 .min()
                                 .orElse(0))
-                        .setClosed(planned.getRemoveLostNodes().getClosedList().contains(namespace.getSpec().getName()))
+                        .setClosed(planned.getRemoveLostNodes()
+                                .getClosedList()
+                                .contains(namespace.getSpec().getName()))
                         .setBelowGoal(SmallCluster.isBelowGoal(namespace, nodes)
                                 || SmallCluster.lacksRegions(namespace, nodes))
                         .build())
@@ -151,7 +158,14 @@ public final class SurvivorPlacement {
                 next.clearHomeRegion().clearQuorumRegion();
             }
             if ((moves && !ownHome) || !lostOf(shard).stream().allMatch(node -> placer.replace(next, node))) {
-                placeAnew(next, shard, ownHome ? spec.toBuilder().setHomeRegion(shard.getHomeRegion()).build() : spec);
+                placeAnew(
+                        next,
+                        shard,
+                        ownHome
+                                ? spec.toBuilder()
+                                        .setHomeRegion(shard.getHomeRegion())
+                                        .build()
+                                : spec);
             }
             placed.addShards(next);
         }

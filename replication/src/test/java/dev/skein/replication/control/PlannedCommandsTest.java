@@ -86,9 +86,11 @@ final class PlannedCommandsTest {
 
     @Test
     void residencyAndAutomaticHomesNeedTheirLevel() {
-        ControlState old = state.toBuilder().setFeatureLevel(FeatureLevel.DELETION).build();
+        ControlState old =
+                state.toBuilder().setFeatureLevel(FeatureLevel.DELETION).build();
         for (ControlCommand.Builder command : List.of(create(chat().setAutoHome(true)), alter(restrictedTo("eu")))) {
-            var refused = assertThrows(ReplicationException.class, () -> NamespaceRules.requireLevel(old, command.build()));
+            var refused =
+                    assertThrows(ReplicationException.class, () -> NamespaceRules.requireLevel(old, command.build()));
             assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, refused.error().getReason());
         }
     }
@@ -107,7 +109,8 @@ final class PlannedCommandsTest {
 
     @Test
     void aNewNamespaceAvoidsADeadNodeIfItCan() {
-        observed = new Conditions(Map.of("us-a", NodeCondition.of(NodeCondition.Health.DEAD)), Map.of(), Map.of(), Set.of());
+        observed = new Conditions(
+                Map.of("us-a", NodeCondition.of(NodeCondition.Health.DEAD)), Map.of(), Map.of(), Set.of());
 
         apply(create(chat()));
         apply(create(chat().setName("zonal").setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_ZONE)));
@@ -127,7 +130,8 @@ final class PlannedCommandsTest {
                 refusal(leave("us-a")).getText());
         assertEquals(
                 Reason.REASON_UNSAFE_CHANGE,
-                refusal(ControlCommand.newBuilder().setRemoveRegion(RemoveRegion.newBuilder().setRegion("ap")))
+                refusal(ControlCommand.newBuilder()
+                                .setRemoveRegion(RemoveRegion.newBuilder().setRegion("ap")))
                         .getReason());
     }
 
@@ -154,7 +158,8 @@ final class PlannedCommandsTest {
     private void recoverWithout(String region) {
         RemoveLostNodes.Builder removal = RemoveLostNodes.newBuilder().setHomeRegion("eu");
         Topology.nodesIn(state, region).forEach(node -> removal.addNodes(LostNodes.fence(node, 1)));
-        ControlCommand command = ControlCommand.newBuilder().setRemoveLostNodes(removal).build();
+        ControlCommand command =
+                ControlCommand.newBuilder().setRemoveLostNodes(removal).build();
         apply(SurvivorPlacement.attach(command, state, REGIONS).toBuilder());
     }
 
@@ -202,6 +207,7 @@ final class PlannedCommandsTest {
     }
 
     private static ControlCommand.Builder leave(String node) {
-        return ControlCommand.newBuilder().setSetLeaving(SetLeaving.newBuilder().setNode(node).setLeaving(true));
+        return ControlCommand.newBuilder()
+                .setSetLeaving(SetLeaving.newBuilder().setNode(node).setLeaving(true));
     }
 }

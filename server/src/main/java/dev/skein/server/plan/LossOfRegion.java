@@ -60,7 +60,8 @@ final class LossOfRegion {
         return state.toBuilder()
                 .clearNamespaces()
                 .addAllNamespaces(state.getNamespacesList().stream()
-                        .filter(namespace -> !namespaces.contains(namespace.getSpec().getName()))
+                        .filter(namespace ->
+                                !namespaces.contains(namespace.getSpec().getName()))
                         .toList())
                 .build();
     }

@@ -74,7 +74,8 @@ final class DryRunTest {
         diskBytes = 25 * GIB;
         request.addRemoveNodes("us-a");
 
-        String refusal = assertThrows(ReplicationException.class, this::run).error().getText();
+        String refusal =
+                assertThrows(ReplicationException.class, this::run).error().getText();
 
         assertTrue(refusal.contains("a reachable node with room"), refusal);
     }
@@ -104,7 +105,8 @@ final class DryRunTest {
         RegionLoss loss = run().getLoss();
 
         assertEquals(24, loss.getShardsWithoutReplica());
-        assertEquals(List.of("no surviving region may store chat"), loss.getRebuild().getProblemsList());
+        assertEquals(
+                List.of("no surviving region may store chat"), loss.getRebuild().getProblemsList());
         assertEquals(0, loss.getRebuild().getCopies());
     }
 
@@ -125,7 +127,10 @@ final class DryRunTest {
         ControlState.Builder empty = ControlState.newBuilder().setFeatureLevel(FeatureLevel.ELASTIC);
         for (String region : REGIONS) {
             for (String zone : List.of("a", "b", "c")) {
-                empty.addNodesBuilder().setNode(region + "-" + zone).setRegion(region).setZone(zone);
+                empty.addNodesBuilder()
+                        .setNode(region + "-" + zone)
+                        .setRegion(region)
+                        .setZone(zone);
             }
         }
         ControlState state = new PlannedCommands(empty.build(), REGIONS, Conditions.NONE)

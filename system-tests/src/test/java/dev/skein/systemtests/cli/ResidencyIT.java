@@ -1,6 +1,5 @@
 package dev.skein.systemtests.cli;
 
-import java.io.UncheckedIOException;
 import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,6 +12,7 @@ import dev.skein.server.config.SkeinConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -49,10 +49,12 @@ class ResidencyIT {
                                 ports.get(2 * i + 1)))
                 .toList();
         List<CompletableFuture<SkeinServer>> starts = NODES.stream()
-                .map(node -> """
+                .map(node ->
+                        """
                         cluster: {name: dev, regions: [eu, us], nodes: %s, namespaces: [{name: default, shards: 1}]}
                         node: {id: %s, dataDirectory: '%s', transport: plaintext, logSegmentBytes: 4MiB}
-                        """.formatted(founders, node, data.resolve(node)))
+                        """
+                                .formatted(founders, node, data.resolve(node)))
                 .map(text -> CompletableFuture.supplyAsync(
                         () -> SkeinServer.start(SkeinConfig.parse(text, "node.yaml")),
                         task -> new Thread(task, "founder").start()))
@@ -97,7 +99,6 @@ class ResidencyIT {
         assertPrints("nodes in 3 zones of the home region, found 2", 1, "plan --remove-node eu-a");
         assertPrints("nodes in 3 zones of the home region, found 2", 1, "remove eu-a");
         assertPrints("\"hasRoom\":true", 0, "plan --add-node eu/a --remove-node eu-a --lose-region us --json");
-        System.out.println("@@ " + skein(0, "plan --add-node eu/a --remove-node eu-a --lose-region us --moves").replace("\n", "\n@@ "));
         assertPrints("--add-node: eu (expected: REGION/ZONE", 2, "plan --add-node eu");
         assertPrints("regions: mars (expected: one of eu, us)", 1, "namespaces create other --regions mars");
     }

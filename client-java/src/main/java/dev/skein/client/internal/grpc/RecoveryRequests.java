@@ -83,7 +83,11 @@ public final class RecoveryRequests implements Recovery {
                 response.getShardsIntact(),
                 response.getNamespacesList().stream()
                         .map(each -> new RecoveryReport.Placement(
-                                each.getName(), each.getHomeRegion(), each.getVoters(), each.getBelowGoal(), each.getClosed()))
+                                each.getName(),
+                                each.getHomeRegion(),
+                                each.getVoters(),
+                                each.getBelowGoal(),
+                                each.getClosed()))
                         .toList());
     }
 

@@ -1,9 +1,9 @@
 package dev.skein.replication.balance.plan;
 
-import java.util.HashSet;
-import java.util.Collections;
 import dev.skein.core.ShardId;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 

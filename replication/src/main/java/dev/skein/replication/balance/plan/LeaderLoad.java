@@ -1,10 +1,10 @@
 package dev.skein.replication.balance.plan;
 
-import java.util.function.ToLongFunction;
 import dev.skein.replication.balance.plan.Move.Cause;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /** Preferred leaders per node. Leadership moves among a shard's voters in one region, which copies nothing. */
 final class LeaderLoad implements Leveller.Load {
@@ -26,7 +26,12 @@ final class LeaderLoad implements Leveller.Load {
 
     @Override
     public ToLongFunction<PlannedShard> cost(PlannedNode source, PlannedNode target) {
-return shard -> Leveller.rank(!wasLedBy(shard, target), wasLedBy(shard, source), shard.moving, 0, target.leadersOf[shard.namespace] - source.leadersOf[shard.namespace]);
+        return shard -> Leveller.rank(
+                !wasLedBy(shard, target),
+                wasLedBy(shard, source),
+                shard.moving,
+                0,
+                target.leadersOf[shard.namespace] - source.leadersOf[shard.namespace]);
     }
 
     @Override

@@ -1,16 +1,16 @@
 package dev.skein.replication.balance.plan;
 
-import java.util.HashSet;
-import java.util.Set;
 import dev.skein.core.Checks;
 import dev.skein.replication.balance.plan.Move.Cause;
 import dev.skein.replication.balance.plan.Plan.Obstacle;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**

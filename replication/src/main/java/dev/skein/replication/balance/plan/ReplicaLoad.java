@@ -1,8 +1,8 @@
 package dev.skein.replication.balance.plan;
 
 import dev.skein.replication.balance.plan.Move.Cause;
-import java.util.function.ToLongFunction;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /** Replicas per node. The shard that moves is chosen so that leaders, bytes and namespaces even out with them. */
 final class ReplicaLoad implements Leveller.Load {
@@ -38,7 +38,12 @@ final class ReplicaLoad implements Leveller.Load {
         boolean leader = source.leaders - target.leaders > 1;
         double size = (disk.fair(target) - target.bytes) / Math.max(1, meanReplicas - of(target));
         boolean sizeMatters = disk.matters(target);
-return shard -> Leveller.rank(shard.origin.contains(source), shard.isLedBy(source) != leader, shard.moving, sizeMatters ? misfit(shard.bytes, size) : 0, target.replicasOf[shard.namespace] - source.replicasOf[shard.namespace]);
+        return shard -> Leveller.rank(
+                shard.origin.contains(source),
+                shard.isLedBy(source) != leader,
+                shard.moving,
+                sizeMatters ? misfit(shard.bytes, size) : 0,
+                target.replicasOf[shard.namespace] - source.replicasOf[shard.namespace]);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.skein.replication.balance.plan;
 
-import java.util.concurrent.atomic.LongAdder;
 import static dev.skein.proto.admin.v1.SurvivalGoal.SURVIVAL_GOAL_REGION;
 import static dev.skein.proto.admin.v1.SurvivalGoal.SURVIVAL_GOAL_ZONE;
 import static dev.skein.replication.balance.plan.SimulatedCluster.copies;
@@ -19,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
