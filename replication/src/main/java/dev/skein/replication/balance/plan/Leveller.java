@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Leveller {
 
     /** Of a node's shards that could move, so many are compared. It bounds the cost of one move. */
-    private static final int CANDIDATES_MAX = 64;
+    private static final int CANDIDATES_MAX = 128;
 
     /** What is evened out. */
     interface Load {
@@ -59,10 +59,11 @@ final class Leveller {
      * computed millions of times in a large plan, so it allocates nothing.
      *
      * @param misfit 0 or more
+     * @param crowding a difference between two nodes' shards of one namespace, so at most 1,024 either way
      */
     static long rank(boolean first, boolean second, boolean third, long misfit, int crowding) {
-        long flags = (first ? 4 : 0) + (second ? 2 : 0) + (third ? 1 : 0);
-        return (flags << 48) + (Math.min(misfit, 1 << 15) << 32) + crowding;
+        long flags = (first ? 4L : 0L) + (second ? 2L : 0L) + (third ? 1L : 0L);
+        return (flags << 59) + (Math.min(misfit, 1L << 44) << 14) + crowding;
     }
 
     /** Returns whether anything moved. */
