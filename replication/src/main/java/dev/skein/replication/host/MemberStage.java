@@ -43,7 +43,7 @@ record MemberStage(List<String> voters, List<String> learners) {
                                 !other.equals(member) && Members.node(other).equals(Members.node(member)));
         boolean replacesWorkingVoter = without(voters, wanted.voters).stream().anyMatch(works);
         if (replacesWorkingVoter && !allComplete(without(wanted.voters, voters), complete)) {
-            return copying(wanted, works);
+            return withWipedVotersReplaced(wanted).copying(wanted, works);
         }
         List<String> retiring =
                 without(learners, wanted.all()).stream().filter(works).toList();
@@ -58,6 +58,17 @@ record MemberStage(List<String> voters, List<String> learners) {
     MemberStage copying(MemberStage wanted, Predicate<String> keepsLearner) {
         List<String> kept = learners.stream().filter(keepsLearner).toList();
         return new MemberStage(voters, without(union(kept, wanted.all()), voters));
+    }
+
+    /** A voter that has lost its storage must not wait for the copy of another. */
+    private MemberStage withWipedVotersReplaced(MemberStage wanted) {
+        List<String> renewed = voters.stream()
+                .map(voter -> wanted.voters.stream()
+                        .filter(other -> Members.node(other).equals(Members.node(voter)))
+                        .findFirst()
+                        .orElse(voter))
+                .toList();
+        return new MemberStage(renewed, learners);
     }
 
     /** Tests every member, because a test also asks the member for its progress. */

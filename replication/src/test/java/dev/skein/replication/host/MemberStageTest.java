@@ -26,6 +26,7 @@ class MemberStageTest {
     void theReplacementOfAnUnreachableOrWipedVoterDoesNotWaitForOlderMessages() {
         assertEquals(stage("a b d /"), next("a b c /", "a b d /", "c", ""));
         assertEquals(stage("a b c:7 /"), next("a b c /", "a b c:7 /", "", ""));
+        assertEquals(stage("a b:7 c / d"), next("a b c / d", "a b:7 d /", "", ""));
     }
 
     @Test

@@ -107,12 +107,32 @@ final class Snapshot {
      * vote belongs to a storage that its node has lost.
      */
     boolean isSound(String group, String node) {
-        MemberView member = members.get(node);
         ReplicaSummary replica = replicas(group).get(node);
-        boolean takesPart = member != null
+        return takesPart(node) && replica != null && votes(replica) && isCaughtUp(group, replica);
+    }
+
+    private boolean takesPart(String node) {
+        MemberView member = members.get(node);
+        return member != null
                 && member.state() == MemberState.ALIVE
                 && member.record().getQuarantined().isEmpty();
-        return takesPart && replica != null && votes(replica) && isCaughtUp(group, replica);
+    }
+
+    /** Whether a working node reports a learner, or no replica at all. */
+    boolean reportsNoVote(String group, String node) {
+        ReplicaSummary replica = replicas(group).get(node);
+        return takesPart(node) && (replica == null || replica.getRole().equals("learner"));
+    }
+
+    /** Whether a working node's replica, in any role, is caught up and has every retained message. */
+    boolean hasEverything(String group, String node) {
+        ReplicaSummary replica = replicas(group).get(node);
+        return takesPart(node)
+                && replica != null
+                && replica.getFenced().isEmpty()
+                && !replica.getIncomplete()
+                && replica.getLastIndex() > 0
+                && isCaughtUp(group, replica);
     }
 
     /** Whether a voter can be counted on and has every retained message. */

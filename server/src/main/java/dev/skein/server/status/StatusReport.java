@@ -201,21 +201,11 @@ final class StatusReport {
         List<SurvivalForecast.Shard> shards = new ArrayList<>();
         for (ShardPlacement placement : namespace.getPlacementsList()) {
             String group = group(namespace, placement);
-            List<SurvivalForecast.Voter> voters = voters(group, placement).stream()
-                    .map(node -> voter(group, node))
-                    .toList();
+            List<SurvivalForecast.Voter> voters =
+                    VoterSwitch.voters(snapshot, group, placement, voters(group, placement));
             shards.add(new SurvivalForecast.Shard(placement.getShard(), voters));
         }
         return shards;
-    }
-
-    private SurvivalForecast.Voter voter(String group, String node) {
-        return new SurvivalForecast.Voter(
-                node,
-                snapshot.regionOf(node),
-                snapshot.zoneOf(node),
-                snapshot.isSound(group, node),
-                snapshot.isWhole(group, node));
     }
 
     private static String group(Namespace namespace, ShardPlacement placement) {

@@ -217,6 +217,23 @@ class StatusReportTest {
     }
 
     @Test
+    void reportsOfDifferentAgesAboutAMoveLeaveTheGoalMet() {
+        records.put(
+                "ap-b",
+                MemberRecord.newBuilder().setNode("ap-b").setRegion("ap").setZone("b"));
+        states.put("ap-b", MemberState.ALIVE);
+        replica("ap-b", "learner", 7, 100);
+        replica("ap-a", "learner", 7, 100);
+        assertTrue(namespace(false).getGoalMet());
+
+        records.get("ap-a").clearReplicas();
+        assertTrue(namespace(false).getGoalMet());
+
+        states.put("ap-a", MemberState.DEAD);
+        assertFalse(namespace(false).getGoalMet());
+    }
+
+    @Test
     void aNodeThatGossipHasNotHeardOfIsShownAsUnknown() {
         records.remove("ap-a");
 
