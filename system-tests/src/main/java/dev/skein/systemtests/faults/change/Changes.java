@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionException;
 public final class Changes {
 
     private static final double GAP_MILLIS_MAX = 1_000;
+    private static final long BETWEEN_SNAPSHOTS_MILLIS = 1_000;
 
     /** Without faults, these keep every goal, and pause traffic for {@link #GAP_MILLIS_MAX} at most. */
     private static final Set<FaultKind> SEAMLESS =
@@ -48,6 +49,9 @@ public final class Changes {
         String name = "round " + round.number() + " (" + change.kind().word() + ")";
         List<Target> targets = new ArrayList<>();
         List<String> problems = new ArrayList<>();
+        // Raft releases its entries only with the second snapshot.
+        snapshot();
+        Thread.sleep(BETWEEN_SNAPSHOTS_MILLIS);
         snapshot();
         Disturbance faults = new Disturbance(
                 ground, round.number(), Scenario.named(round.scenario()).company(), change.dice());
