@@ -94,7 +94,10 @@ final class Conductor {
     private static final int CALM_MILLIS = 2_500;
 
     /** A change starts further processes. With the full traffic, two cores would cause the pauses that it measures. */
-    private static final int CHANGE_THINNING = 2;
+    private static final int CHANGE_THINNING = 5;
+
+    /** A probe every 200 ms still resolves a pause of one second. */
+    private static final int PROBE_THINNING_MAX = 2;
 
     private static final int LOOKS_IN_THE_END = 3;
     private static final int LEFT_SESSIONS = 20;
@@ -239,7 +242,7 @@ final class Conductor {
             int thinning = plan.isChange() ? CHANGE_THINNING : 1;
             long start = System.nanoTime();
             pacer.start();
-            probes.start(thinning);
+            probes.start(Math.min(thinning, PROBE_THINNING_MAX));
             workload.start(thinning);
             expiring.start();
             released.start(channels);

@@ -47,11 +47,15 @@ final class GoalWatch implements AutoCloseable {
         try {
             List<NodeRecord> nodes = cluster.state().storageNodes();
             int objections = 0;
+            int others = 0;
             for (NodeRecord node : nodes) {
                 Optional<String> objection = cluster.statusOf(node.id(), false).flatMap(GoalWatch::objection);
                 if (objection.isPresent() && ++objections > nodes.size() / 2) {
                     unmet.incrementAndGet();
                     progress.say("  " + node.id() + " reports " + objection.get());
+                    return;
+                }
+                if (objection.isEmpty() && ++others * 2 >= nodes.size()) {
                     return;
                 }
             }
