@@ -40,7 +40,7 @@ class PeerIdentityTest {
                 "skein:///node/us/us-a",
                 "skein://demo/client/",
                 "skein://demo/client/a/b",
-                "skein://demo/router/us/r",
+                "skein://demo/relay/us/r",
                 "spiffe://demo/node/us/us-a"
             })
     void anythingElseNamesNobody(String uri) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class FirstElectionIT {
 
     /** An election timeout that no test lasts. */
-    private static final int QUIET = 120_000;
+    private static final int QUIET = 60_000;
 
     @Test
     void onlyAReplicaThatHasSeenNoTermStandsAtOnce() throws Exception {

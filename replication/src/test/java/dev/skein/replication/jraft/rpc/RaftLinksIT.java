@@ -36,7 +36,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class RaftLinksIT {
 
-    private static final int QUIET = 120_000;
+    private static final int QUIET = 60_000;
 
     @Test
     void whoMayNotVoteDoesNotStandForElectionEither() throws Exception {
