@@ -16,9 +16,11 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -49,6 +51,9 @@ public final class RouteFinder {
     private final Consumer<RouteTable> changed;
     private final Optional<String> ownRegion;
     private final Backoff watchAgain;
+
+    /** Connections of probes under way. A closed loop never sees their responses. */
+    private final Set<ManagedChannel> probed = new HashSet<>();
 
     private Context.@Nullable CancellableContext watch;
     private boolean probing;
@@ -147,6 +152,7 @@ public final class RouteFinder {
 
     public void close() {
         closed = true;
+        probed.forEach(ManagedChannel::shutdownNow);
         stopWatching();
     }
 
@@ -273,7 +279,9 @@ public final class RouteFinder {
             loop.execute(() -> then.accept(Optional.empty()));
             return;
         }
+        probed.add(channel);
         new Probing(channel, answer -> {
+                    probed.remove(channel);
                     channel.shutdownNow();
                     then.accept(answer);
                 })
