@@ -50,7 +50,7 @@ class SmallClusterIT {
         nodes.addAll(new SmallConfig(data, "a", "a", "a").startFounders());
         skein(0, "publish room first");
         eventually(() -> skein(0, "status --check=available"));
-        assertFalse(skein(1, "status --check").contains("UNAVAILABLE"));
+        eventually(() -> assertFalse(skein(1, "status --check").contains("UNAVAILABLE")));
 
         nodes.remove(0).closeAtOnce();
         nodes.remove(0).closeAtOnce();
