@@ -47,7 +47,6 @@ public final class Shedder implements Runnable {
     private final TimeSource time;
     private final Random random;
     private volatile boolean shedding;
-    private volatile boolean hasTakers;
 
     public Shedder(NodeContext context, NodeFacts facts, RouterNode router, SessionRegistry sessions) {
         this.node = context.id().value();
@@ -62,16 +61,15 @@ public final class Shedder implements Runnable {
         metrics.gauge("shed.waiting", () -> () -> shedding ? sessions.staying() : 0);
     }
 
-    /** Whether some node takes sessions. */
+    /** Whether some node takes sessions now, which the last turn may not have known. Any thread. */
     public boolean hasTakers() {
-        return hasTakers;
+        return fleet().others().stream().anyMatch(NodeLoad::takes);
     }
 
     @Override
     public void run() {
         Fleet fleet = fleet();
         List<NodeLoad> takers = takers(fleet);
-        hasTakers = !takers.isEmpty();
         sessions.elsewhere(
                 takers.stream().map(NodeLoad::endpoint).limit(ENDPOINTS_MAX).toList());
         ShedOrder order = planner.turn(fleet, () -> sessions.staying(rules.settled()), time.nanoTime());
