@@ -1,6 +1,7 @@
 package dev.skein.cli.operate;
 
 import dev.skein.client.admin.ClusterStatus;
+import dev.skein.core.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,11 +41,26 @@ final class StatusFindings {
                 findings.add("node " + node.node() + " has a disk problem: " + node.disk());
             }
         }
+        if (lacksControlVoters(status)) {
+            findings.add("the control group has fewer than three voters, and is about to get more");
+        }
         for (ClusterStatus.NamespaceHealth namespace : status.namespaces()) {
             if (!namespace.goalMet()) {
                 findings.add("namespace " + namespace.name() + " does not meet its survival goal");
             }
         }
         return findings;
+    }
+
+    /** Shards can get their voters first, and the goals are then met while one node still holds the control quorum. */
+    private static boolean lacksControlVoters(ClusterStatus status) {
+        long nodes = status.nodes().stream()
+                .filter(node ->
+                        !node.gateway() && !node.leaving() && node.state().equals("alive"))
+                .count();
+        long voters = status.control().replicas().stream()
+                .filter(ClusterStatus.Replica::voter)
+                .count();
+        return status.featureLevel() >= FeatureLevel.ELASTIC && nodes >= 3 && voters < 3;
     }
 }
