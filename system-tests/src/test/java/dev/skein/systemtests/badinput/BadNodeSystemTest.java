@@ -101,7 +101,7 @@ class BadNodeSystemTest {
         assertRefused(
                 fileOf("us-a").withNode("snapshotEntires", "5"),
                 BAD_CONFIGURATION,
-                "node.snapshotEntires: unknown key (expected: one of id, region, zone, peer, client, transport,");
+                "node.snapshotEntires: unknown key (expected: one of id, role, region, zone, peer, client, listen,");
     }
 
     @Test

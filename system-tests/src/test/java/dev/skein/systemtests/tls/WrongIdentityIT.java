@@ -51,6 +51,7 @@ class WrongIdentityIT {
             "skein.replication.v1.RaftLink",
             "skein.replication.v1.StateCheck",
             "skein.replication.v1.Membership",
+            "skein.replication.v1.Discovery",
             "skein.replication.v1.NodeErasure",
             "skein.replication.v1.NodeSurvey",
             "skein.replication.v1.NodeLoad",
