@@ -143,7 +143,7 @@ final class Replicas {
                 .orElse(ShardPlacement.getDefaultInstance());
     }
 
-    private static boolean isFinal(Throwable failure) {
+    static boolean isFinal(Throwable failure) {
         return Errors.retryClass(ControlPlane.errorOf(failure).getReason()) == RetryClass.RETRY_CLASS_NEVER;
     }
 }
