@@ -143,7 +143,7 @@ final class Replicas {
                 .orElse(ShardPlacement.getDefaultInstance());
     }
 
-    static boolean isFinal(Throwable failure) {
+    private static boolean isFinal(Throwable failure) {
         return Errors.retryClass(ControlPlane.errorOf(failure).getReason()) == RetryClass.RETRY_CLASS_NEVER;
     }
 }

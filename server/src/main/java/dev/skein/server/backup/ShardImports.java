@@ -14,7 +14,6 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.server.locate.UnaryAnswer;
 import dev.skein.wire.ChannelHash;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -22,9 +21,6 @@ import java.util.stream.Stream;
 final class ShardImports {
 
     private static final long FORWARD_SECONDS_MAX = 30;
-    private static final int POLLS_MAX = 12;
-    private static final Executor AFTER_PAUSE =
-            CompletableFuture.delayedExecutor(40, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final Replicas replicas;
 
@@ -32,20 +28,7 @@ final class ShardImports {
         this.replicas = replicas;
     }
 
-    /** A restore first asks how far a new shard is. That waits here for its election: the client backs off further. */
     CompletableFuture<ImportResponse> atLeader(ImportRequest request) {
-        return atLeader(request, request.getBatch().getThrough() == 0 ? POLLS_MAX : 0);
-    }
-
-    private CompletableFuture<ImportResponse> atLeader(ImportRequest request, int polls) {
-        return tryLeaders(request)
-                .exceptionallyCompose(failure -> polls == 0 || Replicas.isFinal(failure)
-                        ? CompletableFuture.failedFuture(failure)
-                        : CompletableFuture.supplyAsync(() -> request, AFTER_PAUSE)
-                                .thenCompose(again -> atLeader(again, polls - 1)));
-    }
-
-    private CompletableFuture<ImportResponse> tryLeaders(ImportRequest request) {
         return Replicas.firstAnswer(
                 replicas.leaders(namespace(request), request.getShard()),
                 node -> node.equals(replicas.self()) ? here(request) : forward(node, request));
