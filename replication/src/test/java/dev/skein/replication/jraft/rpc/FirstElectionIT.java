@@ -25,6 +25,8 @@ class FirstElectionIT {
             second.links.standFirst(second.replica("new"));
 
             assertEquals(second, nodes.leader("new"));
+            LinkedNodes.propose(first.replica("old"), "two");
+            eventually("still followed", () -> second.machine("old").applied.size() == 2);
             assertEquals(first, nodes.leader("old"));
         }
     }
