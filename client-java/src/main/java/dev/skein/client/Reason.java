@@ -108,5 +108,7 @@ public enum Reason {
      */
     POSITION_LOST,
     /** A change of nodes or regions would endanger a quorum, a survival goal or data residency. */
-    UNSAFE_CHANGE
+    UNSAFE_CHANGE,
+    /** A worker's lease on a message has ended, or its group was reset. Another worker may have the message. */
+    LEASE_EXPIRED
 }

@@ -21,8 +21,11 @@ public final class FeatureLevel {
     /** Topology as cluster state, the balancer, data residency, automatic home regions and gateway-only nodes. */
     public static final int ELASTIC = 5;
 
+    /** Consumer groups, webhooks and pattern subscriptions. */
+    public static final int CONSUMER_GROUPS = 6;
+
     /** The highest level that this build supports. */
-    public static final int SUPPORTED = ELASTIC;
+    public static final int SUPPORTED = CONSUMER_GROUPS;
 
     private FeatureLevel() {}
 
