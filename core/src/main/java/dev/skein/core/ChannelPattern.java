@@ -55,6 +55,39 @@ public final class ChannelPattern {
         return new ChannelPattern(text, start, open);
     }
 
+    /**
+     * Reads a pattern of one namespace, as subscriptions and consumer groups need it.
+     *
+     * @throws IllegalArgumentException for {@code *}, and as {@link #parse} does
+     */
+    public static ChannelPattern parseInNamespace(String text) {
+        if (text.equals(EVERY)) {
+            throw new IllegalArgumentException(
+                    Checks.text("channels", "\"*\"", "channels of one namespace, such as namespace:*"));
+        }
+        return parse(text);
+    }
+
+    /** The namespace; empty for the pattern of every channel. */
+    public String namespace() {
+        return start == null ? "" : start.substring(0, start.indexOf(':'));
+    }
+
+    /** The text without its wildcard: every covered full name begins with it. */
+    public String prefix() {
+        return start == null ? "" : start;
+    }
+
+    /** Whether it ends with the wildcard, rather than naming one channel. */
+    public boolean isPrefix() {
+        return open;
+    }
+
+    /** Whether it covers every channel that another pattern covers. */
+    public boolean covers(ChannelPattern other) {
+        return (open || !other.open) && covers(other.prefix());
+    }
+
     /** Whether it is the pattern of every channel. */
     public boolean isEvery() {
         return start == null;
