@@ -74,6 +74,8 @@
     <jazzer.version>0.30.0</jazzer.version>
     <!-- A published client that the edge is tested with; those for JavaScript are in system-tests/src/test/resources/sdk. -->
     <centrifuge-java.version>0.4.1</centrifuge-java.version>
+    <!-- The reference verifier that webhook signatures are tested with. -->
+    <standardwebhooks.version>1.1.1</standardwebhooks.version>
 
     <surefire.version>3.5.2</surefire.version>
     <protobuf-plugin.version>3.10.2</protobuf-plugin.version>
@@ -208,6 +210,11 @@
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>${jazzer.version}</version></dependency>
 
       <!-- A client of the edge in tests. -->
+      <dependency>
+        <groupId>com.standardwebhooks</groupId>
+        <artifactId>standardwebhooks</artifactId>
+        <version>${standardwebhooks.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.github.centrifugal</groupId>
         <artifactId>centrifuge-java</artifactId>
