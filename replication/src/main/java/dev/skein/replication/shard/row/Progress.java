@@ -109,6 +109,9 @@ public final class Progress {
         row.number(hasGaps ? 1 : 0).number(removals).number(importedThrough).number(importedSerial);
         row.number(era).number(ancestors.size());
         ancestors.forEach(each -> row.fixed(each.epoch()).number(each.era()).number(each.serialFloor()));
+        if (ancestors.stream().anyMatch(Ancestor::hasEnd)) {
+            ancestors.forEach(each -> row.signed(each.endIndex()).signed(each.endShardSerial()));
+        }
     }
 
     private void readDeletionState(RowReader reader) {
@@ -120,6 +123,9 @@ public final class Progress {
         List<Ancestor> read = new ArrayList<>();
         for (int left = reader.count(Long.BYTES); left > 0; left--) {
             read.add(new Ancestor(reader.fixedLong(), reader.number(), reader.number()));
+        }
+        if (reader.hasMore()) {
+            read.replaceAll(each -> each.endingAt(reader.signed(), reader.signed()));
         }
         ancestors = List.copyOf(read);
     }
@@ -150,7 +156,11 @@ public final class Progress {
         }
         if (epoch() != 0) {
             era++;
-            ancestors = Stream.concat(Stream.of(new Ancestor(epoch(), era, serialFloor)), ancestors.stream())
+            Ancestor ended = new Ancestor(epoch(), era, serialFloor);
+            if (hasLevel(FeatureLevel.CONSUMER_GROUPS)) {
+                ended = ended.endingAt(index - 1, shardSerial);
+            }
+            ancestors = Stream.concat(Stream.of(ended), ancestors.stream())
                     .limit(Ancestor.REMEMBERED)
                     .toList();
         }
