@@ -61,7 +61,7 @@ public record AccessConfig(
                 section.find(Options.ROOT_KEY),
                 issuers(section),
                 apiKeys(section),
-                section.optionalSection(Options.GUESTS).map(AccessConfig::guests),
+                section.optionalSection(Options.GUESTS).map(guests -> clientCapabilities(guests, Options.GUEST_ALLOW)),
                 new ConnectionQuota(
                         section.get(Options.MESSAGE_RATE),
                         section.get(Options.BYTE_RATE),
@@ -88,7 +88,7 @@ public record AccessConfig(
         return List.copyOf(keys);
     }
 
-    private static List<Section> entries(Section access, Option<?> option) {
+    static List<Section> entries(Section access, Option<?> option) {
         if (access.isText(option)) {
             // The text may be the secret itself.
             access.refuse(option, "a text", "a list of mappings");
@@ -102,17 +102,16 @@ public record AccessConfig(
         return entries;
     }
 
-    private static List<Capability> guests(Section section) {
-        List<Capability> allow = CapabilityRules.read(section, Options.GUEST_ALLOW, List.of());
+    /** Reads rules that may only have the permissions of a gateway client. */
+    static List<Capability> clientCapabilities(Section section, Option<String> option) {
+        List<Capability> allow = CapabilityRules.read(section, option, List.of());
         allow.stream()
                 .flatMap(each -> each.getPermissionsList().stream())
                 .filter(permission ->
                         permission == Permission.PERMISSION_DELETE || CapabilityRules.isClusterWide(permission))
                 .findFirst()
                 .ifPresent(permission -> section.refuse(
-                        Options.GUEST_ALLOW,
-                        CapabilityRules.word(permission),
-                        "publish, subscribe, history or presence"));
+                        option, CapabilityRules.word(permission), "publish, subscribe, history or presence"));
         return allow;
     }
 }

@@ -15,13 +15,19 @@ import java.util.Optional;
  * @param tls empty: the port isn't encrypted
  * @param proxied whether a proxy stands before the port, which may let anybody in, also to a loopback address
  * @param advertised where browsers reach it; empty: where it listens
+ * @param hooks the backend's endpoints that are asked about clients
  */
 public record EdgeConfig(
-        String listen, List<String> origins, Optional<Tls> tls, boolean proxied, Optional<String> advertised) {
+        String listen,
+        List<String> origins,
+        Optional<Tls> tls,
+        boolean proxied,
+        Optional<String> advertised,
+        List<HookConfig> hooks) {
 
     /** A port that is reached where it listens. */
     public EdgeConfig(String listen, List<String> origins, Optional<Tls> tls, boolean proxied) {
-        this(listen, origins, tls, proxied, Optional.empty());
+        this(listen, origins, tls, proxied, Optional.empty(), List.of());
     }
 
     /**
@@ -39,7 +45,8 @@ public record EdgeConfig(
         }
     }
 
-    static EdgeConfig read(Section section) {
+    /** @param controlled whether {@code node.access} is set */
+    static EdgeConfig read(Section section, boolean controlled) {
         Optional<Tls> tls = section.optionalSection(Options.EDGE_TLS).map(Tls::read);
         Transport transport =
                 section.get(Options.EDGE_TRANSPORT, tls.isPresent() ? Transport.TLS : Transport.PLAINTEXT);
@@ -60,7 +67,8 @@ public record EdgeConfig(
                 section.texts(Options.ORIGINS),
                 tls,
                 transport == Transport.PROXIED,
-                section.find(Options.EDGE_ADVERTISED));
+                section.find(Options.EDGE_ADVERTISED),
+                HookConfig.readAll(section, controlled));
     }
 
     /** Whether others than processes of this machine may reach the port. */

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param transport how its connections are protected
  * @param access who may use the client port; empty: everybody
  * @param edge the gateway for browsers and phones; empty: none
+ * @param webhooks where it may send webhooks
  * @param dataDirectory everything it stores; belongs to one node of one cluster. A gateway does not use it
  * @param metrics where metrics are served, host:port; empty: nowhere
  * @param snapshotEntries entries applied after which a shard takes a snapshot
@@ -45,6 +46,7 @@ public record NodeConfig(
         TransportConfig transport,
         Optional<AccessConfig> access,
         Optional<EdgeConfig> edge,
+        WebhookConfig webhooks,
         Path dataDirectory,
         Optional<String> metrics,
         long snapshotEntries,
@@ -93,7 +95,8 @@ public record NodeConfig(
                 clientListen,
                 TransportConfig.read(section, addresses(self, cluster, peerListen, clientListen)),
                 section.optionalSection(Options.ACCESS).map(AccessConfig::read),
-                section.optionalSection(Options.EDGE).map(EdgeConfig::read),
+                section.optionalSection(Options.EDGE).map(edge -> EdgeConfig.read(edge, section.has(Options.ACCESS))),
+                WebhookConfig.read(section.section(Options.WEBHOOKS)),
                 dataDirectory(section, role),
                 section.find(Options.METRICS),
                 section.get(Options.SNAPSHOT_ENTRIES),

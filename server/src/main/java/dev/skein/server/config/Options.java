@@ -20,6 +20,7 @@ import dev.skein.server.config.PresenceConfig.JoinLeave;
 import dev.skein.server.config.Timing.Preset;
 import dev.skein.server.config.TransportConfig.ClientCertificates;
 import dev.skein.server.elastic.ShedRules;
+import dev.skein.server.webhook.allow.AllowList;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +58,17 @@ final class Options {
             ValueType.text(text -> text.matches("(?i)sub|aud|iat|exp"), "sub, aud, iat or exp");
     private static final ValueType<String> KEY_NAME =
             ValueType.text(text -> text.matches("[\\w.-]{1,64}"), "1 to 64 letters, digits and ._-");
+
+    private static final ValueType<String> ENDPOINT = ValueType.text(
+            HookConfig::isEndpoint, "an http:// or https:// URL without user name, password or fragment");
+    private static final ValueType<String> URL_PREFIX = ValueType.text(AllowList::isEntry, AllowList.EXPECTED);
+    private static final ValueType<String> CHANNELS =
+            ValueType.text(HookConfig::isChannelPattern, "namespace:name, namespace:prefix* or *");
+    private static final ValueType<String> METHODS = name("[^*]{1,255}\\*?|\\*", "a method, or a prefix and *");
+    private static final ValueType<String> HEADER_NAME = ValueType.text(
+            HookConfig::isHeaderName, "a header name other than Host, Content-Type and those of the connection");
+    private static final ValueType<String> HEADER_VALUE =
+            ValueType.text(HookConfig::isHeaderValue, "1 to " + Secret.LENGTH_MAX + " printable ASCII characters");
 
     // spotless:off
     static final Option<String> CLUSTER = Option.group("cluster").required()
@@ -320,6 +332,48 @@ final class Options {
     static final Option<String> ORIGINS = EDGE.text("origins", ORIGIN).list().byDefault("`[]`")
             .help("Allowed browser origins; other clients are not checked.")
             .details("A `*` matches any characters. Pages of other origins get 403.");
+
+    static final Option<String> HOOKS = EDGE.mapping("hooks").list().alias("proxies")
+            .help("HTTP endpoints that the gateway asks about its clients, in the format of Centrifugo's proxy.");
+    static final Option<HookConfig.Event> HOOK_EVENT = HOOKS.word("event", HookConfig.Event.CONNECT).required()
+            .details("What the endpoint is asked about. Of the hooks that match an event, the first is asked.");
+    static final Option<String> HOOK_ENDPOINT = HOOKS.text("endpoint", ENDPOINT).required().alias("url")
+            .help("Receives the POST requests. Redirects are not followed.");
+    static final Option<String> HOOK_CHANNELS = HOOKS.text("channels", CHANNELS).list().byDefault("all channels")
+            .help("The channels of a subscribe, sub_refresh or publish hook.");
+    static final Option<String> HOOK_METHODS = HOOKS.text("methods", METHODS).list().byDefault("all methods")
+            .help("The methods of an rpc hook.");
+    static final Option<String> HOOK_ALLOW = rules(HOOKS)
+            .help("Capabilities of the clients that a connect hook admits.")
+            .details("Only `publish`, `subscribe`, `history` and `presence` are allowed.");
+    static final Option<Duration> HOOK_TIMEOUT = HOOKS.duration("timeout", ofSeconds(1), ofMillis(10), ofSeconds(30))
+            .help("Without a response by then, the client gets a temporary error.")
+            .details("Includes the wait for a free request. SDKs give up after 5 s by default.");
+    static final Option<Long> HOOK_CONCURRENCY = HOOKS.number("concurrency", 64, 1, 4_096)
+            .help("Requests in flight; others wait. Higher: more load on the backend. Lower: more timeouts.");
+    static final Option<Path> HOOK_TRUST = HOOKS.path("trust", PEM).byDefault("Java's trust store")
+            .help("Trusted CAs for the endpoint, read at start.");
+    static final Option<String> HOOK_HEADERS = HOOKS.text("httpHeaders", HEADER_NAME).list().byDefault("`[]`")
+            .help("Headers of the client's connection request that are forwarded, such as Cookie.");
+    static final Option<Boolean> HOOK_BINARY = HOOKS.value("binaryEncoding", false, ValueType.FLAG)
+            .help("Sends every payload in base64, as b64data. Otherwise only those that are not JSON.");
+    static final Option<Boolean> HOOK_META = HOOKS.value("includeConnectionMeta", false, ValueType.FLAG)
+            .help("Sends the meta that the connect or refresh hook returned.");
+    static final Option<String> HOOK_STATIC_HEADERS = HOOKS.mapping("staticHeaders").list()
+            .help("Headers with fixed values, by which the backend can authenticate the node.")
+            .details("A client's header never replaces them.");
+    static final Option<String> HOOK_HEADER_NAME = HOOK_STATIC_HEADERS.text("name", HEADER_NAME).required()
+            .details("The header's name.");
+    static final Option<String> HOOK_HEADER_VALUE = HOOK_STATIC_HEADERS.text("value", HEADER_VALUE).required()
+            .comment("The value is not shown. Set this variable to it.").details("Its value, which is kept secret.");
+
+    static final Option<String> WEBHOOKS = NODE.mapping("webhooks").help("Where this node may send webhooks.");
+    static final Option<String> WEBHOOK_ALLOW = WEBHOOKS.text("allow", URL_PREFIX).list().byDefault("`[]`")
+            .help("Allowed destinations. A webhook's URL needs the scheme, host and port of one, and a path below it.");
+    static final Option<Path> WEBHOOK_TRUST = WEBHOOKS.path("trust", PEM).byDefault("Java's trust store")
+            .help("Trusted CAs for the destinations, read at start.");
+    static final Option<Long> WEBHOOK_CONCURRENCY = WEBHOOKS.number("concurrency", 64, 1, 4_096)
+            .help("Requests in flight, all webhooks together. Higher: more connections and memory.");
 
     static final Option<Path> DATA_DIRECTORY = NODE.path("dataDirectory", "a directory")
             .byDefault("none; required for a storage node")

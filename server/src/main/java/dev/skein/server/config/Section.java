@@ -34,8 +34,9 @@ final class Section {
         this.variables = variables;
         this.node = node.isObject() ? node : MissingNode.getInstance();
         if (!node.isObject() && !node.isMissingNode()) {
-            // A text in the wrong place below node.access may be a secret.
-            boolean hidden = node.isTextual() && path.startsWith("node.access.");
+            // A text in the wrong place below node.access or in a hook may be a secret.
+            boolean hidden =
+                    node.isTextual() && (path.startsWith("node.access.") || path.startsWith("node.edge.hooks"));
             problems.add(path.isEmpty() ? "file" : path, hidden ? "a text" : show(node), "a mapping");
         }
     }
@@ -83,6 +84,10 @@ final class Section {
 
     boolean isText(Option<?> option) {
         return at(option).isTextual();
+    }
+
+    boolean isEmptyList(Option<?> option) {
+        return at(option).isArray() && at(option).isEmpty();
     }
 
     /** A mapping; an empty one stands in when it is missing. */

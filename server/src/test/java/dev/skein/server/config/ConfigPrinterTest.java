@@ -42,7 +42,8 @@ class ConfigPrinterTest {
         String printed = ConfigPrinter.print(config);
 
         assertTrue(!printed.contains("hunter") && !config.toString().contains("hunter"), printed);
-        Map<String, String> secrets = Map.of("SKEIN_ISSUERS_0_SECRET", "hunter2", "SKEIN_API_1_KEY", "hunter3");
+        Map<String, String> secrets = Map.of(
+                "SKEIN_ISSUERS_0_SECRET", "hunter2", "SKEIN_API_1_KEY", "hunter3", "SKEIN_HOOKS_0_X_KEY", "hunter4");
         assertEquals(config, SkeinConfig.parse(printed, "printed.yaml", secrets));
     }
 

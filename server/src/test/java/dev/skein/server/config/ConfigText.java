@@ -94,6 +94,13 @@ final class ConfigText {
                 transport: tls
                 tls: {certificate: /etc/web.pem, key: /etc/web.key, reload: 2m}
                 origins: ["https://*.example.com"]
+                hooks:
+                  - {event: connect, endpoint: "https://app.example/connect", allow: "subscribe=chat:*",
+                     httpHeaders: [Cookie], staticHeaders: [{name: X-Key, value: hunter4}], trust: /etc/ca.pem}
+                  - {event: publish, endpoint: "http://app.example/publish", channels: ["chat:*"], timeout: 2s,
+                     concurrency: 8, binaryEncoding: true, includeConnectionMeta: true}
+                  - {event: rpc, endpoint: "http://app.example/rpc", methods: "orders.*"}
+              webhooks: {allow: ["https://app.example/hooks/"], trust: /etc/ca.pem, concurrency: 16}
               dataDirectory: /var/lib/skein
               metrics: "127.0.0.1:7301"
               snapshotEntries: 1000
