@@ -8,6 +8,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RemovalResult;
+import dev.skein.replication.consumer.ShardGroups;
 import dev.skein.replication.presence.ShardPresence;
 import dev.skein.wire.SectionView;
 import java.util.Map;
@@ -140,6 +141,11 @@ public interface ShardReplica {
     default ShardPresence presence() {
         throw new ReplicationException(
                 Reason.REASON_PRESENCE_OFF, "shard " + shard() + ": this replica keeps no presence");
+    }
+
+    /** The shard's consumer groups. */
+    default ShardGroups groups() {
+        throw unsupported("consumer groups");
     }
 
     /** Hands leadership to another voter; completes when asked, not when done. */

@@ -1,0 +1,43 @@
+package dev.skein.replication.consumer;
+
+import dev.skein.core.ChannelPattern;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What a shard needs to know about a consumer group.
+ *
+ * @param generation the version of the definitions at the group's creation or last reset
+ * @param start where this generation begins
+ * @param ordered whether a channel's messages go to one worker at a time, in order
+ * @param lease how long a worker may hold messages without acknowledging one or extending the lease
+ */
+public record GroupSpec(
+        String name,
+        long generation,
+        ChannelPattern channels,
+        Start start,
+        boolean ordered,
+        boolean paused,
+        Duration lease,
+        Retries retries) {
+
+    /**
+     * The group consumes the messages that pass both bounds.
+     *
+     * @param afterIndex only entries after this Raft index of the shard; 0: all
+     * @param sinceMillis only messages whose log time is not before this; 0: all
+     */
+    public record Start(long afterIndex, long sinceMillis) {
+        public static final Start EARLIEST = new Start(0, 0);
+    }
+
+    /**
+     * What happens to a message that fails.
+     *
+     * @param attemptsMax failed deliveries after which it becomes a dead letter; 0: no limit
+     * @param backoff the delay after the first failure, which doubles with each further one
+     * @param deadLetterChannel full name; if empty, the message is dropped after its last attempt
+     */
+    public record Retries(int attemptsMax, Duration backoff, Duration backoffMax, Optional<String> deadLetterChannel) {}
+}

@@ -1,0 +1,36 @@
+package dev.skein.replication.consumer;
+
+import java.util.List;
+
+/**
+ * A consumer group in one shard.
+ *
+ * @param lagMessages matching messages that are not acknowledged, including those in flight. Messages that were deleted
+ *     or have expired may be counted until the group reaches them
+ * @param lagMillis the age of the oldest of them; 0 without lag
+ * @param inFlight messages in leases
+ * @param retrying messages that have failed and are not yet acknowledged or dead letters
+ * @param rows the rows of replicated state besides the group's cursor
+ * @param totals since the generation began
+ */
+public record GroupStatus(
+        long generation,
+        long lagMessages,
+        long lagMillis,
+        long inFlight,
+        long retrying,
+        long rows,
+        Totals totals,
+        List<Worker> workers) {
+
+    /**
+     * Replicated counters.
+     *
+     * @param failed deliveries that were rejected, expired or lost with their worker
+     * @param lost messages that were reported as gaps
+     */
+    public record Totals(long acknowledged, long failed, long deadLetters, long lost) {}
+
+    /** An attached worker and the number of messages that it holds. */
+    public record Worker(String name, long inFlight) {}
+}

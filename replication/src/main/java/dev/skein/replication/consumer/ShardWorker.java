@@ -1,0 +1,41 @@
+package dev.skein.replication.consumer;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * One worker's attachment to a group on a shard's leader. Thread-safe; calls take effect in their order, and never
+ * block. A lease that has ended is fenced: calls that name it have no effect.
+ */
+public interface ShardWorker {
+
+    /** Allows that many more messages. Credit is used up by delivery, and acknowledgements do not return it. */
+    void credit(int messages);
+
+    /** Takes back up to that much unused credit. {@link WorkerListener#creditReturned} says how much. */
+    void recallCredit(int messages);
+
+    /** Acknowledges messages. {@link WorkerListener#acknowledged} gets one result for each call, in order. */
+    void acknowledge(List<Ack> acks);
+
+    /**
+     * Fails the first unacknowledged message of a lease, and ends the lease. Its other messages return without a failure.
+     *
+     * @param delay before the next delivery; negative: the group's backoff
+     * @param reason recorded in the dead letter, truncated to 200 bytes
+     */
+    void reject(long lease, Duration delay, String reason);
+
+    /** Ends a lease without counting a failure, as a worker does with messages that it has not begun to process. */
+    void release(long lease);
+
+    /** Lets a lease run for this long from now; zero: for the group's lease time. */
+    void extend(long lease, Duration duration);
+
+    /**
+     * Detaches the worker. Pending acknowledgements still get their results, and then the listener is ended.
+     *
+     * @param failed whether the worker was lost, so that its leases count as failed. Otherwise they are released
+     */
+    void close(boolean failed);
+}
