@@ -75,7 +75,10 @@ final class CommandPlanner {
     }
 
     private static boolean isBudgeted(ControlCommand command) {
-        return PlannedCommands.concerns(command) || command.hasCreateKey();
+        return PlannedCommands.concerns(command)
+                || command.hasCreateKey()
+                || command.hasCreateGroup()
+                || command.getChangeGroup().hasWebhook();
     }
 
     private synchronized CompletableFuture<Long> inTurn(ControlCommand command) {

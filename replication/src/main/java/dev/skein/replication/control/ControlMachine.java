@@ -108,7 +108,10 @@ public final class ControlMachine {
             case REVOKE_KEY -> AccessRules.revokeKey(next, command.getRevokeKey());
             case REVOKE_TOKENS -> AccessRules.revokeTokens(next, command.getRevokeTokens(), command.getTimeMs());
             case RAISE_FEATURE_LEVEL -> FeatureGate.raise(next, command.getRaiseFeatureLevel());
-            case DELETE_NAMESPACE -> NamespaceLifecycle.delete(next, command.getDeleteNamespace());
+            case DELETE_NAMESPACE -> {
+                NamespaceLifecycle.delete(next, command.getDeleteNamespace());
+                GroupRules.deleteAll(next, command.getDeleteNamespace().getName(), command.getTimeMs());
+            }
             case FINISH_RESTORE -> NamespaceLifecycle.finishRestore(next, command.getFinishRestore());
             case REMOVE_LOST_NODES -> LostNodes.remove(next, command);
             case CONTROL_RECOVERED -> LostNodes.controlRecovered(next);
@@ -119,6 +122,8 @@ public final class ControlMachine {
             case SET_CONTROL_VOTERS -> ControlVoters.set(next, command.getSetControlVoters());
             case ADD_REGION -> Topology.addRegion(next, command.getAddRegion(), regionOrder);
             case REMOVE_REGION -> Topology.removeRegion(next, command.getRemoveRegion(), regionOrder);
+            case CREATE_GROUP -> GroupRules.create(next, command.getCreateGroup(), command.getTimeMs());
+            case CHANGE_GROUP -> GroupRules.change(next, command.getChangeGroup(), command.getTimeMs());
             case COMMAND_NOT_SET -> throw refuse(Reason.REASON_INVALID_ARGUMENT, "command: not set (expected: one)");
         }
     }

@@ -1,6 +1,7 @@
 package dev.skein.server.access;
 
 import dev.skein.core.ChannelName;
+import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.Capability;
@@ -109,6 +110,22 @@ public final class Caller {
     public @Nullable Error may(Permission permission, String written) {
         Error problem = problem();
         return problem == null ? allowed(permission, written) : problem;
+    }
+
+    /** Whether one capability grants a permission on every channel that a pattern covers. Null, or why not. */
+    public @Nullable Error mayOnAll(Permission permission, ChannelPattern channels) {
+        Error problem = problem();
+        // A pattern covers the text of every pattern that it includes. A guest's pattern could cover private channels.
+        int held = grant.isAnonymous() ? 0 : grant.capabilities().on(channels.toString());
+        if (problem != null || (held & Capabilities.bit(permission)) != 0) {
+            return problem;
+        }
+        String word = CapabilityRules.word(permission);
+        return denied(
+                "channels",
+                channels.toString(),
+                "a pattern on all of which " + holder() + " has the permission " + word,
+                Map.of("permission", word, "channel", channels.toString()));
     }
 
     /** Whether a section may be published; what is let in counts. Null, or why not. */

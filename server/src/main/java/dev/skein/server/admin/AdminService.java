@@ -176,8 +176,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         });
     }
 
-    static ListChannelsResponse channels(ShardReplica replica, ListChannelsRequest request) {
-        Map<String, ChannelExtent> page = replica.channels(request.getPrefix(), request.getAfter(), CHANNELS_OF_A_PAGE);
+    public static ListChannelsResponse channels(ShardReplica replica, ListChannelsRequest request) {
+        int limit = request.getLimit() <= 0 ? CHANNELS_OF_A_PAGE : Math.min(request.getLimit(), CHANNELS_OF_A_PAGE);
+        Map<String, ChannelExtent> page = replica.channels(request.getPrefix(), request.getAfter(), limit);
         ListChannelsResponse.Builder response = ListChannelsResponse.newBuilder();
         page.forEach((channel, extent) -> response.addChannels(ChannelSummary.newBuilder()
                 .setChannel(channel)

@@ -197,6 +197,7 @@ public final class ControlPlane {
         private void failed(Error error) {
             boolean made = error.getReason() == Reason.REASON_ALREADY_EXISTS
                     || (command.hasRemoveNode() && error.getReason() == Reason.REASON_NOT_FOUND)
+                    || (command.getChangeGroup().hasDelete() && error.getReason() == Reason.REASON_NOT_FOUND)
                     || (command.hasDeleteNamespace() && error.getReason() == Reason.REASON_UNKNOWN_NAMESPACE);
             if (uncertain && made) {
                 // By the earlier attempt, whose outcome wasn't known.
