@@ -63,6 +63,10 @@ record AccessState(
         if (grant.source() instanceof Grant.ConfiguredKey key) {
             return configured.sources().contains(key) ? null : revoked(grant.holder(), "the key that replaced it");
         }
+        if (grant.source() instanceof Grant.Hook hook) {
+            boolean revoked = hook.issuedMs() < subjectsBefore.getOrDefault(hook.subject(), Long.MIN_VALUE);
+            return revoked ? revoked(grant.holder(), "a new connection") : null;
+        }
         return grant.source() instanceof Grant.Token token && isRevoked(token) ? revoked(token) : null;
     }
 

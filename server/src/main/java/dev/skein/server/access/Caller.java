@@ -82,7 +82,15 @@ public final class Caller {
 
     /** What its token says of a connection of the edge; nothing for other credentials. */
     public ConnectionClaims connectionClaims() {
+        if (grant.source() instanceof Grant.Hook hook) {
+            return hook.connection();
+        }
         return grant.source() instanceof Grant.Token token ? token.connection() : ConnectionClaims.NONE;
+    }
+
+    /** When the credential expires, in wall-clock milliseconds; {@link Long#MAX_VALUE}: never. */
+    public long expiresMs() {
+        return grant.expiresMs();
     }
 
     /** Milliseconds until the credential expires, at least 1; 0: never. */
@@ -152,6 +160,12 @@ public final class Caller {
     /** Whether the client may be in a channel and look like this; each change counts as a message. Null, or why not. */
     public @Nullable Error mayAttend(String written, int bytes) {
         Error problem = may(Permission.PERMISSION_PRESENCE, written);
+        return problem == null ? take(1, bytes) : problem;
+    }
+
+    /** Whether a payload may be sent to a hook; it counts as a message. Null, or why not. */
+    public @Nullable Error mayCallHook(int bytes) {
+        Error problem = problem();
         return problem == null ? take(1, bytes) : problem;
     }
 

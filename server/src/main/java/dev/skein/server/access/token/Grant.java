@@ -61,6 +61,19 @@ public record Grant(Source source, String holder, Capabilities capabilities, Quo
         }
     }
 
+    /**
+     * The decision of the gateway's connect hook.
+     *
+     * @param subject the user; empty for an anonymous one
+     * @param issuedMs when the hook admitted the client
+     */
+    public record Hook(String subject, long issuedMs, ConnectionClaims connection) implements Source {}
+
+    public static Grant ofHook(Hook hook, List<Capability> allow, long expiresMs) {
+        String holder = hook.subject().isEmpty() ? GUEST : "sub:" + hook.subject();
+        return new Grant(hook, holder, Capabilities.of(allow), Quota.getDefaultInstance(), expiresMs);
+    }
+
     public static Grant ofGuest(List<Capability> allow) {
         return new Grant(new Guest(), GUEST, Capabilities.of(allow), Quota.getDefaultInstance(), Long.MAX_VALUE);
     }
@@ -71,7 +84,8 @@ public record Grant(Source source, String holder, Capabilities capabilities, Quo
 
     /** Whether all services of the client port accept it, and not only the gateway and the server API. */
     public boolean isForClientPort() {
-        if (source instanceof Token token && !token.issuer().config().clientPort()) {
+        if (source instanceof Hook
+                || (source instanceof Token token && !token.issuer().config().clientPort())) {
             return false;
         }
         return source instanceof ConfiguredKey key ? key.clientPort() : !isAnonymous();
