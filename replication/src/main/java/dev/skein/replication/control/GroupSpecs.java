@@ -51,11 +51,10 @@ public final class GroupSpecs {
 
     /** Throws {@link IllegalArgumentException} unless a group can have this name. */
     public static void checkName(String name) {
-        String shown = name.length() > NAME_CHARS_MAX ? name.substring(0, NAME_CHARS_MAX) + "..." : name;
         check(
                 NAME.matcher(name).matches(),
                 "group",
-                '"' + Printable.of(shown) + '"',
+                '"' + Printable.excerpt(name) + '"',
                 "1 to " + NAME_CHARS_MAX + " letters, digits, '.', '_' or '-', starting with a letter or a digit");
     }
 

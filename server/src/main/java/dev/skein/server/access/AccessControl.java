@@ -2,8 +2,8 @@ package dev.skein.server.access;
 
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
-import dev.skein.proto.admin.v1.Quota;
 import dev.skein.proto.admin.v1.Capability;
+import dev.skein.proto.admin.v1.Quota;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.server.access.jwt.RefusalCause;
@@ -97,7 +97,8 @@ public final class AccessControl implements AutoCloseable {
     /** Admits a client that the connect hook has accepted. An anonymous one gets the capabilities of guests. */
     public AccessVerdict admit(Grant.Hook hook, List<Capability> allow, long expiresMs) {
         try {
-            List<Capability> granted = hook.subject().isEmpty() ? config.guests().orElse(List.of()) : allow;
+            List<Capability> granted =
+                    hook.subject().isEmpty() ? config.guests().orElse(List.of()) : allow;
             return new AccessVerdict.Granted(checked(Grant.ofHook(hook, granted, expiresMs)));
         } catch (RefusedCredential refused) {
             return new AccessVerdict.Refused(refusals.record(refused));
