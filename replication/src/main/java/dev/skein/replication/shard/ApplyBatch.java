@@ -2,6 +2,7 @@ package dev.skein.replication.shard;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.shard.read.EntryView;
@@ -19,6 +20,7 @@ public final class ApplyBatch {
     private final ShardMachine machine;
     private final ShardState state;
     private List<PresenceOutcome> presence = List.of();
+    private List<Optional<Error>> consumers = List.of();
     private @Nullable CommandOutcome command;
     private boolean changed;
     private boolean finished;
@@ -35,6 +37,7 @@ public final class ApplyBatch {
      */
     public List<PublishOutcome> apply(long index, long term, ByteString shardEntryBytes) {
         presence = List.of();
+        consumers = List.of();
         command = null;
         if (wasApplied(index, term)) {
             return List.of();
@@ -43,6 +46,7 @@ public final class ApplyBatch {
             long previous = state.progress.index;
             List<PublishOutcome> outcomes = apply(index, term, EntryView.of(shardEntryBytes));
             presence = state.presenceOutcomes;
+            consumers = state.consumerOutcomes;
             command = state.commandOutcome;
             machine.points().applied(previous, index, state.progress.digest.value());
             machine.metrics().applied(outcomes);
@@ -74,6 +78,14 @@ public final class ApplyBatch {
     /** What became of the last entry's changes of presence, in order; empty when it was applied before. */
     public List<PresenceOutcome> presence() {
         return presence;
+    }
+
+    /**
+     * For each of the last entry's consumer commands its refusal, or nothing if it took effect. An empty list when the
+     * entry was applied before.
+     */
+    public List<Optional<Error>> consumers() {
+        return consumers;
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.replication.v1.ConsumerProgress;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.proto.replication.v1.ShardPolicy;
@@ -25,6 +26,7 @@ import dev.skein.replication.presence.ShardPresence;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.channel.TrimTotals;
+import dev.skein.replication.shard.consumer.ConsumerReader;
 import dev.skein.replication.shard.presence.PresenceHolder;
 import dev.skein.replication.shard.presence.PresenceReader;
 import dev.skein.replication.shard.presence.PresenceTable;
@@ -79,6 +81,7 @@ public final class ShardMachine implements AutoCloseable {
     private final StatePoints points = new StatePoints();
     private final PresenceWatches watches = new PresenceWatches();
     private final PresenceReader presence;
+    private final ConsumerReader consumers;
     private final TrimTotals trimmed = new TrimTotals();
     private final Housekeeping housekeeping;
     private final Erasure erasure;
@@ -88,6 +91,7 @@ public final class ShardMachine implements AutoCloseable {
     private volatile AppliedPoint applied = AppliedPoint.START;
     private volatile ShardPolicy policy = ShardPolicy.getDefaultInstance();
     private volatile Map<ByteString, PresenceHolder> holders = Map.of();
+    private volatile Map<String, ConsumerProgress> consumerHeaders = Map.of();
     private volatile boolean thinsLog;
     private volatile @Nullable Throwable broken;
     private IntConsumer markLevel = level -> {};
@@ -117,6 +121,7 @@ public final class ShardMachine implements AutoCloseable {
         this.housekeeping = new Housekeeping(store, guard);
         this.erasure = new Erasure(store, guard);
         this.presence = new PresenceReader(store, guard);
+        this.consumers = new ConsumerReader(store, guard, () -> consumerHeaders);
         this.snapshots = new StateSnapshots(shard, store, guard, index, this::trimmedRuns);
         if (store.get(Keys.meta()) == null) {
             // A load that was cut off leaves rows without progress: they mean nothing.
@@ -325,6 +330,11 @@ public final class ShardMachine implements AutoCloseable {
         return watches.add(channel, listener);
     }
 
+    /** The progress of consumer groups. */
+    public ConsumerReader consumers() {
+        return consumers;
+    }
+
     /** What keeps members present, as of the last applied entry. */
     public Map<ByteString, PresenceHolder> holders() {
         return holders;
@@ -439,6 +449,7 @@ public final class ShardMachine implements AutoCloseable {
     }
 
     private void show() {
+        consumerHeaders = state.consumers.show();
         applied = state.progress.point();
         policy = state.progress.policy;
         thinsLog = ChannelLimits.thinsLog(state.progress);

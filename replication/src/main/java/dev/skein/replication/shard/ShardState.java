@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.Removal;
@@ -21,6 +22,7 @@ import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.RestoredRuns;
 import dev.skein.replication.shard.channel.Retention;
 import dev.skein.replication.shard.channel.TrimTotals;
+import dev.skein.replication.shard.consumer.ConsumerTable;
 import dev.skein.replication.shard.dedup.MessageIdWindow;
 import dev.skein.replication.shard.dedup.ProducerTable;
 import dev.skein.replication.shard.presence.PresenceTable;
@@ -83,6 +85,10 @@ final class ShardState {
     private final RecentRemovals removals;
     private final ImportApplier imports;
     final PresenceTable presence;
+    final ConsumerTable consumers;
+
+    /** The refusals of the last entry's consumer commands, in order; empty for one that was applied. */
+    List<Optional<Error>> consumerOutcomes = List.of();
 
     /** What became of the last entry's changes of presence, in order. */
     List<PresenceOutcome> presenceOutcomes = List.of();
@@ -105,10 +111,14 @@ final class ShardState {
                 progress, channels, new RestoredRuns(writes, progress, channels), deletions, ids, journal);
         sections = new SectionApplier(progress, channels, producers, ids, tails);
         presence = new PresenceTable(writes, progress, store);
+        consumers = new ConsumerTable(writes, progress);
+        retention.onTrim(consumers::trimmed);
     }
 
-    /** Applies an entry: policy and epoch first, then a removal, an import or the publishes in order,
-     * then retention, then presence. */
+    /**
+     * Applies an entry: policy and epoch first, then the progress of consumer groups, then a removal, an import or
+     * the publishes in order, then retention, then presence.
+     */
     List<PublishOutcome> apply(long index, long term, EntryView entry) throws InvalidProtocolBufferException {
         progress.index = index;
         progress.term = term;
@@ -226,6 +236,7 @@ final class ShardState {
         progress.uncheckedFrom = dead.uncheckedFrom();
         channels.settle();
         producers.settle();
+        consumers.settle();
         writes.put(Keys.meta(), progress.row());
         store.write(writes);
         writes.clear();

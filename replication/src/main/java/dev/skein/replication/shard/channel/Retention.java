@@ -19,6 +19,13 @@ import java.util.List;
  */
 public final class Retention {
 
+    /** Is told about each trimmed run that had a message outside the gaps. */
+    public interface Listener {
+
+        /** @param readable the run's first serial outside the gaps, which are still stored */
+        void trimmed(ChannelHead head, Run run, long readable);
+    }
+
     private static final int RUNS_PER_CHANNEL_AND_ENTRY = 64;
     private static final int RUNS_SWEPT_PER_ENTRY = 256;
 
@@ -34,6 +41,7 @@ public final class Retention {
     private final GapTable gaps;
     private final KeyTable keys;
     private final List<String> leftOver = new ArrayList<>();
+    private Listener listener = (head, run, readable) -> {};
     private ChannelLimits limits;
 
     /** The oldest entry may have lost its last run, or be too old by now. */
@@ -55,6 +63,11 @@ public final class Retention {
         this.gaps = channels.gaps;
         this.keys = new KeyTable(writes, progress);
         this.limits = ChannelLimits.of(progress.policy);
+    }
+
+    /** Sets the only listener. */
+    public void onTrim(Listener next) {
+        listener = next;
     }
 
     /** The limits may have changed. */
@@ -242,6 +255,7 @@ public final class Retention {
         long readable = head.firstReadable();
         Run run = takeOldest(head);
         if (run.lastSerial() >= readable) {
+            listener.trimmed(head, run, readable);
             gaps.dropTrimmed(head);
             // Retention may have uncovered a gap.
             if (head.firstReadable() > head.firstSerial) {

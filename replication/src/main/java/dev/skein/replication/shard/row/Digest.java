@@ -11,6 +11,15 @@ public final class Digest {
         this.value = value;
     }
 
+    /** A seeded hash of a text. Stored rows depend on it. */
+    public static long of(long seed, String text) {
+        Digest digest = new Digest(seed);
+        for (int i = 0; i < text.length(); i++) {
+            digest.add(text.charAt(i));
+        }
+        return digest.value;
+    }
+
     public void add(long effect) {
         long mixed = (value ^ effect) * MULTIPLIER;
         value = mixed ^ (mixed >>> 29);

@@ -57,6 +57,15 @@ public final class Keys {
     /** Request id to the result of a recent removal, and ordinal of the removal to its request id. */
     public static final byte REMOVALS = 'V';
 
+    /** Group name to its {@code GroupRows}; the table byte alone to the latest version of the definitions. */
+    public static final byte CONSUMERS = 'G';
+
+    /** Group name, bucket to the channels that are ahead of its floor or behind it: see {@code ChannelBuckets}. */
+    public static final byte CONSUMER_CHANNELS = 'F';
+
+    /** Group name, bucket to the channels in which retention removed messages before they were consumed. */
+    public static final byte CONSUMER_LOSSES = 'B';
+
     /** Raft index, kind to an {@link ErasureTask}. Local to a replica, like the next two: no snapshot holds it. */
     public static final byte ERASURES = 'Y';
 
@@ -165,6 +174,19 @@ public final class Keys {
         ByteBuffer key = named(MESSAGE_IDS, channel, id.size());
         id.copyTo(key);
         return key.array();
+    }
+
+    public static byte[] consumerDefinitions() {
+        return start(CONSUMERS);
+    }
+
+    public static byte[] consumer(String group) {
+        return named(CONSUMERS, group, 0).array();
+    }
+
+    /** A key of {@link #CONSUMER_CHANNELS} or {@link #CONSUMER_LOSSES}. */
+    public static byte[] consumerBucket(byte table, String group, int bucket) {
+        return named(table, group, Short.BYTES).putShort((short) bucket).array();
     }
 
     public static byte[] holder(ByteString holder) {

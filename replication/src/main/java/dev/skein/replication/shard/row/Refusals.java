@@ -27,9 +27,14 @@ public final class Refusals {
 
     /** The cluster's level reaches a shard with its next policy, so the caller may retry. */
     public static Error level(int level) {
+        return level(level, FeatureLevel.DELETION);
+    }
+
+    /** The same for a command that needs another level. */
+    public static Error level(int level, int needed) {
         return Errors.of(
                 Reason.REASON_STARTING,
-                Checks.text("feature level of the shard", FeatureLevel.of(level), "at least " + FeatureLevel.DELETION));
+                Checks.text("feature level of the shard", FeatureLevel.of(level), "at least " + needed));
     }
 
     public static Error presenceOff(String channel) {

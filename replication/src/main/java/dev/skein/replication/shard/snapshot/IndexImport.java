@@ -54,6 +54,7 @@ final class IndexImport {
             remove(load, Keys.start(table), Keys.end(table));
         }
         SnapshotSections.DELETION.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
+        SnapshotSections.CONSUMERS.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
         load.writeChunk();
         state.read(directory, load);
         load.writeChunk();

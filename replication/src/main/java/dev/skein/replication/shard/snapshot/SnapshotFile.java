@@ -2,6 +2,7 @@ package dev.skein.replication.shard.snapshot;
 
 import com.google.common.io.CountingOutputStream;
 import dev.skein.core.Directories;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.shard.row.AppliedPoint;
@@ -154,6 +155,11 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
         Progress progress = Progress.of(view);
         if (progress.erases() || !progress.ancestors.isEmpty()) {
             for (byte table : SnapshotSections.DELETION) {
+                rows += writeTable(out, view, table);
+            }
+        }
+        if (progress.hasLevel(FeatureLevel.CONSUMER_GROUPS)) {
+            for (byte table : SnapshotSections.CONSUMERS) {
                 rows += writeTable(out, view, table);
             }
         }

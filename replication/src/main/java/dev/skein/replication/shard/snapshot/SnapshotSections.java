@@ -30,6 +30,9 @@ public record SnapshotSections(List<Byte> tables) {
     /** Written from feature level 4 on, or after a forced recovery. */
     static final List<Byte> DELETION = List.of(Keys.GAPS, Keys.LATEST, Keys.KEYED, Keys.LINEAGE, Keys.REMOVALS);
 
+    /** Written from feature level 6 on. */
+    static final List<Byte> CONSUMERS = List.of(Keys.CONSUMERS, Keys.CONSUMER_CHANNELS, Keys.CONSUMER_LOSSES);
+
     /** Everything; the switch is for checking that the checkers notice when something is missing. */
     public static SnapshotSections all() {
         return new SnapshotSections(Mutation.SNAPSHOT_WITHOUT_DEDUP.isOn() ? MESSAGES : ALL);
