@@ -103,6 +103,11 @@ public final class ChannelReader {
         return new ExportReader(() -> guard.view(store), entries, time, afterIndex);
     }
 
+    /** Reads the same state in log order. */
+    public LogScanner newScanner() {
+        return new LogScanner(() -> guard.view(store), entries, time);
+    }
+
     public OptionalLong oldestRetainedMillis() {
         try (StoreView view = guard.view(store);
                 Cursor runs = retained(view, 0)) {

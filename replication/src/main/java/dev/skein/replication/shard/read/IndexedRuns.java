@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the runs of entries in one view of the state. It caches each channel's current block of the index and its next
@@ -41,6 +42,19 @@ public final class IndexedRuns {
             }
         }
         return runs;
+    }
+
+    /** One run; null if it was trimmed. */
+    @Nullable
+    Run retained(EntryRuns.Name name) {
+        Channel channel = channel(name.channel());
+        return channel.head.retains(name.firstSerial()) ? channel.run(name.firstSerial()) : null;
+    }
+
+    /** Whether a channel's head alone shows that a range of its serials can be read. */
+    boolean isIntact(String channel, long firstSerial, long lastSerial) {
+        ChannelHead head = channel(channel).head;
+        return head.retains(firstSerial) && !head.mayHaveGapsThrough(lastSerial);
     }
 
     /** Whether any run of an entry was trimmed or overlaps a gap. */

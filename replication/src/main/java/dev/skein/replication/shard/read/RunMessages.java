@@ -44,6 +44,11 @@ final class RunMessages {
         return entryBytes;
     }
 
+    /** The messages of one of the run's slices. */
+    TailSlice slice(int ordinal) {
+        return slices[ordinal];
+    }
+
     /** The message of a serial of the run. */
     PlacedMessage at(long serial) {
         for (TailSlice slice : slices) {

@@ -24,6 +24,16 @@ public record TailSlice(
         long shardSerial,
         long timeMillis) {
 
+    /** Of the last stored message. */
+    long lastShardSerial() {
+        return shardSerial + count - 1;
+    }
+
+    /** Whether the channel has this name, or else begins with it. */
+    boolean matches(byte[] name, boolean isPrefix) {
+        return isPrefix ? channel.startsWith(name, 0, name.length) : channel.isAt(name, 0, name.length);
+    }
+
     /** One of them. */
     public PlacedMessage at(int offset) {
         ByteString producer = section.producer();
