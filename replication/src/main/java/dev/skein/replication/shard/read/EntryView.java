@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import dev.skein.core.Checks;
 import dev.skein.proto.replication.v1.Cleanup;
+import dev.skein.proto.replication.v1.ConsumerCommand;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.Removal;
@@ -29,6 +30,7 @@ public final class EntryView {
 
     private final List<ByteRange> sections = new ArrayList<>();
     private final List<PresenceChange> presence = new ArrayList<>();
+    private final List<ConsumerCommand> consumers = new ArrayList<>();
     private long timeMillis;
     private long trimBeforeMillis;
     private @Nullable ShardPolicy policy;
@@ -96,6 +98,10 @@ public final class EntryView {
         return presence;
     }
 
+    public List<ConsumerCommand> consumers() {
+        return consumers;
+    }
+
     private void field(int tag, byte[] array, WireReader in) throws InvalidProtocolBufferException {
         int field = WireFormat.getTagFieldNumber(tag);
         switch (WireFormat.getTagWireType(tag)) {
@@ -132,6 +138,10 @@ public final class EntryView {
         } else if (field == ShardEntry.RESTORE_FIELD_NUMBER) {
             restore = ImportBatch.parseFrom(value.toByteString());
             checkKnown("a shard entry's import", restore);
+        } else if (field == ShardEntry.CONSUMERS_FIELD_NUMBER) {
+            ConsumerCommand command = ConsumerCommand.parseFrom(value.toByteString());
+            checkKnown("a consumer command", command);
+            consumers.add(command);
         } else {
             throw unknown("a shard entry", field);
         }

@@ -66,7 +66,10 @@ final class RecentEntries {
         boolean keep = onlyAppended && progress.epoch() == end.epoch() && (watched || wantedUntilNanos - now > 0);
         int from = 0;
         for (int i = 0; keep && i < boundaries.size(); i++) {
-            add(boundaries.get(i).index(), slices.subList(from, boundaries.get(i).slices()), now);
+            add(
+                    boundaries.get(i).index(),
+                    slices.subList(from, boundaries.get(i).slices()),
+                    now);
             from = boundaries.get(i).slices();
         }
         boundaries.clear();
@@ -82,7 +85,9 @@ final class RecentEntries {
         long size = 0;
         SectionView counted = null;
         for (TailSlice slice : slices) {
-            size += slice.section().equals(counted) ? SLICE_BYTES : SLICE_BYTES + slice.section().size();
+            size += slice.section().equals(counted)
+                    ? SLICE_BYTES
+                    : SLICE_BYTES + slice.section().size();
             counted = slice.section();
             if (!slice.section().ephemeral()) {
                 stored.add(slice);

@@ -3,7 +3,6 @@ package dev.skein.replication.shard.read;
 import dev.skein.core.ChannelPattern;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.replication.ScanPage;
-import dev.skein.replication.ShardPosition;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.Slice;
@@ -184,7 +183,9 @@ final class ScanReader {
             trimmedMillis = newestTrimmedMillis();
         }
         // Restored messages are not in the order of their times.
-        long since = page.shardSerial() < progress.importedSerial ? 0 : page.position().timeMillis();
+        long since = page.shardSerial() < progress.importedSerial
+                ? 0
+                : page.position().timeMillis();
         return trimmedMillis > 0 && trimmedMillis >= since;
     }
 
