@@ -1,7 +1,7 @@
 // The console: follows the node's state and has each part of the page show it. No framework, nothing from elsewhere.
 
 import { Chart } from './charts.js';
-import { authorization, hasCredential, keepCredential } from './credential.js';
+import { askForKey, authorization } from './credential.js';
 import { byId, clock, count, el, milliseconds, rate, say } from './dom.js';
 import { WorldMap } from './map.js';
 import { showMoves } from './moves.js';
@@ -80,22 +80,6 @@ function show(state) {
 }
 
 // ---- following
-
-// Asks for a key; answers when there is one.
-function askForKey(text) {
-  document.body.classList.remove('waiting');
-  say(byId('refused'), hasCredential() ? text : '');
-  byId('sign-in').showModal();
-  return new Promise((given) => {
-    byId('sign-in-form').onsubmit = (event) => {
-      event.preventDefault();
-      keepCredential(byId('credential').value.trim());
-      byId('credential').value = '';
-      byId('sign-in').close();
-      given();
-    };
-  });
-}
 
 // A node that was cut off ends nothing: without this the page would show the last it has heard for minutes.
 const SILENCE_MS = 5_000;

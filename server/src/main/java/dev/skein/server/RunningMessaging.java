@@ -8,6 +8,7 @@ import dev.skein.server.audit.Audit;
 import dev.skein.server.config.Address;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.console.Console;
+import dev.skein.server.console.api.ConsoleApi;
 import dev.skein.server.gateway.EdgePort;
 import dev.skein.server.gateway.api.ServerApiCalls;
 import dev.skein.server.gateway.session.EdgeSessions;
@@ -34,6 +35,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.Executor;
 
 /** The messaging core with its two front ends. */
 final class RunningMessaging implements AutoCloseable {
@@ -121,6 +123,11 @@ final class RunningMessaging implements AutoCloseable {
         } catch (CredentialsException unusable) {
             throw new StartException(ExitCode.BAD_CONFIGURATION, unusable.getMessage(), unusable);
         }
+    }
+
+    /** @param blocking runs reads of local replicas */
+    ConsoleApi consoleApi(Audit audit, Executor blocking) {
+        return new ConsoleApi(services, audit, blocking);
     }
 
     PublisherCounts publisherCounts() {

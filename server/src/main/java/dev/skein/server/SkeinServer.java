@@ -15,6 +15,7 @@ import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.console.Console;
 import dev.skein.server.console.Vitals;
+import dev.skein.server.console.api.ConsoleApi;
 import dev.skein.server.discovery.ClusterDiscovery;
 import dev.skein.server.health.ClockWatch;
 import dev.skein.server.health.Draining;
@@ -200,7 +201,7 @@ public final class SkeinServer implements AutoCloseable {
                 access.count(port);
                 role.configure(port);
             }));
-            edgeAddress = config.node().edge().map(edge -> openEdge(edge, view, time));
+            edgeAddress = config.node().edge().map(edge -> openEdge(edge, view, audit, time));
             config.node()
                     .edge()
                     .flatMap(EdgeConfig::advertised)
@@ -279,8 +280,10 @@ public final class SkeinServer implements AutoCloseable {
                 cleanup);
     }
 
-    private String openEdge(EdgeConfig edge, ClusterView view, TimeSource time) {
-        Console console = new Console(() -> view.status(true), router::members, role.consoleDrain(), metrics, time);
+    private String openEdge(EdgeConfig edge, ClusterView view, AuditLog audit, TimeSource time) {
+        ConsoleApi api = messaging.consoleApi(audit, house.dumps());
+        Console console =
+                new Console(() -> view.status(true), router::members, role.consoleDrain(), api, metrics, time);
         house.every(Console.LOOK_MILLIS, console::look);
         return messaging.openEdge(edge, console, readiness);
     }

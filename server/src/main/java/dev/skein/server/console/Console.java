@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.StatusResponse;
 import dev.skein.router.RouterNode.MemberView;
+import dev.skein.server.console.api.ConsoleApi;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +28,7 @@ public final class Console {
     private final Supplier<StatusResponse> status;
     private final Supplier<List<MemberView>> members;
     private final ConsoleDrain drain;
+    private final ConsoleApi api;
     private final TimeSource time;
     private final Samples samples;
     private final Happenings happenings = new Happenings();
@@ -40,17 +42,20 @@ public final class Console {
      * @param status the cluster as this node knows it, with every shard
      * @param members what gossip knows of each node
      * @param drain drains nodes
+     * @param api serves the channel and group pages
      * @param metrics of this node
      */
     public Console(
             Supplier<StatusResponse> status,
             Supplier<List<MemberView>> members,
             ConsoleDrain drain,
+            ConsoleApi api,
             MetricRegistry metrics,
             TimeSource time) {
         this.status = status;
         this.members = members;
         this.drain = drain;
+        this.api = api;
         this.time = time;
         this.samples = new Samples(metrics);
     }
@@ -72,7 +77,12 @@ public final class Console {
         watchers.forEach(watcher -> watcher.accept(text));
     }
 
-    /** The one action that the console offers. */
+    /** The requests of the channel and group pages. */
+    public ConsoleApi api() {
+        return api;
+    }
+
+    /** Drains nodes. */
     public ConsoleDrain drain() {
         return drain;
     }

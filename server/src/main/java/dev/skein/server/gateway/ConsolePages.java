@@ -6,12 +6,15 @@ import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.DrainResponse;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.AccessVerdict;
 import dev.skein.server.access.Caller;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.console.Console;
 import dev.skein.server.console.ConsoleDrain;
+import dev.skein.server.console.api.ConsoleApi;
+import dev.skein.server.console.api.Operator;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.EndlessResponse;
 import dev.skein.server.gateway.http.Targets;
@@ -37,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The console by HTTP: pages and scripts out of the jar, and the state they show, once or as a stream of events. Where access is controlled only a
- * credential that may operate the cluster sees the state or drains a node. Thread-safe; called on event loops.
+ * credential that may operate the cluster sees the state or makes other requests. Thread-safe; called on event loops.
  */
 final class ConsolePages {
 
@@ -46,6 +49,7 @@ final class ConsolePages {
     private static final String FOLDER = PATH + "/";
     private static final String STATE = "/console/state";
     private static final String DRAIN = "/console/drain";
+    private static final String API = "/console/api/";
     private static final String EVENTS = "text/event-stream";
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
@@ -58,8 +62,17 @@ final class ConsolePages {
             "html", "text/html; charset=utf-8", "js", SCRIPT, "css", "text/css; charset=utf-8", "svg", "image/svg+xml");
 
     /** By path. */
-    private static final Map<String, String> PAGES =
-            Map.of("/console", "console.html", "/console/", "console.html", "/console/chat", "chat.html");
+    private static final Map<String, String> PAGES = Map.of(
+            "/console",
+            "console.html",
+            "/console/",
+            "console.html",
+            "/console/chat",
+            "chat.html",
+            "/console/channels",
+            "channels.html",
+            "/console/groups",
+            "groups.html");
 
     /** What the pages load. */
     private static final Set<String> PARTS = Set.of(
@@ -77,14 +90,25 @@ final class ConsolePages {
             "nodes.js",
             "moves.js",
             "credential.js",
+            "api.js",
+            "text.js",
+            "browse.css",
+            "channels.js",
+            "channel-list.js",
+            "messages.js",
+            "message-row.js",
+            "message-actions.js",
+            "groups.js",
             "chat.js",
             "centrifuge.js");
 
     private final Console console;
+    private final ConsoleRequests requests;
     private final Optional<AccessControl> access;
 
     ConsolePages(Console console, Optional<AccessControl> access) {
         this.console = console;
+        this.requests = new ConsoleRequests(console.api());
         this.access = access;
     }
 
@@ -92,9 +116,12 @@ final class ConsolePages {
         return path.equals(STATE) || isAction(path) || file(path) != null;
     }
 
-    /** Whether the path changes something. It takes POST, and {@link #act} answers it. */
+    /**
+     * Whether the path takes POST, and {@link #act} answers it. That includes reads of channels and groups: browsers
+     * send {@code Origin} with every POST but not with every GET, so only a POST can be protected from DNS rebinding.
+     */
     static boolean isAction(String path) {
-        return path.equals(DRAIN);
+        return path.equals(DRAIN) || (path.startsWith(API) && ConsoleApi.has(path.substring(API.length())));
     }
 
     /** Whether the path is a page, script, style sheet or image. These hold nothing about the cluster. */
@@ -136,10 +163,14 @@ final class ConsolePages {
     }
 
     private void state(ChannelHandlerContext context, FullHttpRequest request) {
-        Operator operator = operator(request);
-        if (operator.refusal() != null) {
-            Answers.send(context, request, HttpResponseStatus.UNAUTHORIZED, text(operator.refusal()));
-        } else if (request.headers().get(HttpHeaderNames.ACCEPT, "").contains(EVENTS)) {
+        Operator operator;
+        try {
+            operator = operator(context, request);
+        } catch (ReplicationException refused) {
+            Answers.send(context, request, HttpResponseStatus.UNAUTHORIZED, text(refused.error()));
+            return;
+        }
+        if (request.headers().get(HttpHeaderNames.ACCEPT, "").contains(EVENTS)) {
             stream(context, request, operator.caller());
         } else {
             Answers.send(context, request, HttpResponseStatus.OK, console.text());
@@ -147,7 +178,8 @@ final class ConsolePages {
     }
 
     /**
-     * Answers {@code POST /console/drain?node=ID[&undo=true]}.
+     * Answers {@code POST /console/drain?node=ID[&undo=true]} and {@code POST /console/api/NAME}. The future of a live
+     * tail never completes, because its stream takes over the connection.
      *
      * @param ownPage whether the request comes from a page of this port. Other pages are refused even if their origin
      *     may open sessions, because without access control nothing else would stop them.
@@ -157,22 +189,26 @@ final class ConsolePages {
         if (!ownPage && request.headers().contains(HttpHeaderNames.ORIGIN)) {
             return reply(HttpResponseStatus.FORBIDDEN, "Origin: not allowed (expected: the console's own page)");
         }
-        Operator operator = operator(request);
-        if (operator.refusal() != null) {
-            return reply(HttpResponseStatus.UNAUTHORIZED, text(operator.refusal()));
+        Operator operator;
+        try {
+            operator = operator(context, request);
+        } catch (ReplicationException refused) {
+            return reply(HttpResponseStatus.UNAUTHORIZED, text(refused.error()));
         }
+        return target.path().equals(DRAIN)
+                ? drain(target, operator)
+                : requests.answer(context, request, target.path().substring(API.length()), operator);
+    }
+
+    private CompletableFuture<Reply> drain(QueryStringDecoder target, Operator operator) {
         DrainRequest drain;
         try {
             drain = drainRequest(target);
         } catch (IllegalArgumentException invalid) {
             return reply(HttpResponseStatus.BAD_REQUEST, String.valueOf(invalid.getMessage()));
         }
-        String actor = operator.caller() == null ? "" : operator.caller().holder();
-        String address =
-                context.channel().remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "";
-        String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
         return console.drain()
-                .request(drain, new ConsoleDrain.Sender(actor, address, authorization))
+                .request(drain, new ConsoleDrain.Sender(operator.actor(), operator.address(), operator.authorization()))
                 .handle((left, failure) -> failure == null ? drained(left) : failed(ControlPlane.errorOf(failure)));
     }
 
@@ -202,32 +238,31 @@ final class ConsolePages {
         return CompletableFuture.completedFuture(new Reply(status, text));
     }
 
-    private static String text(Error error) {
+    static String text(Error error) {
         return Errors.shortName(error.getReason()) + ": " + error.getText();
     }
 
-    private Operator operator(FullHttpRequest request) {
-        if (access.isEmpty()) {
-            return new Operator(null, null);
-        }
-        AccessVerdict verdict = access.get().authenticate(request.headers().get(HttpHeaderNames.AUTHORIZATION));
+    /** @throws ReplicationException unless the sender may operate the cluster */
+    private Operator operator(ChannelHandlerContext context, FullHttpRequest request) {
+        String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
+        String address =
+                context.channel().remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "";
+        Caller caller = access.map(control -> caller(control, authorization)).orElse(null);
+        Operator operator = new Operator(caller, address, Objects.requireNonNullElse(authorization, ""));
+        operator.require(Caller::mayOperate);
+        return operator;
+    }
+
+    private static Caller caller(AccessControl access, @Nullable String authorization) {
+        AccessVerdict verdict = access.authenticate(authorization);
         if (verdict instanceof AccessVerdict.Granted granted) {
-            Caller caller = access.get().caller(granted.grant(), access.get().newConnection());
-            return new Operator(caller, caller.mayOperate());
+            return access.caller(granted.grant(), access.newConnection());
         }
-        return new Operator(null, ((AccessVerdict.Refused) verdict).error());
+        throw new ReplicationException(((AccessVerdict.Refused) verdict).error());
     }
 
     /** The response to an action. */
     record Reply(HttpResponseStatus status, String text) {}
-
-    /**
-     * Who sent a request.
-     *
-     * @param caller null without access control, or without a valid credential
-     * @param refusal null if the sender may operate the cluster
-     */
-    private record Operator(@Nullable Caller caller, @Nullable Error refusal) {}
 
     private void stream(ChannelHandlerContext context, FullHttpRequest request, @Nullable Caller caller) {
         EndlessResponse response = EndlessResponse.begin(context, request, Answers.EVENTS);

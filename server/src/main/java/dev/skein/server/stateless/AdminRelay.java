@@ -11,7 +11,6 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.AdminRpc;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.admin.ControlWatch;
-import dev.skein.server.locate.UnaryAnswer;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -23,11 +22,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +42,7 @@ public final class AdminRelay extends HandlerRegistry {
     /** How long a response waits until this gateway has the control state that the call produced. */
     private static final long CATCH_UP_MILLIS_MAX = 2_000;
 
-    private static final long DRAIN_SECONDS_MAX = 10;
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
     private static final MethodDescriptor.Marshaller<ByteString> BYTES = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -93,24 +91,8 @@ public final class AdminRelay extends HandlerRegistry {
 
     /** Relays a drain that did not arrive as an RPC. The credential and the address are empty if unknown. */
     public CompletableFuture<DrainResponse> drain(DrainRequest request, String authorization, String address) {
-        Metadata headers = new Metadata();
-        headers.put(RelayHeaders.METHOD, AdminGrpc.getDrainMethod().getFullMethodName());
-        headers.put(RelayHeaders.ADDRESS, address);
-        if (!authorization.isEmpty()) {
-            headers.put(RelayHeaders.AUTHORIZATION, authorization);
-        }
-        var stub = GatewaysGrpc.newStub(storageNode())
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .withDeadlineAfter(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
-        return UnaryAnswer.<RelayFrame>of(out -> {
-                    StreamObserver<RelayFrame> requests = stub.relay(out);
-                    requests.onNext(RelayFrame.newBuilder()
-                            .setMessage(request.toByteString())
-                            .build());
-                    requests.onCompleted();
-                })
-                .thenApply(frame -> AdminGrpc.getDrainMethod()
-                        .parseResponse(frame.getMessage().newInput()))
+        return new RelayedCredential(authorization, address)
+                .call(storageNode(), AdminGrpc.getDrainMethod(), request, DRAIN_TIMEOUT)
                 .exceptionally(failure -> {
                     throw new ReplicationException(ControlPlane.errorOf(failure));
                 });

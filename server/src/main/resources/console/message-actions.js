@@ -1,0 +1,82 @@
+// The form that publishes, and the dialog that confirms a deletion.
+
+import { call, explain, Refusal } from './api.js';
+import { byId, say } from './dom.js';
+import { showText } from './text.js';
+
+function randomId() {
+  const random = [...crypto.getRandomValues(new Uint8Array(12))];
+  return `console-${random.map((byte) => byte.toString(16).padStart(2, '0')).join('')}`;
+}
+
+function parseHeaders(text) {
+  return text.split('\n').filter((line) => line.trim()).map((line) => {
+    const colon = line.indexOf(':');
+    if (colon < 0) {
+      throw new Refusal(400, `header: ${line} (expected: name: value)`);
+    }
+    return { name: line.slice(0, colon).trim(), value: line.slice(colon + 1).trim() };
+  });
+}
+
+export class PublishForm {
+  constructor(published) {
+    this.published = published;
+    byId('publish-form').onsubmit = (event) => {
+      event.preventDefault();
+      this.submit();
+    };
+  }
+
+  open(channel) {
+    this.channel = channel;
+    this.report('', 'quiet');
+  }
+
+  async submit() {
+    const { channel } = this;
+    byId('publish').disabled = true;
+    try {
+      const headers = parseHeaders(byId('headers').value);
+      const message = { channel, payload: byId('payload').value, key: byId('key').value, headers };
+      // After a failure the same message keeps its id, so that sending it again cannot store it twice.
+      const content = JSON.stringify(message);
+      this.attempt = this.attempt?.content === content ? this.attempt : { content, id: randomId() };
+      const { serial } = await call('publish', { ...message, id: this.attempt.id });
+      this.attempt = null;
+      byId('payload').value = '';
+      this.report(`Published to ${channel} as #${serial}.`, 'quiet');
+      this.published(channel);
+    } catch (failure) {
+      const retry = failure instanceof Refusal && !failure.temporary ? '' : ' It is safe to publish it again.';
+      this.report(explain(failure) + retry, 'problem');
+    }
+    byId('publish').disabled = false;
+  }
+
+  report(text, style) {
+    byId('published').className = style;
+    showText(byId('published'), text);
+  }
+}
+
+// Runs `action` if the operator confirms it. The dialog stays open while that fails.
+export function confirmDeletion(title, text, action) {
+  const dialog = byId('confirm');
+  const ok = byId('confirm-ok');
+  say(byId('confirm-title'), title);
+  showText(byId('confirm-text'), text);
+  showText(byId('confirm-refused'), '');
+  byId('confirm-cancel').onclick = () => dialog.close();
+  ok.onclick = async () => {
+    ok.disabled = true;
+    try {
+      await action();
+      dialog.close();
+    } catch (failure) {
+      showText(byId('confirm-refused'), explain(failure));
+    }
+    ok.disabled = false;
+  };
+  dialog.showModal();
+}

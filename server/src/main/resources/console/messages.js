@@ -1,0 +1,198 @@
+// The messages of one channel, newest first: a page of its history, to which the live tail adds.
+
+import { call, explain, Refusal, sleep, stream } from './api.js';
+import { byId, el, say } from './dom.js';
+import { confirmDeletion, PublishForm } from './message-actions.js';
+import { messageRow } from './message-row.js';
+import { showText, untrusted } from './text.js';
+
+// The live tail drops the oldest rows beyond this.
+const ROWS_MAX = 200;
+const PAGE_MESSAGES = 50;
+const RETRY_MS = 1_000;
+
+export class MessageBrowser {
+  // `progressed` is told the channel and its last serial.
+  constructor(progressed) {
+    this.progressed = progressed;
+    this.view = new AbortController();
+    this.form = new PublishForm((channel) => channel === this.channel && !this.live && this.show(null));
+    this.actions = { expand: (row) => this.expand(row), remove: (row) => this.remove(row) };
+    byId('tail').onclick = () => (this.live ? this.pause() : this.show(null));
+    byId('older').onclick = () => this.show(this.oldest() - 1, [...this.newerPages, this.rows[0].serial]);
+    byId('newer').onclick = () =>
+      this.show(this.newerPages.at(-1) ?? this.rows[0].serial + PAGE_MESSAGES, this.newerPages.slice(0, -1));
+    byId('purge').onclick = () => this.purge();
+    byId('seek-form').onsubmit = (event) => {
+      event.preventDefault();
+      this.show(Number(byId('seek').value));
+    };
+  }
+
+  open(channel) {
+    this.pause();
+    byId('confirm').close();
+    this.channel = channel;
+    byId('no-channel').hidden = Boolean(channel);
+    byId('browser').hidden = !channel;
+    if (channel) {
+      byId('channel-name').replaceChildren(untrusted(channel));
+      byId('browser').scrollIntoView({ block: 'nearest' });
+      this.form.open(channel);
+      this.extent = null;
+      this.rows = [];
+      this.render();
+      this.show(null);
+    }
+  }
+
+  // Ends the live tail, and makes responses that are still to come obsolete.
+  pause() {
+    this.view.abort();
+    this.view = new AbortController();
+    this.setLive(false, 'paused');
+  }
+
+  // Shows the page that begins at a serial. With null it shows the newest page, and follows the channel.
+  // `newerPages` has the first serial of each page that "Older" has passed, because gaps make their spans differ.
+  async show(from, newerPages = []) {
+    this.pause();
+    this.newerPages = newerPages;
+    const { signal } = this.view;
+    try {
+      const { rows, ...extent } = await call('messages', { channel: this.channel, from });
+      signal.throwIfAborted();
+      this.extent = extent;
+      this.rows = rows;
+      showText(byId('messages-problem'), '');
+      this.render();
+      if (from === null) {
+        await this.follow(signal);
+      }
+    } catch (failure) {
+      if (!signal.aborted) {
+        this.pause();
+        showText(byId('messages-problem'), explain(failure));
+      }
+    }
+  }
+
+  // Reconnects after the last serial that it has, until it is stopped or refused.
+  async follow(signal) {
+    this.setLive(true, 'connecting');
+    while (!signal.aborted) {
+      const request = { channel: this.channel, epoch: this.extent.epoch, after: this.extent.lastSerial };
+      try {
+        await stream('tail', request, signal, (event) => this.received(event));
+      } catch (failure) {
+        if (failure instanceof Refusal && !failure.temporary) {
+          throw failure;
+        }
+      }
+      if (!signal.aborted) {
+        this.setLive(true, 'reconnecting');
+        await sleep(RETRY_MS);
+      }
+    }
+  }
+
+  received({ epoch, rows, reset, error }) {
+    if (reset) {
+      this.show(null);
+      return;
+    }
+    showText(byId('messages-problem'), error);
+    if (rows) {
+      this.setLive(true, 'live');
+      this.extent.epoch = epoch;
+    }
+    if (rows?.length) {
+      this.extent.lastSerial = Math.max(this.extent.lastSerial, rows.at(-1).serial);
+      this.rows = [...rows.reverse(), ...this.rows].slice(0, ROWS_MAX);
+      this.frame ??= requestAnimationFrame(() => {
+        this.frame = null;
+        this.render();
+      });
+    }
+  }
+
+  async expand(row) {
+    try {
+      const whole = await call('message', { channel: this.channel, epoch: this.extent.epoch, serial: row.serial });
+      this.replace(row, whole);
+    } catch (failure) {
+      showText(byId('messages-problem'), explain(failure));
+    }
+  }
+
+  remove(row) {
+    const { serial } = row;
+    const request = { channel: this.channel, epoch: this.extent.epoch, serial };
+    const text = `Readers of ${this.channel} get a gap in its place. This cannot be undone.`;
+    confirmDeletion(`Delete message #${serial}?`, text, async () => {
+      await call('delete', request);
+      this.replace(row, { first: serial, serial, gap: 'deleted' });
+    });
+  }
+
+  purge() {
+    const { epoch, lastSerial } = this.extent;
+    const request = { channel: this.channel, epoch, before: lastSerial + 1 };
+    const text = `This deletes every message of ${this.channel} up to #${lastSerial}, and cannot be undone.`;
+    confirmDeletion('Purge the channel?', text, async () => {
+      await call('purge', request);
+      this.show(null);
+    });
+  }
+
+  replace(row, replacement) {
+    this.rows = this.rows.map((each) => (each === row ? replacement : each));
+    this.render();
+  }
+
+  // The lowest serial that is shown.
+  oldest() {
+    const { first, serial, ephemeral } = this.rows.at(-1);
+    return first ?? (ephemeral ? serial + 1 : serial);
+  }
+
+  setLive(live, state) {
+    this.live = live;
+    say(byId('tail'), live ? 'Pause' : 'Follow live');
+    say(byId('tail-state'), state);
+    byId('tail-state').className = `badge ${{ live: 'healthy', reconnecting: 'degraded' }[state] ?? ''}`;
+  }
+
+  render() {
+    const { extent, rows } = this;
+    const empty = !extent || extent.firstSerial > extent.lastSerial;
+    const range = empty ? 'no messages' : `serials ${extent.firstSerial} to ${extent.lastSerial}`;
+    say(byId('extent'), extent ? `${range} · shard ${extent.shard}` : '');
+    byId('purge').disabled = empty;
+    byId('older').disabled = !rows.length || this.oldest() <= extent.firstSerial;
+    byId('newer').disabled = !rows.length || rows[0].serial >= extent.lastSerial;
+    if (extent) {
+      this.progressed(extent.channel, extent.lastSerial);
+    }
+    this.renderRows();
+  }
+
+  // Elements that stay are not touched, so that selections and scroll positions survive new messages.
+  renderRows() {
+    const list = byId('message-rows');
+    const elements = this.rows.map((row) => (row.element ??= messageRow(row, this.actions)));
+    if (this.extent && !elements.length) {
+      elements.push(el('li', { class: 'gap quiet' }, 'No messages.'));
+    }
+    const wanted = new Set(elements);
+    [...list.children].filter((element) => !wanted.has(element)).forEach((element) => element.remove());
+    let next = list.firstChild;
+    for (const element of elements) {
+      if (element === next) {
+        next = next.nextSibling;
+      } else {
+        list.insertBefore(element, next);
+      }
+    }
+  }
+}
