@@ -6,7 +6,7 @@ import java.util.Base64;
 /** Opaque bytes to continue a subscription after its last position, from any region. Valid in the cluster that gave it out. */
 public final class ResumeToken {
 
-    private static final int BYTES_MAX = 1_024;
+    private static final int BYTES_MAX = 48 << 10;
 
     private final Payload bytes;
 

@@ -4,6 +4,7 @@ import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
 import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
+import dev.skein.client.groups.Groups;
 import dev.skein.client.recovery.Recovery;
 import dev.skein.client.topology.Regions;
 import java.util.List;
@@ -69,6 +70,41 @@ public interface SkeinClient extends AutoCloseable {
      * driven by the subscriber's own demand. A refused subscription arrives as {@code onError}.
      */
     Flow.Publisher<SubscriptionEvent> publisher(String channel, SubscribeOptions options);
+
+    /**
+     * Follows every channel that matches a pattern, including channels that are created later. Ephemeral messages are
+     * left out. The subscription outlives lost connections. Needs feature level 6.
+     *
+     * @param pattern {@code namespace:prefix*}, {@code namespace:*} or {@code namespace:name}
+     * @param options it can start at the latest or the earliest message, at a time, or at a pattern's resume token
+     */
+    default PatternSubscription subscribePattern(String pattern, SubscribeOptions options, PatternListener listener) {
+        throw new UnsupportedOperationException("subscribePattern");
+    }
+
+    /**
+     * Joins a consumer group as a worker. A message is acknowledged when the handler returns, and rejected when it
+     * throws. Delivery is at least once. Needs feature level 6.
+     *
+     * <pre>{@code
+     * Worker worker = client.consume("archive", 8, delivery -> archive.store(delivery.message()));
+     * }</pre>
+     *
+     * @param concurrency the most handler calls at a time
+     */
+    default Worker consume(String group, int concurrency, DeliveryHandler handler) {
+        return consume(group, ConsumeOptions.concurrency(concurrency), handler);
+    }
+
+    /** Joins a consumer group as a worker. Close the worker before the client, which does not wait for handlers. */
+    default Worker consume(String group, ConsumeOptions options, DeliveryHandler handler) {
+        throw new UnsupportedOperationException("consume");
+    }
+
+    /** Creating and operating consumer groups and webhooks. */
+    default Groups groups() {
+        throw new UnsupportedOperationException("groups");
+    }
 
     /** Reads a page of a channel's history. */
     CompletableFuture<HistoryPage> history(HistoryQuery query);

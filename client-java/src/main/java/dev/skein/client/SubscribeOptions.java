@@ -36,6 +36,11 @@ public record SubscribeOptions(StartPoint start, boolean explicitDemand, int buf
         return from(new StartPoint.Latest());
     }
 
+    /** From the oldest retained message. */
+    public static SubscribeOptions fromEarliest() {
+        return fromSerial(1);
+    }
+
     /** From this serial on; 1 is the beginning. */
     public static SubscribeOptions fromSerial(long serial) {
         return from(new StartPoint.AtSerial(serial));

@@ -26,6 +26,7 @@ import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
 import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
+import dev.skein.client.groups.Groups;
 import dev.skein.client.internal.backup.RunningBackups;
 import dev.skein.client.internal.core.AttachMachine;
 import dev.skein.client.internal.core.Attendance;
@@ -46,6 +47,7 @@ import dev.skein.client.internal.grpc.AdminRequests;
 import dev.skein.client.internal.grpc.BalancerRequests;
 import dev.skein.client.internal.grpc.DeletionRequests;
 import dev.skein.client.internal.grpc.ErasureRequests;
+import dev.skein.client.internal.grpc.GroupRequests;
 import dev.skein.client.internal.grpc.PresenceLink;
 import dev.skein.client.internal.grpc.RecoveryRequests;
 import dev.skein.client.internal.grpc.RegionRequests;
@@ -364,6 +366,11 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     @Override
     public Balancer balancer() {
         return new BalancerRequests(adminCalls());
+    }
+
+    @Override
+    public Groups groups() {
+        return new GroupRequests(adminCalls());
     }
 
     @Override

@@ -1,0 +1,54 @@
+package dev.skein.client.groups;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A group with its lag and workers, as the leaders of its shards report them.
+ *
+ * @param group the definition
+ * @param lag the total of the shards that responded
+ * @param shards every shard that can hold a matching channel
+ * @param workers connected workers, at most 1,000
+ * @param workerCount all connected workers
+ * @param shardsUnavailable shards whose leader did not respond
+ */
+public record GroupStatus(
+        Group group, Lag lag, List<Shard> shards, List<Member> workers, int workerCount, int shardsUnavailable) {
+    public GroupStatus {
+        shards = List.copyOf(shards);
+        workers = List.copyOf(workers);
+    }
+
+    /**
+     * How far a group is behind.
+     *
+     * @param messages matching messages that are not acknowledged, including those in flight
+     * @param age of the oldest of them; zero if there is none
+     * @param inFlight messages that workers hold
+     * @param retrying messages that wait for another attempt
+     * @param deadLetters messages sent to the dead-letter channel since the creation or the last reset
+     * @param estimated {@code messages} is not exact, because a leader is still counting or did not respond
+     */
+    public record Lag(long messages, Duration age, long inFlight, long retrying, long deadLetters, boolean estimated) {}
+
+    /**
+     * The group in one shard.
+     *
+     * @param shard its number
+     * @param leader the node that responded
+     * @param lag the shard's part of the lag
+     * @param problem why there is no response
+     */
+    public record Shard(int shard, String leader, Lag lag, Optional<String> problem) {}
+
+    /**
+     * A connected worker.
+     *
+     * @param name as it has named itself
+     * @param node the node that serves it
+     * @param inFlight messages that it holds
+     */
+    public record Member(String name, String node, long inFlight) {}
+}
