@@ -62,13 +62,19 @@ public record EdgeConfig(
                 text -> Address.isValid(text) && (anywhere || Loopback.isLoopback(Address.host(text))),
                 Address.EXPECTED + " on loopback; elsewhere with node.edge.tls, or with node.edge.transport:"
                         + " proxied behind a proxy that encrypts");
-        return new EdgeConfig(
-                section.get(listen.required()),
-                section.texts(Options.ORIGINS),
-                tls,
-                transport == Transport.PROXIED,
-                section.find(Options.EDGE_ADVERTISED),
-                HookConfig.readAll(section, controlled));
+        String address = section.get(listen.required());
+        List<String> origins = section.texts(Options.ORIGINS);
+        Optional<String> advertised = section.find(Options.EDGE_ADVERTISED);
+        List<HookConfig> hooks = HookConfig.readAll(section, controlled);
+        if (hooks.stream().anyMatch(hook -> hook.format().httpHeaders().contains("cookie"))) {
+            origins.stream()
+                    .filter(origin -> origin.matches("(?i)([a-z]+://)?\\*+(:[\\d*]+)?"))
+                    .forEach(origin -> section.refuse(
+                            Options.ORIGINS,
+                            origin,
+                            "your own sites, because a hook forwards cookies and any page could act as its visitor"));
+        }
+        return new EdgeConfig(address, origins, tls, transport == Transport.PROXIED, advertised, hooks);
     }
 
     /** Whether others than processes of this machine may reach the port. */

@@ -79,12 +79,14 @@ public record HookConfig(
      * What a request contains.
      *
      * @param httpHeaders the client's headers that are forwarded, in lower case
+     * @param emulatedHeaders the same of the headers in the client's connect command
      * @param staticHeaders headers with fixed values, by their names in lower case
      * @param binaryEncoding whether payloads are sent in base64
      * @param includeConnectionMeta whether the connect hook's {@code meta} is sent
      */
     public record Format(
             List<String> httpHeaders,
+            List<String> emulatedHeaders,
             Map<String, Secret.Inline> staticHeaders,
             boolean binaryEncoding,
             boolean includeConnectionMeta) {}
@@ -132,9 +134,8 @@ public record HookConfig(
                 section.integer(Options.HOOK_CONCURRENCY),
                 section.find(Options.HOOK_TRUST),
                 new Format(
-                        list(section, Options.HOOK_HEADERS).stream()
-                                .map(header -> header.toLowerCase(Locale.ROOT))
-                                .toList(),
+                        headers(section, Options.HOOK_HEADERS),
+                        headers(section, Options.HOOK_EMULATED),
                         staticHeaders(section, index),
                         section.get(Options.HOOK_BINARY),
                         section.get(Options.HOOK_META)));
@@ -166,6 +167,12 @@ public record HookConfig(
         }
         section.print(option, ConfigPrinter.quoteAll(patterns));
         return patterns;
+    }
+
+    private static List<String> headers(Section section, Option<String> option) {
+        return list(section, option).stream()
+                .map(header -> header.toLowerCase(Locale.ROOT))
+                .toList();
     }
 
     /** One text or a list of them. */

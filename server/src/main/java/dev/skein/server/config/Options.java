@@ -355,8 +355,10 @@ final class Options {
             .help("Trusted CAs for the endpoint, read at start.");
     static final Option<String> HOOK_HEADERS = HOOKS.text("httpHeaders", HEADER_NAME).list().byDefault("`[]`")
             .help("Headers of the client's connection request that are forwarded, such as Cookie.");
+    static final Option<String> HOOK_EMULATED = HOOKS.text("emulatedHeaders", HEADER_NAME).list().byDefault("`[]`")
+            .help("Headers of the SDK's connect command that are forwarded. The client chooses their values.");
     static final Option<Boolean> HOOK_BINARY = HOOKS.value("binaryEncoding", false, ValueType.FLAG)
-            .help("Sends every payload in base64, as b64data. Otherwise only those that are not JSON.");
+            .help("Sends payloads in base64, as b64data. Otherwise a payload that is not JSON is refused.");
     static final Option<Boolean> HOOK_META = HOOKS.value("includeConnectionMeta", false, ValueType.FLAG)
             .help("Sends the meta that the connect or refresh hook returned.");
     static final Option<String> HOOK_STATIC_HEADERS = HOOKS.mapping("staticHeaders").list()

@@ -148,7 +148,11 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                     Codec codec = codec(request);
                     String type = codec.isText() ? Answers.JSON : OCTETS;
                     byte[] first = body(request);
-                    open(StreamTransport.plain(EndlessResponse.begin(context, request, type), codec), first);
+                    open(
+                            StreamTransport.plain(EndlessResponse.begin(context, request, type), codec),
+                            "http_stream",
+                            request,
+                            first);
                 }
             }
             case "/connection/sse" -> {
@@ -161,7 +165,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                 if (admitted(context, request, HttpMethod.POST)) {
                     byte[] first = connectRequest(request, target);
                     EndlessResponse response = EndlessResponse.begin(context, request, Answers.JSON);
-                    open(StreamTransport.plain(response, Codecs.PUSHES), first);
+                    open(StreamTransport.plain(response, Codecs.PUSHES), "uni_http_stream", request, first);
                 }
             }
             case "/connection/uni_sse" -> {
@@ -169,7 +173,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                 if (posted ? admitted(context, request, HttpMethod.POST) : admittedEventSource(context, request)) {
                     byte[] first = connectRequest(request, target);
                     EndlessResponse response = EndlessResponse.begin(context, request, Answers.EVENTS);
-                    open(StreamTransport.events(response, Codecs.PUSHES), first);
+                    open(StreamTransport.events(response, Codecs.PUSHES), "uni_sse", request, first);
                 }
             }
             case "/emulation" -> {
@@ -278,14 +282,14 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     private void events(ChannelHandlerContext context, FullHttpRequest request, Optional<byte[]> first) {
         if (first.isPresent()) {
             EndlessResponse response = EndlessResponse.begin(context, request, Answers.EVENTS);
-            open(StreamTransport.events(response, Codecs.JSON), first.get());
+            open(StreamTransport.events(response, Codecs.JSON), "sse", request, first.get());
         } else {
             Answers.badRequest(context, request, CONNECT + ": missing (expected: a frame of commands)");
         }
     }
 
-    private void open(StreamTransport transport, byte[] first) {
-        sessions.open(transport)
+    private void open(StreamTransport transport, String name, FullHttpRequest request, byte[] first) {
+        sessions.open(transport, sessions.parts().hooks().request(name, request.headers()))
                 .ifPresentOrElse(
                         session -> {
                             transport.attach(session);

@@ -96,6 +96,7 @@ final class ConfigText {
                 origins: ["https://*.example.com"]
                 hooks:
                   - {event: connect, endpoint: "https://app.example/connect", allow: "subscribe=chat:*",
+                     emulatedHeaders: [X-App],
                      httpHeaders: [Cookie], staticHeaders: [{name: X-Key, value: hunter4}], trust: /etc/ca.pem}
                   - {event: publish, endpoint: "http://app.example/publish", channels: ["chat:*"], timeout: 2s,
                      concurrency: 8, binaryEncoding: true, includeConnectionMeta: true}

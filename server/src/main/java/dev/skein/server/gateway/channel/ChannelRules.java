@@ -12,6 +12,9 @@ import dev.skein.proto.edge.v1.SubscribeRequest;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.ChannelClaims;
 import dev.skein.server.access.token.PrivateChannels;
+import dev.skein.server.config.HookConfig.Event;
+import dev.skein.server.gateway.hook.Hook;
+import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.server.messaging.publish.JsonText;
@@ -74,6 +77,11 @@ public record ChannelRules(String channel, EdgeOptions options) {
         return isOfUsers()
                 ? ofUsers("subscribe", user)
                 : allowed(options.getSubscribe(), user, () -> false, "subscribe");
+    }
+
+    /** The hook that must approve a client's own subscribe. As in Centrifugo, a user-limited channel has none. */
+    public @Nullable Hook subscribeHook(Hooks hooks) {
+        return isOfUsers() ? null : hooks.ofChannel(Event.SUBSCRIBE, channel);
     }
 
     /** Whether its name lists who it is for. */

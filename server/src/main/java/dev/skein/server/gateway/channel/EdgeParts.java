@@ -3,6 +3,7 @@ package dev.skein.server.gateway.channel;
 import dev.skein.core.TimeSource;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.audit.Audit;
+import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.locate.Neighbours;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.ShardMap;
@@ -22,6 +23,7 @@ import java.util.random.RandomGenerator;
  * @param peers the way to other nodes
  * @param neighbours knows the gateway-only nodes
  * @param access who may come in; empty: everybody
+ * @param hooks the backend's endpoints that are asked about clients
  * @param publishing to publish
  * @param fanout to subscribe and to read
  * @param deleter to purge channels
@@ -37,6 +39,7 @@ public record EdgeParts(
         PeerChannels peers,
         Neighbours neighbours,
         Optional<AccessControl> access,
+        Hooks hooks,
         Publisher.Parts publishing,
         Fanout fanout,
         ChannelDeleter deleter,
@@ -50,12 +53,13 @@ public record EdgeParts(
     /** What the gateway says its version is. */
     public static final String VERSION = "skein";
 
-    public EdgeParts(MessagingServices messaging, Optional<AccessControl> access, Audit audit) {
+    public EdgeParts(MessagingServices messaging, Optional<AccessControl> access, Audit audit, Hooks hooks) {
         this(
                 messaging.parts().self().node().value(),
                 messaging.peers(),
                 messaging.parts().neighbours(),
                 access,
+                hooks,
                 messaging.publishing().ofGateway(),
                 messaging.fanout(),
                 messaging.deleter(),

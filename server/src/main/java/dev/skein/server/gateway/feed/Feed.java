@@ -13,6 +13,8 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.hook.ClientRequest;
+import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.session.EdgeSessions;
@@ -25,6 +27,7 @@ import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One channel for one client without an SDK, from a position on. Owned by the loop of its connection. */
@@ -62,20 +65,27 @@ public final class Feed implements Outlet, Live {
     private final EdgeParts parts;
     private final Loop loop;
     private final Sink sink;
-    private final @Nullable Caller caller;
+    private final FeedHooks hooks;
     private final String channel;
     private final Pump pump;
     private final long openedNanos;
+
+    /** Null where access isn't controlled, and until the connect hook has admitted the client. */
+    private @Nullable Caller caller;
+
+    /** When the subscribe hook's approval expires, in wall-clock milliseconds. */
+    private long expiresMs = Long.MAX_VALUE;
+
     private @Nullable Subscription source;
     private boolean closed;
     private boolean started;
 
-    Feed(EdgeSessions sessions, Loop loop, Sink sink, @Nullable Caller caller, String channel) {
+    Feed(EdgeSessions sessions, Loop loop, Sink sink, ClientRequest request, String channel) {
         this.sessions = sessions;
         this.parts = sessions.parts();
         this.loop = loop;
         this.sink = sink;
-        this.caller = caller;
+        this.hooks = new FeedHooks(parts, loop, request);
         this.channel = channel;
         this.pump = parts.fanout().pump(loop, sink::isReady);
         this.openedNanos = parts.time().nanoTime();
@@ -84,9 +94,11 @@ public final class Feed implements Outlet, Live {
     /**
      * Begins.
      *
+     * @param admitted null where access isn't controlled
      * @param after empty: with what is published from now on
      */
-    void open(Optional<FeedPosition> after) {
+    void open(@Nullable Caller admitted, Optional<FeedPosition> after) {
+        caller = admitted;
         Error denied = caller == null ? null : caller.may(Permission.PERMISSION_SUBSCRIBE, channel);
         if (denied != null) {
             refuse(denied);
@@ -94,13 +106,31 @@ public final class Feed implements Outlet, Live {
         }
         ChannelRules rules = ChannelRules.of(parts.shards(), channel);
         dev.skein.proto.edge.v1.Error unruly = rules.subscribe(caller);
+        Hook hook = rules.subscribeHook(parts.hooks());
         if (unruly != null) {
             refuse(Errors.of(Reason.REASON_PERMISSION_DENIED, unruly.getMessage()));
         } else if (!rules.recovers() && sink.needsRecovery()) {
             refuse(Errors.of(
                     Reason.REASON_PERMISSION_DENIED,
                     Checks.text("channel", channel, "one of a namespace that lets clients recover")));
-        } else if (!rules.recovers() && after.isPresent()) {
+        } else if (hook == null) {
+            begin(rules, after);
+        } else {
+            LongConsumer approved = until -> {
+                expiresMs = until;
+                begin(rules, after);
+            };
+            hooks.subscribe(hook, caller == null ? "" : caller.user(), channel, approved, this::refuse);
+        }
+    }
+
+    /** Begins once the connect hook has admitted the client. */
+    void openAfter(Hook connect, Optional<FeedPosition> after) {
+        hooks.connect(connect, admitted -> open(admitted, after), this::refuse);
+    }
+
+    private void begin(ChannelRules rules, Optional<FeedPosition> after) {
+        if (!rules.recovers() && after.isPresent()) {
             sink.reset();
             start(Start.newBuilder().setLatest(true));
         } else {
@@ -140,6 +170,8 @@ public final class Feed implements Outlet, Live {
         Error problem = caller == null ? null : caller.problem();
         if (problem != null) {
             refuse(problem);
+        } else if (expiresMs <= parts.time().wallMillis()) {
+            close(Farewell.SUBSCRIPTION_EXPIRED);
         } else if (!closed) {
             sink.tick(nowNanos);
         }
@@ -173,6 +205,7 @@ public final class Feed implements Outlet, Live {
             return;
         }
         closed = true;
+        hooks.close();
         pump.close();
         if (source != null) {
             source.close();

@@ -4,7 +4,10 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.AccessVerdict;
 import dev.skein.server.access.Caller;
+import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.feed.Feed.FeedPosition;
+import dev.skein.server.gateway.hook.ClientRequest;
+import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.Targets;
 import dev.skein.server.gateway.session.EdgeSessions;
@@ -15,6 +18,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Channels that a client without an SDK asks for by one connection. Runs on its event loop. */
@@ -49,12 +53,11 @@ public final class FeedRequests {
                 .or(() -> Targets.text(target, "after"));
         EventResponse response =
                 new EventResponse(context, request, sessions.parts().random());
-        checked(context, request, target, after, response::refuse, (caller, channel, position) -> {
+        checked(context, request, target, after, response::refuse, (channel, position) -> {
             EventSink sink = new EventSink(response, sessions.parts().time());
-            Feed feed = sessions.add(loop -> new Feed(sessions, loop, sink, caller, channel));
-            polling = feed;
+            Feed feed = add(sink, "events", request, channel);
             sink.attach(feed);
-            feed.open(position);
+            return feed;
         });
     }
 
@@ -70,12 +73,12 @@ public final class FeedRequests {
                         request,
                         PollSink.status(refusal),
                         Errors.shortName(refusal.getReason()) + ": " + refusal.getText()),
-                (caller, channel, position) -> poll(context, request, caller, channel, position));
+                (channel, position) -> poll(context, request, channel, position));
     }
 
-    /** Begins a feed. */
+    /** Creates a feed that is not open yet. */
     private interface Begin {
-        void from(@Nullable Caller caller, String channel, Optional<FeedPosition> position);
+        Feed from(String channel, Optional<FeedPosition> position);
     }
 
     private void checked(
@@ -95,16 +98,12 @@ public final class FeedRequests {
                     request,
                     "after: " + after.get() + " (expected: the id of an event, or the position from a poll)");
         } else {
-            admitted(request, target, refuse, caller -> begin.from(caller, channel, position));
+            admitted(request, target, refuse, () -> begin.from(channel, position), position);
         }
     }
 
-    private void poll(
-            ChannelHandlerContext context,
-            FullHttpRequest request,
-            @Nullable Caller caller,
-            String channel,
-            Optional<FeedPosition> position) {
+    private Feed poll(
+            ChannelHandlerContext context, FullHttpRequest request, String channel, Optional<FeedPosition> position) {
         PollSink sink = new PollSink(
                 (status, text) -> {
                     polling = null;
@@ -112,39 +111,53 @@ public final class FeedRequests {
                 },
                 position,
                 sessions.parts().time());
-        Feed feed = sessions.add(loop -> new Feed(sessions, loop, sink, caller, channel));
-        polling = feed;
+        Feed feed = add(sink, "poll", request, channel);
         sink.attach(feed);
-        feed.open(position);
+        return feed;
     }
 
-    /** Goes on with whose request it is, null where access isn't controlled; or answers that it may not be asked. */
+    /** Creates the feed and opens it for whose request it is, or answers that it may not be asked. */
     private void admitted(
             FullHttpRequest request,
             QueryStringDecoder target,
             Consumer<Error> refuse,
-            Consumer<@Nullable Caller> then) {
+            Supplier<Feed> feed,
+            Optional<FeedPosition> position) {
         Optional<AccessControl> access = sessions.parts().access();
+        Optional<String> token = Targets.text(target, "token");
+        String header = request.headers().get(HttpHeaderNames.AUTHORIZATION);
+        Hook hook = token.isEmpty() ? sessions.parts().hooks().of(Event.CONNECT) : null;
         if (access.isEmpty()) {
-            then.accept(null);
-            return;
+            feed.get().open(null, position);
+        } else if (hook != null
+                && (header == null || hook.config().format().httpHeaders().contains("authorization"))) {
+            feed.get().openAfter(hook, position);
+        } else {
+            AccessVerdict verdict = access.get()
+                    .authenticate(token.map(text -> "Bearer " + text).orElse(header));
+            admit(access.get(), verdict, caller -> feed.get().open(caller, position), refuse);
         }
-        String credential = Targets.text(target, "token")
-                .map(token -> "Bearer " + token)
-                .orElseGet(() -> request.headers().get(HttpHeaderNames.AUTHORIZATION));
-        AccessVerdict verdict = access.get().authenticate(credential);
-        Error refusal = null;
+    }
+
+    /** Opens a stream for a granted credential. */
+    static void admit(AccessControl access, AccessVerdict verdict, Consumer<Caller> then, Consumer<Error> refuse) {
         if (verdict instanceof AccessVerdict.Granted granted) {
-            Caller caller = access.get().caller(granted.grant(), access.get().newConnection());
-            refusal = caller.openStream();
+            Caller caller = access.caller(granted.grant(), access.newConnection());
+            Error refusal = caller.openStream();
             if (refusal == null) {
                 then.accept(caller);
+            } else {
+                refuse.accept(refusal);
             }
         } else if (verdict instanceof AccessVerdict.Refused refused) {
-            refusal = refused.error();
+            refuse.accept(refused.error());
         }
-        if (refusal != null) {
-            refuse.accept(refusal);
-        }
+    }
+
+    private Feed add(Feed.Sink sink, String transport, FullHttpRequest request, String channel) {
+        ClientRequest opening = sessions.parts().hooks().request(transport, request.headers());
+        Feed feed = sessions.add(loop -> new Feed(sessions, loop, sink, opening, channel));
+        polling = feed;
+        return feed;
     }
 }

@@ -33,6 +33,11 @@ public record Farewell(int code, String reason) {
     public static final Farewell PERMISSION_DENIED = new Farewell(3507, "permission denied");
     public static final Farewell NOT_AVAILABLE = new Farewell(3508, "not available");
 
+    /** Whether the client connects again by itself. */
+    public boolean isTemporary() {
+        return code % 1_000 < 500;
+    }
+
     /** The same code, with a short cause added to the reason. */
     public Farewell because(String cause) {
         return new Farewell(code, reason + ": " + cause);
@@ -53,7 +58,8 @@ public record Farewell(int code, String reason) {
             case 103 -> PERMISSION_DENIED;
             case 109, 110 -> EXPIRED;
             case 111 -> TOO_MANY_REQUESTS;
-            default -> INTERNAL;
+            // Codes from 400 on are an application's own.
+            default -> refusal.getCode() >= 400 && !refusal.getTemporary() ? PERMISSION_DENIED : INTERNAL;
         };
     }
 }

@@ -12,6 +12,7 @@ import dev.skein.proto.edge.v1.Push;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.messaging.publish.PublishCheck;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /** Messages in the protocol's words, and the other way. */
@@ -83,6 +84,14 @@ public final class Publications {
                 .setPayload(payload)
                 .addHeaders(Header.newBuilder().setKey(INFO_HEADER).setValue(publisher.toByteString()))
                 .build();
+    }
+
+    /** The same message with these tags as further headers. */
+    public static MessageBody withTags(MessageBody body, Map<String, String> tags) {
+        MessageBody.Builder tagged = body.toBuilder();
+        tags.forEach((tag, value) ->
+                tagged.addHeaders(Header.newBuilder().setKey(tag).setValue(ByteString.copyFromUtf8(value))));
+        return tagged.build();
     }
 
     /** An epoch as clients see it: to them it is a word. */

@@ -1,16 +1,25 @@
 package dev.skein.server.gateway.session;
 
+import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.HistoryResult;
 import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.edge.v1.PublishRequest;
+import dev.skein.proto.edge.v1.RPCRequest;
+import dev.skein.proto.edge.v1.RPCResult;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.token.PrivateChannels;
+import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.Histories;
+import dev.skein.server.gateway.hook.Hook;
+import dev.skein.server.gateway.hook.HookOutcome;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
@@ -21,8 +30,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
-/** A session's commands that others answer: publishes and reads. Owned by the session's loop. */
+/** A session's commands that others answer: publishes, reads and RPCs. Owned by the session's loop. */
 final class Asking {
 
     private final EdgeParts parts;
@@ -55,14 +65,95 @@ final class Asking {
             session.refuse(commandId, Refusal.NOT_AVAILABLE.error());
         } else if (request.getData().isEmpty()) {
             session.refuse(commandId, Refusal.BAD_REQUEST.error("data: empty (expected: a payload)"));
-        } else if (inFlight > 0 && publishBytes + request.getData().size() > EdgeLimits.WAITING_BYTES_MAX) {
-            long bytes = publishBytes + request.getData().size();
-            String text =
-                    Checks.text("bytes of unanswered publishes", bytes, "at most " + EdgeLimits.WAITING_BYTES_MAX);
-            session.refuse(commandId, Refusal.TOO_MANY_REQUESTS.error(text));
-        } else if (begin(commandId)) {
-            publishBytes += request.getData().size();
-            lines.computeIfAbsent(request.getChannel(), this::line).add(commandId, request);
+        } else if (begin(commandId, request.getData().size())) {
+            Hook hook = parts.hooks().ofChannel(Event.PUBLISH, request.getChannel());
+            if (hook == null) {
+                lines.computeIfAbsent(request.getChannel(), this::line).add(commandId, request, null);
+            } else {
+                moderate(hook, commandId, request);
+            }
+        }
+    }
+
+    /** The hook decides on a channel's publishes in order, so they join the line in order. */
+    private void moderate(Hook hook, int commandId, PublishRequest request) {
+        String channel = request.getChannel();
+        int bytes = request.getData().size();
+        dev.skein.proto.edge.v1.Error refusal = refusalBeforeHook(request);
+        if (refusal != null) {
+            end(bytes);
+            session.refuse(commandId, refusal);
+            return;
+        }
+        session.hooks().inChannel(hook, session.credential().user(), channel, request.getData(), outcome -> {
+            if (outcome instanceof HookOutcome.Approved approved) {
+                ByteString data = approved.data().isEmpty() ? request.getData() : approved.data();
+                publishBytes += data.size() - bytes;
+                lines.computeIfAbsent(channel, this::line)
+                        .add(commandId, request.toBuilder().setData(data).build(), approved.result());
+            } else {
+                end(bytes);
+                session.decline(outcome, error -> session.refuse(commandId, error));
+            }
+        });
+    }
+
+    /** The backend is not asked about what the client may not publish anyway. */
+    private dev.skein.proto.edge.v1.@Nullable Error refusalBeforeHook(PublishRequest request) {
+        String channel = request.getChannel();
+        dev.skein.proto.edge.v1.Error unruly =
+                rules(channel).publish(session.credential().user(), follows(channel), request.getData());
+        if (unruly != null) {
+            return unruly;
+        }
+        Caller caller = session.credential().caller();
+        Error denied = caller == null ? null : caller.may(Permission.PERMISSION_PUBLISH, channel);
+        denied = denied == null ? unknownNamespace(channel) : denied;
+        denied = denied == null && caller != null
+                ? caller.mayCallHook(request.getData().size())
+                : denied;
+        if (denied == null) {
+            return null;
+        }
+        parts.publishing().metrics().rejected(denied.getReason());
+        return Refusal.of(denied);
+    }
+
+    private @Nullable Error unknownNamespace(String channel) {
+        try {
+            parts.shards().locate(PrivateChannels.normalize(channel));
+            return null;
+        } catch (ReplicationException unknown) {
+            return unknown.error();
+        }
+    }
+
+    void rpc(int commandId, RPCRequest request) {
+        Hook hook = parts.hooks().ofMethod(request.getMethod());
+        int bytes = request.getSerializedSize();
+        Caller caller = session.credential().caller();
+        Error denied = hook == null || caller == null ? null : caller.mayCallHook(bytes);
+        if (hook == null) {
+            boolean none = parts.hooks().of(Event.RPC) == null;
+            session.refuse(commandId, (none ? Refusal.NOT_AVAILABLE : Refusal.METHOD_NOT_FOUND).error());
+        } else if (denied != null) {
+            session.refuse(commandId, Refusal.of(denied));
+        } else if (begin(commandId, bytes)) {
+            session.hooks().rpc(hook, session.credential().user(), request.getMethod(), request.getData(), outcome -> {
+                end(bytes);
+                called(commandId, outcome);
+            });
+        }
+    }
+
+    private void called(int commandId, HookOutcome outcome) {
+        if (!(outcome instanceof HookOutcome.Approved approved)) {
+            session.decline(outcome, error -> session.refuse(commandId, error));
+        } else if (session.carries(approved.data())) {
+            session.reply(Reply.newBuilder()
+                    .setId(commandId)
+                    .setRpc(RPCResult.newBuilder().setData(approved.data()))
+                    .build());
         }
     }
 
@@ -71,8 +162,7 @@ final class Asking {
     }
 
     private void published(PublishRequest request, Reply reply) {
-        inFlight--;
-        publishBytes -= request.getData().size();
+        end(request.getData().size());
         session.reply(reply);
         lines.computeIfPresent(request.getChannel(), (channel, line) -> line.isIdle() ? null : line);
     }
@@ -135,6 +225,24 @@ final class Asking {
 
     private BooleanSupplier follows(String channel) {
         return () -> session.channels().follows(channel);
+    }
+
+    /** For a command with a payload; balanced by {@link #end}. */
+    private boolean begin(int commandId, int bytes) {
+        if (inFlight > 0 && publishBytes + bytes > EdgeLimits.WAITING_BYTES_MAX) {
+            String text = Checks.text(
+                    "bytes of unanswered publishes", publishBytes + bytes, "at most " + EdgeLimits.WAITING_BYTES_MAX);
+            session.refuse(commandId, Refusal.TOO_MANY_REQUESTS.error(text));
+            return false;
+        }
+        boolean begun = begin(commandId);
+        publishBytes += begun ? bytes : 0;
+        return begun;
+    }
+
+    private void end(int bytes) {
+        inFlight--;
+        publishBytes -= bytes;
     }
 
     private boolean begin(int commandId) {

@@ -13,7 +13,12 @@ import dev.skein.proto.edge.v1.SubscribeResult;
 import dev.skein.proto.edge.v1.UnsubscribeResult;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.server.access.token.ConnectionClaims;
+import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.hook.ClientHooks;
+import dev.skein.server.gateway.hook.ClientRequest;
+import dev.skein.server.gateway.hook.Hook;
+import dev.skein.server.gateway.hook.HookOutcome;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
@@ -28,6 +33,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client of the edge: holds it to the protocol and its limits. Owned by the loop of its connection; everything here runs there.
@@ -49,6 +56,7 @@ public final class EdgeSession implements Live {
     private final ChannelTokens tokens;
     private final ServerSubscriptions served;
     private final SessionOrders orders;
+    private final ClientRequest opening;
     private final long openedNanos;
     private final String id = UUID.randomUUID().toString();
 
@@ -57,6 +65,10 @@ public final class EdgeSession implements Live {
 
     private ClientInfo info = ClientInfo.getDefaultInstance();
     private final StartPace starts;
+
+    /** Null until a hook is asked. */
+    private @Nullable ClientHooks hooks;
+
     private State state = State.OPENING;
 
     /** Commands that came before the answer to the connect could be given. */
@@ -93,6 +105,8 @@ public final class EdgeSession implements Live {
 
     private enum State {
         OPENING,
+        /** Waits for the connect hook, whose timeout ends this state. */
+        AUTHENTICATING,
         /** Let in; what it follows without asking hasn't begun yet. */
         CONNECTING,
         CONNECTED,
@@ -101,7 +115,8 @@ public final class EdgeSession implements Live {
         ENDED
     }
 
-    EdgeSession(EdgeSessions sessions, Loop loop, Transport transport) {
+    EdgeSession(EdgeSessions sessions, Loop loop, Transport transport, ClientRequest opening) {
+        this.opening = opening;
         this.sessions = sessions;
         this.parts = sessions.parts();
         this.loop = loop;
@@ -160,6 +175,13 @@ public final class EdgeSession implements Live {
 
     SessionCredential credential() {
         return credential;
+    }
+
+    ClientHooks hooks() {
+        if (hooks == null) {
+            hooks = new ClientHooks(parts.hooks(), loop, parts.time(), opening, id, codec().isText());
+        }
+        return hooks;
     }
 
     SessionChannels channels() {
@@ -272,7 +294,7 @@ public final class EdgeSession implements Live {
                     order.tick(now);
                 }
             }
-            case ENDED -> {}
+            case AUTHENTICATING, ENDED -> {}
         }
     }
 
@@ -309,7 +331,7 @@ public final class EdgeSession implements Live {
         if (state == State.ENDED) {
             return;
         }
-        if (state == State.CONNECTING) {
+        if (state == State.AUTHENTICATING || state == State.CONNECTING) {
             early(command);
         } else if (state != State.CONNECTED) {
             first(command);
@@ -359,7 +381,7 @@ public final class EdgeSession implements Live {
             String channel = command.getPresenceStats().getChannel();
             named(channel, () -> presence.stats(commandId, channel));
         } else if (command.hasRpc()) {
-            refuse(commandId, Refusal.NOT_AVAILABLE.error());
+            asking.rpc(commandId, command.getRpc());
         } else if (command.hasSubRefresh()) {
             SubRefreshRequest request = command.getSubRefresh();
             named(request.getChannel(), () -> tokens.refresh(commandId, request, channels.get(request.getChannel())));
@@ -387,9 +409,43 @@ public final class EdgeSession implements Live {
     }
 
     private void connect(int commandId, ConnectRequest request) {
-        if (!credential.admits(commandId, request.getToken())) {
-            return;
+        if (request.getHeadersCount() > 0) {
+            hooks().emulate(request.getHeadersMap());
         }
+        Hook hook = request.getToken().isEmpty() ? parts.hooks().of(Event.CONNECT) : null;
+        if (hook != null) {
+            state = State.AUTHENTICATING;
+            hooks().connect(hook, request, outcome -> {
+                if (!(outcome instanceof HookOutcome.Approved approved)) {
+                    decline(outcome, error -> refuseConnect(commandId, error));
+                } else if (carries(approved.data()) && credential.admits(commandId, hook, approved)) {
+                    admitted(commandId, request, approved.data());
+                }
+            });
+        } else if (credential.admits(commandId, request.getToken())) {
+            admitted(commandId, request, ByteString.EMPTY);
+        }
+    }
+
+    /** Acts on a hook's outcome that is no approval: ends the session, or passes the error on. */
+    void decline(HookOutcome outcome, Consumer<dev.skein.proto.edge.v1.Error> refusals) {
+        if (outcome instanceof HookOutcome.Disconnected disconnected) {
+            close(disconnected.farewell());
+        } else if (outcome instanceof HookOutcome.Refused refused) {
+            refusals.accept(refused.error());
+        }
+    }
+
+    /** Whether the client can be sent this payload. If not, the session has ended. */
+    boolean carries(ByteString data) {
+        boolean carried = data.isEmpty() || codec().carries(data.toByteArray());
+        if (!carried) {
+            close(Farewell.INAPPROPRIATE_PROTOCOL);
+        }
+        return carried;
+    }
+
+    private void admitted(int commandId, ConnectRequest request, ByteString data) {
         state = State.CONNECTING;
         connectingNanos = parts.time().nanoTime();
         ConnectionClaims claims = credential.claims();
@@ -401,7 +457,7 @@ public final class EdgeSession implements Live {
         served.open(claims, request, new ServerSubscriptions.Opening() {
             @Override
             public void begun(Map<String, SubscribeResult> results) {
-                connected(commandId, results);
+                connected(commandId, results, data);
             }
 
             @Override
@@ -411,7 +467,7 @@ public final class EdgeSession implements Live {
         });
     }
 
-    private void connected(int commandId, Map<String, SubscribeResult> subscriptions) {
+    private void connected(int commandId, Map<String, SubscribeResult> subscriptions, ByteString data) {
         state = State.CONNECTED;
         sessions.audience().arrived(info.getUser(), this);
         long interval = TimeUnit.SECONDS.toNanos(EdgeLimits.PING_SECONDS);
@@ -421,6 +477,7 @@ public final class EdgeSession implements Live {
                 .setVersion(EdgeParts.VERSION)
                 .setPing(EdgeLimits.PING_SECONDS)
                 .setPong(transport.answersPings() && !codec().isOneWay())
+                .setData(data)
                 .putAllSubs(subscriptions)
                 .setTime(parts.time().wallMillis());
         if (!secret.isEmpty()) {
@@ -551,6 +608,9 @@ public final class EdgeSession implements Live {
             sessions.audience().left(info.getUser(), this);
         }
         state = State.ENDED;
+        if (hooks != null) {
+            hooks.close();
+        }
         credential.close();
         order.close();
         asking.close();

@@ -7,6 +7,8 @@ import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.hook.ClientRequest;
+import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.MemberPushes;
@@ -46,7 +48,11 @@ public final class EdgeSessions implements GatewayCalls {
 
     /** @param access who may come in; empty: everybody */
     public EdgeSessions(MessagingServices messaging, Optional<AccessControl> access, Audit audit) {
-        parts = new EdgeParts(messaging, access, audit);
+        this(messaging, access, audit, Hooks.NONE);
+    }
+
+    public EdgeSessions(MessagingServices messaging, Optional<AccessControl> access, Audit audit, Hooks hooks) {
+        parts = new EdgeParts(messaging, access, audit, hooks);
         registry = messaging.sessions();
         open = registry.newGroup(SWEEP_MILLIS);
         messaging.parts().metrics().gauge("edge.sessions", () -> open::count);
@@ -64,11 +70,11 @@ public final class EdgeSessions implements GatewayCalls {
     }
 
     /** A session on the calling event loop; empty when there is no room. */
-    public Optional<EdgeSession> open(Transport transport) {
+    public Optional<EdgeSession> open(Transport transport, ClientRequest request) {
         if (isFull()) {
             return Optional.empty();
         }
-        EdgeSession session = add(loop -> new EdgeSession(this, loop, transport));
+        EdgeSession session = add(loop -> new EdgeSession(this, loop, transport, request));
         if (session.isEmulated()) {
             emulated.put(session.secret(), session);
         }

@@ -20,6 +20,7 @@ import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.ChannelRules.Granted;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
@@ -63,6 +64,9 @@ final class EdgeSubscription {
     private final Asker asker;
     private final long createdNanos;
     private Terms terms;
+
+    /** Null unless the subscribe hook was asked. */
+    private @Nullable SubscriptionHooks hooks;
 
     private Phase phase = Phase.STARTING;
     private int number;
@@ -164,12 +168,27 @@ final class EdgeSubscription {
     }
 
     void open() {
+        open(!hasOwnTerms());
+    }
+
+    /** @param needsApproval whether the channel's subscribe hook is asked, if it has one */
+    void open(boolean needsApproval) {
         ChannelRules rules = ChannelRules.of(parts.shards(), channel());
         dev.skein.proto.edge.v1.Error refused = refusal(rules);
         if (refused != null) {
             refuse(refused);
             return;
         }
+        Hook hook = needsApproval ? rules.subscribeHook(parts.hooks()) : null;
+        if (hook == null) {
+            begin(rules);
+        } else {
+            hooks = new SubscriptionHooks(parts, session, this);
+            hooks.subscribe(hook, request.getData(), () -> begin(rules), this::refuse);
+        }
+    }
+
+    private void begin(ChannelRules rules) {
         granted = rules.grant(request, terms.claims());
         recovering = granted.recovers();
         OptionalLong epoch = Publications.epoch(request.getEpoch());
@@ -330,14 +349,15 @@ final class EdgeSubscription {
         phase = Phase.LIVE;
         session.sessions().audience().follows(channel());
         ByteString data = terms.claims().data();
-        if (!data.isEmpty() && !session.codec().carries(data.toByteArray())) {
-            session.close(Farewell.INAPPROPRIATE_PROTOCOL);
+        if (!session.carries(data)) {
             return;
         }
+        // Only a token can be refreshed by the client.
+        boolean refreshable = terms.grant() != null;
         result.setDelta(granted.differences())
                 .setData(data)
-                .setExpires(terms.expire() && !terms.byServer())
-                .setTtl(terms.byServer() ? 0 : terms.ttlSeconds(parts.time().wallMillis()))
+                .setExpires(terms.expire() && refreshable)
+                .setTtl(refreshable ? terms.ttlSeconds(parts.time().wallMillis()) : 0)
                 .setWasRecovering(request.getRecover());
         if (granted.positioned()) {
             result.setPositioned(true).setRecoverable(granted.recoverable()).setEpoch(Publications.epoch(startEpoch));
@@ -367,9 +387,15 @@ final class EdgeSubscription {
         }
         if (grant != null && parts.access().orElseThrow().isRevoked(grant)) {
             endByServer();
+        } else if (hooks != null && grant == null) {
+            hooks.tick(wallMillis);
         } else if (terms.expire() && wallMillis - terms.expiresMs() > EdgeLimits.EXPIRED_MILLIS_MAX) {
-            end(EXPIRED, Farewell.SUBSCRIPTION_EXPIRED);
+            expire();
         }
+    }
+
+    void expire() {
+        end(EXPIRED, Farewell.SUBSCRIPTION_EXPIRED);
     }
 
     /** The server wants no more of it. */
@@ -389,7 +415,7 @@ final class EdgeSubscription {
     /** Fails a subscribe that is still unanswered shortly before the SDKs' timeout. They retry this error. */
     void failIfSlow(long nowNanos) {
         if (isStarting() && nowNanos - createdNanos > EdgeLimits.SUBSCRIBE_NANOS_MAX) {
-            refuse(Refusal.INTERNAL.error("the channel's shard did not respond in time; subscribe again"));
+            refuse(Refusal.INTERNAL.error("the channel's shard or hook did not respond in time; subscribe again"));
         }
     }
 
@@ -432,6 +458,9 @@ final class EdgeSubscription {
             session.sessions().audience().followsNoLonger(channel());
         }
         phase = Phase.CLOSED;
+        if (hooks != null) {
+            hooks.close();
+        }
         endSource();
     }
 

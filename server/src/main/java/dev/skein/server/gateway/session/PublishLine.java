@@ -1,8 +1,11 @@
 package dev.skein.server.gateway.session;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.ChannelMessages;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.Section;
+import dev.skein.proto.edge.v1.HookResult;
 import dev.skein.proto.edge.v1.PublishRequest;
 import dev.skein.proto.edge.v1.PublishResult;
 import dev.skein.proto.edge.v1.Reply;
@@ -51,7 +54,21 @@ final class PublishLine {
     /** One of the first so many is at fault; which one, shows when each goes by itself. */
     private int oneByOne;
 
-    private record Waiting(int commandId, PublishRequest request, String messageId, long sinceNanos) {}
+    /** @param approval the publish hook's result; null if no hook was asked */
+    private record Waiting(
+            int commandId, PublishRequest request, @Nullable HookResult approval, String messageId, long sinceNanos) {
+
+        boolean isEphemeral() {
+            return approval != null && approval.getSkipHistory();
+        }
+
+        /** A section is ephemeral as a whole, and ids that the backend chose may repeat. */
+        boolean goesAlone() {
+            return approval != null
+                    && (approval.getSkipHistory()
+                            || !approval.getIdempotencyKey().isEmpty());
+        }
+    }
 
     /** Hears of each publish's end, in order. */
     interface Answered {
@@ -66,9 +83,12 @@ final class PublishLine {
         this.answered = answered;
     }
 
-    void add(int commandId, PublishRequest request) {
+    /** @param approval the publish hook's result; null if no hook was asked */
+    void add(int commandId, PublishRequest request, @Nullable HookResult approval) {
+        String key = approval == null ? "" : approval.getIdempotencyKey();
+        String messageId = key.isEmpty() ? UUID.randomUUID().toString() : key;
         waiting.add(new Waiting(
-                commandId, request, UUID.randomUUID().toString(), parts.time().nanoTime()));
+                commandId, request, approval, messageId, parts.time().nanoTime()));
         next();
     }
 
@@ -98,12 +118,23 @@ final class PublishLine {
                                     Reason.REASON_DEADLINE,
                                     "publish: timed out behind earlier publishes to this channel; retry"));
                 } else {
-                    submit(oneByOne > 0 ? 1 : waiting.size());
+                    submit(oneByOne > 0 ? 1 : batchSize());
                 }
             }
         } finally {
             turning = false;
         }
+    }
+
+    private int batchSize() {
+        int count = 0;
+        for (Waiting each : waiting) {
+            if (each.goesAlone()) {
+                break;
+            }
+            count++;
+        }
+        return Math.max(1, count);
     }
 
     private int leftMillis(Waiting one) {
@@ -119,8 +150,7 @@ final class PublishLine {
             return;
         }
         SectionView section = section(together);
-        Caller caller = session.credential().caller();
-        Error denied = caller == null ? null : caller.mayPublish(section);
+        Error denied = denial(section, together.get(0).approval != null);
         if (denied != null) {
             parts.publishing().metrics().rejected(denied.getReason());
             refuse(count, denied);
@@ -134,11 +164,22 @@ final class PublishLine {
         });
     }
 
+    /** What went through a hook was counted against the quota then. A channel has a hook for all or for none. */
+    private @Nullable Error denial(SectionView section, boolean approved) {
+        Caller caller = session.credential().caller();
+        if (caller == null) {
+            return null;
+        }
+        return approved ? caller.may(Permission.PERMISSION_PUBLISH, channel) : caller.mayPublish(section);
+    }
+
     private dev.skein.proto.edge.v1.@Nullable Error unruly(List<Waiting> together) {
         ChannelRules rules = ChannelRules.of(parts.shards(), channel);
         for (Waiting each : together) {
             dev.skein.proto.edge.v1.Error unruly = rules.publish(
-                    session.credential().user(), () -> session.channels().follows(channel), each.request.getData());
+                    session.credential().user(),
+                    () -> each.approval != null || session.channels().follows(channel),
+                    each.request.getData());
             if (unruly != null) {
                 return unruly;
             }
@@ -149,9 +190,15 @@ final class PublishLine {
     private SectionView section(List<Waiting> together) {
         ChannelMessages.Builder messages = ChannelMessages.newBuilder().setChannel(PrivateChannels.normalize(channel));
         for (Waiting each : together) {
-            messages.addMessages(Publications.body(each.request.getData(), session.info(channel), each.messageId));
+            String messageId = each.isEphemeral() ? "" : each.messageId;
+            MessageBody body = Publications.body(each.request.getData(), session.info(channel), messageId);
+            messages.addMessages(
+                    each.approval == null ? body : Publications.withTags(body, each.approval.getTagsMap()));
         }
-        Section section = Section.newBuilder().addChannels(messages).build();
+        Section section = Section.newBuilder()
+                .addChannels(messages)
+                .setEphemeral(together.get(0).isEphemeral())
+                .build();
         try {
             return SectionView.of(section.toByteString());
         } catch (InvalidProtocolBufferException impossible) {

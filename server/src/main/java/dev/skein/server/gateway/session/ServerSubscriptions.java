@@ -109,7 +109,7 @@ final class ServerSubscriptions {
                         });
         held.add(subscription);
         subscription.hold();
-        subscription.open();
+        subscription.open(!ofToken.contains(channel));
     }
 
     /** Whether a newer token says the same. */

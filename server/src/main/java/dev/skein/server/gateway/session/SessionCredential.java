@@ -6,7 +6,11 @@ import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.AccessVerdict;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.ConnectionClaims;
+import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.hook.Hook;
+import dev.skein.server.gateway.hook.HookOutcome;
+import dev.skein.server.gateway.hook.RefreshSchedule;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
@@ -25,9 +29,18 @@ final class SessionCredential {
 
     private long expiredNanos;
 
+    /** Whether the connect hook issued the credential. The client then has no token to refresh. */
+    private boolean byHook;
+
+    /** Null without a refresh hook, which otherwise refreshes every credential in place of the client. */
+    private final @Nullable Hook refreshHook;
+
+    private @Nullable RefreshSchedule schedule;
+
     SessionCredential(EdgeParts parts, EdgeSession session) {
         this.parts = parts;
         this.session = session;
+        this.refreshHook = parts.hooks().of(Event.REFRESH);
     }
 
     /** Null: access isn't controlled. */
@@ -63,7 +76,25 @@ final class SessionCredential {
             }
             return false;
         }
-        Caller granted = access.caller(((AccessVerdict.Granted) verdict).grant(), access.newConnection());
+        return open(access, (AccessVerdict.Granted) verdict);
+    }
+
+    /** The same after the connect hook's approval. */
+    boolean admits(int commandId, Hook hook, HookOutcome.Approved approved) {
+        AccessControl access = parts.access().orElseThrow();
+        AccessVerdict verdict = approved.admit(access, hook, parts.time().wallMillis());
+        if (verdict instanceof AccessVerdict.Refused refused) {
+            // Not "token expired", after which an SDK would ask for a token.
+            boolean expired = refused.error().getReason() == Reason.REASON_CREDENTIAL_EXPIRED;
+            session.refuseConnect(commandId, (expired ? Refusal.EXPIRED : Refusal.UNAUTHORIZED).error());
+            return false;
+        }
+        byHook = true;
+        return open(access, (AccessVerdict.Granted) verdict);
+    }
+
+    private boolean open(AccessControl access, AccessVerdict.Granted verdict) {
+        Caller granted = access.caller(verdict.grant(), access.newConnection());
         if (granted.openStream() != null) {
             session.close(Farewell.CONNECTION_LIMIT);
             return false;
@@ -84,6 +115,7 @@ final class SessionCredential {
             boolean invalid = refused.getReason() == Reason.REASON_UNAUTHENTICATED;
             session.close(invalid ? Farewell.INVALID_TOKEN : Farewell.EXPIRED);
         }
+        byHook = false;
         return refused == null;
     }
 
@@ -93,7 +125,7 @@ final class SessionCredential {
      */
     int ttlSeconds() {
         long millis = caller == null ? 0 : caller.expiresInMillis();
-        if (millis == 0) {
+        if (millis == 0 || byHook || refreshHook != null) {
             return 0;
         }
         long ahead = Math.min(millis / 10, EdgeLimits.REFRESH_AHEAD_MILLIS_MAX);
@@ -102,14 +134,52 @@ final class SessionCredential {
 
     /** Ends the session when the credential has gone, or has been over for long. */
     void tick(long now) {
+        if (caller != null && refreshHook != null && caller.expiresMs() != Long.MAX_VALUE) {
+            refreshIfDue(caller, refreshHook);
+        }
         Error problem = caller == null ? null : caller.problem();
         if (problem == null) {
             expiredNanos = 0;
         } else if (problem.getReason() != Reason.REASON_CREDENTIAL_EXPIRED) {
             session.close(Farewell.PERMISSION_DENIED);
+        } else if (byHook && refreshHook == null) {
+            // The client connects again, and the connect hook decides again.
+            session.close(Farewell.EXPIRED);
         } else if (expiredNanos == 0) {
             expiredNanos = now;
         } else if (now - expiredNanos > EdgeLimits.EXPIRED_NANOS_MAX) {
+            session.close(Farewell.EXPIRED);
+        }
+    }
+
+    private void refreshIfDue(Caller expiring, Hook hook) {
+        RefreshSchedule due = schedule == null ? new RefreshSchedule() : schedule;
+        schedule = due;
+        if (due.take(expiring.expiresMs(), parts.time().wallMillis())) {
+            session.hooks().refresh(hook, user(), outcome -> refreshed(expiring, due, outcome));
+        }
+    }
+
+    /** A backend that does not respond extends nothing: it is asked again until the session ends as expired. */
+    private void refreshed(Caller expiring, RefreshSchedule due, HookOutcome outcome) {
+        long now = parts.time().wallMillis();
+        if (outcome instanceof HookOutcome.Disconnected disconnected) {
+            session.close(disconnected.farewell());
+        } else if (outcome instanceof HookOutcome.Refused refused
+                && refused.error().getTemporary()) {
+            due.failed(now, parts.random());
+        } else if (outcome instanceof HookOutcome.Approved approved && !approved.isExpired()) {
+            due.decided();
+            if (approved.result().getExpireAt() != 0) {
+                expiring.endAt(approved.expiresMs());
+            }
+            if (!approved.result().getInfo().isEmpty()) {
+                session.changeInfo(approved.result().getInfo());
+            }
+            if (expiring.expiresMs() <= now) {
+                session.close(Farewell.EXPIRED);
+            }
+        } else {
             session.close(Farewell.EXPIRED);
         }
     }

@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.transport;
 
+import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.RequestDeadline;
 import dev.skein.server.gateway.protocol.Codec;
@@ -35,10 +36,11 @@ public final class EdgeUpgrade {
     /** For clients that speak and listen. */
     public static void speaking(
             EdgeSessions sessions, ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target) {
+        ClientRequest opening = sessions.parts().hooks().request("websocket", request.headers());
         String protocols = Codecs.JSON.subprotocol() + "," + Codecs.PROTOBUF.subprotocol();
         handshake(context, request, target, protocols, handshaker -> {
             Codec codec = codec(handshaker, target);
-            opened(sessions, context, new WebSocketTransport(context.channel(), codec), Optional.empty());
+            opened(sessions, context, new WebSocketTransport(context.channel(), codec), opening, Optional.empty());
         });
     }
 
@@ -53,14 +55,15 @@ public final class EdgeUpgrade {
             FullHttpRequest request,
             QueryStringDecoder target,
             Optional<String> connect) {
+        ClientRequest opening = sessions.parts().hooks().request("uni_websocket", request.headers());
         Optional<byte[]> first = connect.map(text -> text.getBytes(StandardCharsets.UTF_8));
         handshake(
                 context,
                 request,
                 target,
                 null,
-                handshaker ->
-                        opened(sessions, context, new WebSocketTransport(context.channel(), Codecs.PUSHES), first));
+                handshaker -> opened(
+                        sessions, context, new WebSocketTransport(context.channel(), Codecs.PUSHES), opening, first));
     }
 
     private static void handshake(
@@ -111,13 +114,14 @@ public final class EdgeUpgrade {
             EdgeSessions sessions,
             ChannelHandlerContext context,
             WebSocketTransport transport,
+            ClientRequest opening,
             Optional<byte[]> first) {
         context.pipeline()
                 .addLast("frames", new WebSocketFrameAggregator(EdgeLimits.FRAME_BYTES_MAX))
                 .addLast("session", transport);
         context.pipeline().remove(RequestDeadline.class);
         context.pipeline().remove(context.handler());
-        sessions.open(transport)
+        sessions.open(transport, opening)
                 .ifPresentOrElse(
                         session -> {
                             transport.attach(session);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.audit.Audit;
+import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
@@ -186,7 +187,7 @@ class EdgeSessionTest {
     void anotherSessionThanThereIsRoomForIsRefused() {
         IntStream.range(0, 3).forEach(i -> new Client(false).open());
         assertTrue(sessions.isFull());
-        assertTrue(sessions.open(client).isEmpty());
+        assertTrue(sessions.open(client, ClientRequest.NONE).isEmpty());
     }
 
     @Test
@@ -241,7 +242,7 @@ class EdgeSessionTest {
         }
 
         Client open() {
-            session = sessions.open(this).orElseThrow();
+            session = sessions.open(this, ClientRequest.NONE).orElseThrow();
             return this;
         }
 

@@ -1,0 +1,237 @@
+package dev.skein.server.gateway.hook;
+
+import com.google.protobuf.ByteString;
+import dev.skein.core.ChannelName;
+import dev.skein.core.Checks;
+import dev.skein.core.TimeSource;
+import dev.skein.proto.edge.v1.ConnectRequest;
+import dev.skein.proto.edge.v1.HookRequest;
+import dev.skein.server.access.token.PrivateChannels;
+import dev.skein.server.config.HookConfig;
+import dev.skein.server.config.HookConfig.Event;
+import dev.skein.server.gateway.protocol.Codecs;
+import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.loop.Loop;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks hooks about one client. The client's events in a channel reach the backend one at a time and in order; other
+ * events run in parallel, up to a limit, so that one client cannot take all of a hook's requests. Callers limit how
+ * many events wait. Owned by the client's loop, where outcomes arrive too: always in a task of their own, and never
+ * after {@link #close}.
+ */
+public final class ClientHooks {
+
+    private final Hooks hooks;
+    private final Loop loop;
+    private final TimeSource time;
+    private final ClientRequest opening;
+    private final String client;
+    private final String protocol;
+
+    /** Those that wait and those in flight, in the order in which they were asked. */
+    private final List<Call> calls = new ArrayList<>();
+
+    private Map<String, String> emulatedHeaders = Map.of();
+    private ByteString meta = ByteString.EMPTY;
+    private int inFlight;
+    private boolean closed;
+
+    /** A request to a hook. */
+    public static final class Call {
+
+        private final Hook hook;
+        private final HookRequest.Builder request;
+        private final long sinceNanos;
+        private final Consumer<HookOutcome> then;
+        private @Nullable CompletableFuture<HookOutcome> outcome;
+        private boolean cancelled;
+
+        private Call(Hook hook, HookRequest.Builder request, long sinceNanos, Consumer<HookOutcome> then) {
+            this.hook = hook;
+            this.request = request;
+            this.sinceNanos = sinceNanos;
+            this.then = then;
+        }
+    }
+
+    /**
+     * A client that has asked nothing yet.
+     *
+     * @param client the connection's id
+     * @param json whether the client speaks JSON, and not Protobuf
+     */
+    public ClientHooks(Hooks hooks, Loop loop, TimeSource time, ClientRequest opening, String client, boolean json) {
+        this.hooks = hooks;
+        this.loop = loop;
+        this.time = time;
+        this.opening = opening;
+        this.client = client;
+        this.protocol = json ? "json" : "protobuf";
+    }
+
+    /** Keeps those headers of the connect command that a hook forwards. */
+    public void emulate(Map<String, String> headers) {
+        Map<String, String> kept = new HashMap<>();
+        headers.forEach((written, value) -> {
+            String name = written.toLowerCase(Locale.ROOT);
+            if (hooks.emulates(name) && ClientRequest.isSendable(value)) {
+                kept.put(name, value);
+            }
+        });
+        emulatedHeaders = Map.copyOf(kept);
+    }
+
+    public void connect(Hook hook, ConnectRequest connect, Consumer<HookOutcome> then) {
+        HookRequest.Builder request = HookRequest.newBuilder()
+                .setData(connect.getData())
+                .setName(connect.getName())
+                .setVersion(connect.getVersion());
+        connect.getSubsMap().keySet().forEach(channel -> request.addChannels(spelling(channel)));
+        ask(hook, request, then);
+    }
+
+    public void refresh(Hook hook, String user, Consumer<HookOutcome> then) {
+        ask(hook, HookRequest.newBuilder().setUser(user), then);
+    }
+
+    public void rpc(Hook hook, String user, String method, ByteString data, Consumer<HookOutcome> then) {
+        ask(hook, HookRequest.newBuilder().setUser(user).setMethod(method).setData(data), then);
+    }
+
+    /** Asks a subscribe, sub_refresh or publish hook. */
+    public Call inChannel(Hook hook, String user, String channel, ByteString data, Consumer<HookOutcome> then) {
+        return ask(
+                hook,
+                HookRequest.newBuilder()
+                        .setUser(user)
+                        .setChannel(spelling(channel))
+                        .setData(data),
+                then);
+    }
+
+    /** Drops a call's outcome. One that is in flight counts against the client's limit until it ends. */
+    public void cancel(Call call) {
+        call.cancelled = true;
+        if (call.outcome == null) {
+            calls.remove(call);
+        }
+    }
+
+    public void close() {
+        closed = true;
+        for (Call call : calls) {
+            if (call.outcome != null) {
+                call.outcome.cancel(false);
+            }
+        }
+        calls.clear();
+    }
+
+    /**
+     * A channel as Centrifugo writes it. The backend sees one name for a channel, so that a client cannot evade a rule
+     * by writing {@code default:room} for {@code room}, or {@code chat:$club} for {@code $chat:club}.
+     */
+    static String spelling(String written) {
+        ChannelName channel;
+        try {
+            channel = ChannelName.parse(PrivateChannels.normalize(written));
+        } catch (IllegalArgumentException invalid) {
+            return written;
+        }
+        String name = channel.name();
+        if (channel.namespace().equals(ChannelName.DEFAULT_NAMESPACE) && name.indexOf(':') < 0) {
+            return name;
+        }
+        return name.startsWith("$") ? "$" + channel.namespace() + ":" + name.substring(1) : channel.full();
+    }
+
+    private Call ask(Hook hook, HookRequest.Builder request, Consumer<HookOutcome> then) {
+        Call call = new Call(hook, request, time.nanoTime(), then);
+        if (!closed) {
+            calls.add(call);
+            startNext();
+        }
+        return call;
+    }
+
+    /** An earlier call of the same channel is either in flight, or starts in this pass and is then in flight. */
+    private void startNext() {
+        List<String> busy = new ArrayList<>();
+        for (int i = 0; i < calls.size() && inFlight < HookLimits.CLIENT_IN_FLIGHT_MAX; i++) {
+            Call call = calls.get(i);
+            String channel = call.request.getChannel();
+            if (channel.isEmpty() || !busy.contains(channel)) {
+                busy.add(channel);
+                if (call.outcome == null) {
+                    inFlight++;
+                    call.outcome = send(call);
+                    call.outcome.thenAccept(outcome -> loop.execute(() -> ended(call, outcome)));
+                }
+            }
+        }
+    }
+
+    private CompletableFuture<HookOutcome> send(Call call) {
+        HookConfig.Format format = call.hook.config().format();
+        HookRequest.Builder request = call.request;
+        ByteString data = request.getData();
+        if (time.nanoTime() - call.sinceNanos > HookLimits.CLIENT_WAIT_NANOS_MAX) {
+            String text = "timed out behind this client's earlier requests to the backend; try again";
+            return CompletableFuture.completedFuture(new HookOutcome.Refused(Refusal.TOO_MANY_REQUESTS.error(text)));
+        }
+        if (format.binaryEncoding()) {
+            request.clearData().setB64Data(Base64.getEncoder().encodeToString(data.toByteArray()));
+        } else if (!data.isEmpty() && !Codecs.JSON.carries(data.toByteArray())) {
+            // A backend that reads only `data` would approve what it has not seen.
+            String text = Checks.text("data", data.size() + " bytes", "JSON, because the hook has no binaryEncoding");
+            return CompletableFuture.completedFuture(new HookOutcome.Refused(Refusal.BAD_REQUEST.error(text)));
+        }
+        request.setClient(client)
+                .setTransport(opening.transport())
+                .setProtocol(protocol)
+                .setEncoding(format.binaryEncoding() ? "binary" : "json")
+                .setMeta(format.includeConnectionMeta() ? meta : ByteString.EMPTY);
+        return call.hook.call(headers(format), Codecs.JSON.write(request.build()));
+    }
+
+    /** From the least trusted source to the most trusted, which wins. */
+    private Map<String, String> headers(HookConfig.Format format) {
+        Map<String, String> headers = new HashMap<>(emulatedHeaders);
+        headers.keySet().retainAll(format.emulatedHeaders());
+        opening.headers().forEach((name, value) -> {
+            if (format.httpHeaders().contains(name)) {
+                headers.put(name, value);
+            }
+        });
+        format.staticHeaders().forEach((name, value) -> headers.put(name, value.value()));
+        headers.put("content-type", "application/json");
+        return headers;
+    }
+
+    private void ended(Call call, HookOutcome outcome) {
+        if (closed) {
+            return;
+        }
+        calls.remove(call);
+        inFlight--;
+        Event event = call.hook.config().event();
+        if ((event == Event.CONNECT || event == Event.REFRESH)
+                && outcome instanceof HookOutcome.Approved approved
+                && !approved.result().getMeta().isEmpty()) {
+            meta = approved.result().getMeta();
+        }
+        if (!call.cancelled) {
+            call.then.accept(outcome);
+        }
+        startNext();
+    }
+}

@@ -1,0 +1,214 @@
+package dev.skein.server.gateway.hook;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Meter;
+import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.Timer;
+import dev.skein.core.TimeSource;
+import dev.skein.core.text.Durations;
+import dev.skein.core.text.Printable;
+import dev.skein.core.text.Sizes;
+import dev.skein.server.config.HookConfig;
+import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.outbound.BackendClient;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One configured endpoint, with its limit on requests in flight and the queue behind it. Thread-safe.
+ *
+ * <p>The queue needs no timer. All calls have the same timeout, so the calls in flight end before the deadline of any
+ * call that waits. A call that has waited for half of its timeout is refused without a request: under overload, it
+ * would only time out and make the backend work in vain.
+ */
+public final class Hook {
+
+    private static final Logger log = LoggerFactory.getLogger(Hook.class);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private enum Label {
+        APPROVED,
+        REFUSED,
+        TIMEOUT,
+        FAILED,
+        OVERLOADED
+    }
+
+    private record Call(BackendClient.Request request, long sinceNanos, CompletableFuture<HookOutcome> outcome) {}
+
+    private final HookConfig config;
+    private final Function<BackendClient.Request, CompletableFuture<BackendClient.Result>> post;
+    private final TimeSource time;
+    private final Map<Label, Meter> outcomes = new EnumMap<>(Label.class);
+    private final Timer latency;
+    private final Counter pending;
+    private final AtomicLong nextLogNanos;
+
+    // Guarded by this. Calls wait only while all permits are taken.
+    private final Queue<Call> waiting = new ArrayDeque<>();
+    private long waitingBytes;
+    private int inFlight;
+
+    Hook(
+            HookConfig config,
+            Function<BackendClient.Request, CompletableFuture<BackendClient.Result>> post,
+            TimeSource time,
+            MetricRegistry metrics) {
+        this.config = config;
+        this.post = post;
+        this.time = time;
+        String event = config.event().word();
+        for (Label label : Label.values()) {
+            String outcome = label.name().toLowerCase(Locale.ROOT);
+            outcomes.put(label, metrics.meter("edge.hook.calls{event=" + event + ",outcome=" + outcome + "}"));
+        }
+        latency = metrics.timer("edge.hook.latency{event=" + event + "}");
+        pending = metrics.counter("edge.hook.pending{event=" + event + "}");
+        nextLogNanos = new AtomicLong(time.nanoTime());
+    }
+
+    public HookConfig config() {
+        return config;
+    }
+
+    /** Completes on any thread, never exceptionally. A call that is cancelled while it waits is not sent. */
+    CompletableFuture<HookOutcome> call(Map<String, String> headers, byte[] body) {
+        BackendClient.Request request = new BackendClient.Request(
+                config.endpoint(), headers, body, config.timeout(), HookLimits.RESPONSE_BYTES_MAX);
+        Call call = new Call(request, time.nanoTime(), new CompletableFuture<>());
+        pending.inc();
+        boolean permitted;
+        synchronized (this) {
+            permitted = inFlight < config.concurrency();
+            if (permitted) {
+                inFlight++;
+            } else if (waiting.size() < HookLimits.WAITING_MAX
+                    && waitingBytes + body.length <= HookLimits.WAITING_BYTES_MAX) {
+                waiting.add(call);
+                waitingBytes += body.length;
+                return call.outcome;
+            }
+        }
+        if (permitted) {
+            run(call);
+        } else {
+            overloaded(call);
+        }
+        return call.outcome;
+    }
+
+    /** Uses one permit for this call and for those that wait, until one of them is in flight. */
+    private void run(@Nullable Call first) {
+        for (Call call = first; call != null; call = next()) {
+            Duration left = config.timeout().minusNanos(time.nanoTime() - call.sinceNanos);
+            if (call.outcome.isDone()) {
+                pending.dec();
+            } else if (left.compareTo(config.timeout().dividedBy(2)) < 0) {
+                overloaded(call);
+            } else if (send(call, left)) {
+                return;
+            }
+        }
+    }
+
+    /** Returns false if the request has ended already. */
+    private boolean send(Call call, Duration timeout) {
+        BackendClient.Request asked = call.request;
+        CompletableFuture<BackendClient.Result> result = post.apply(new BackendClient.Request(
+                asked.url(), asked.headers(), asked.body(), timeout, asked.responseBytesMax()));
+        if (result.isDone()) {
+            ended(call, result.join());
+            return false;
+        }
+        result.thenAccept(done -> {
+            try {
+                ended(call, done);
+            } finally {
+                run(next());
+            }
+        });
+        return true;
+    }
+
+    /** Takes the next call that waits, or else returns the permit. */
+    private synchronized @Nullable Call next() {
+        Call call = waiting.poll();
+        if (call == null) {
+            inFlight--;
+        } else {
+            waitingBytes -= call.request.body().length;
+        }
+        return call;
+    }
+
+    private void ended(Call call, BackendClient.Result result) {
+        latency.update(time.nanoTime() - call.sinceNanos, TimeUnit.NANOSECONDS);
+        if (result instanceof BackendClient.Response response) {
+            responded(call, response);
+        } else if (result instanceof BackendClient.Failure failure && !failure.timedOut()) {
+            failed(call, Label.FAILED, failure.reason());
+        } else {
+            failed(call, Label.TIMEOUT, "no response within " + Durations.format(config.timeout()));
+        }
+    }
+
+    private void responded(Call call, BackendClient.Response response) {
+        if (response.status() != 200) {
+            failed(call, Label.FAILED, "status: " + response.status() + " (expected: 200, also for a refusal)");
+        } else if (response.truncated()) {
+            String limit = Sizes.format(HookLimits.RESPONSE_BYTES_MAX);
+            failed(call, Label.FAILED, "response: too large (expected: at most " + limit + ")");
+        } else {
+            HookOutcome outcome;
+            try {
+                outcome = HookResponses.read(response.body());
+            } catch (IllegalArgumentException invalid) {
+                failed(
+                        call,
+                        Label.FAILED,
+                        "invalid response: " + Printable.escape(String.valueOf(invalid.getMessage())));
+                return;
+            }
+            finish(call, outcome instanceof HookOutcome.Approved ? Label.APPROVED : Label.REFUSED, outcome);
+        }
+    }
+
+    /** The client is not told the cause, which describes the backend. */
+    private void failed(Call call, Label label, String cause) {
+        warn(cause);
+        String text = "the " + config.event().word() + " hook " + (label == Label.TIMEOUT ? "timed out" : "failed");
+        finish(call, label, new HookOutcome.Refused(Refusal.INTERNAL.error(text + "; try again")));
+    }
+
+    private void overloaded(Call call) {
+        warn("all " + config.concurrency() + " requests are in flight; the backend is slow, or concurrency too low");
+        String text = "the " + config.event().word() + " hook is overloaded; try again";
+        finish(call, Label.OVERLOADED, new HookOutcome.Refused(Refusal.TOO_MANY_REQUESTS.error(text)));
+    }
+
+    private void finish(Call call, Label label, HookOutcome outcome) {
+        pending.dec();
+        Objects.requireNonNull(outcomes.get(label)).mark();
+        call.outcome.complete(outcome);
+    }
+
+    private void warn(String cause) {
+        long now = time.nanoTime();
+        long due = nextLogNanos.get();
+        if (now - due >= 0 && nextLogNanos.compareAndSet(due, now + LOG_INTERVAL_NANOS)) {
+            log.warn("{}: {}; logged at most every 10 s", config, cause);
+        }
+    }
+}
