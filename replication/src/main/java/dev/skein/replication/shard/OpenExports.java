@@ -1,5 +1,7 @@
 package dev.skein.replication.shard;
 
+import java.util.List;
+import dev.skein.proto.replication.v1.ConsumerBacklog;
 import dev.skein.core.Checks;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ExportChunk;
@@ -18,7 +20,8 @@ final class OpenExports {
     private final Set<ShardExport> open = new HashSet<>();
     private boolean closed;
 
-    synchronized ShardExport add(Supplier<ShardExport> opener) {
+    /** @param backlogs read after the export's messages, so that they account for every one of them */
+    synchronized ShardExport add(Supplier<ShardExport> opener, Supplier<List<ConsumerBacklog>> backlogs) {
         if (closed) {
             throw new ReplicationException(Reason.REASON_SHARD_FENCED, "export: the replica has stopped");
         }
@@ -31,7 +34,10 @@ final class OpenExports {
         return new ShardExport() {
             @Override
             public ExportChunk next(int bytesMax) {
-                return export.next(bytesMax);
+                ExportChunk chunk = export.next(bytesMax);
+                return chunk.hasEnd()
+                        ? chunk.toBuilder().addAllConsumers(backlogs.get()).build()
+                        : chunk;
             }
 
             @Override

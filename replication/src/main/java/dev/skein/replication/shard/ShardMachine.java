@@ -33,6 +33,7 @@ import dev.skein.replication.shard.presence.PresenceTable;
 import dev.skein.replication.shard.presence.PresenceWatches;
 import dev.skein.replication.shard.read.ChannelReader;
 import dev.skein.replication.shard.read.EntrySource;
+import dev.skein.replication.shard.read.LogScanner;
 import dev.skein.replication.shard.read.RetainedEntries;
 import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.replication.shard.removal.Erasure;
@@ -76,6 +77,7 @@ public final class ShardMachine implements AutoCloseable {
     private final TimeSource time;
     private final Followers followers = new Followers();
     private final ChannelReader reader;
+    private final LogScanner scanner;
     private final StateSnapshots snapshots;
     private final LoadGuard guard = new LoadGuard();
     private final StatePoints points = new StatePoints();
@@ -118,6 +120,7 @@ public final class ShardMachine implements AutoCloseable {
         this.metrics = metrics;
         this.time = time;
         this.reader = new ChannelReader(store, entries, time, guard);
+        this.scanner = reader.newScanner();
         this.housekeeping = new Housekeeping(store, guard);
         this.erasure = new Erasure(store, guard);
         this.presence = new PresenceReader(store, guard);
@@ -305,7 +308,12 @@ public final class ShardMachine implements AutoCloseable {
 
     /** See {@link dev.skein.replication.ShardReplica#export}. */
     public ShardExport export(long afterIndex) {
-        return exports.add(() -> reader.export(afterIndex));
+        return exports.add(() -> reader.export(afterIndex), consumers::backlogs);
+    }
+
+    /** Reads the shard in log order. */
+    public LogScanner scanner() {
+        return scanner;
     }
 
     /** See {@link dev.skein.replication.ShardReplica#follow}. */
@@ -385,6 +393,7 @@ public final class ShardMachine implements AutoCloseable {
     /** Tells all followers that the tail is lost: the replica is fenced or closes. The store stays open. */
     public void loseFollowers() {
         followers.loseAll();
+        scanner.loseAll();
         watches.loseAll();
     }
 
@@ -416,11 +425,13 @@ public final class ShardMachine implements AutoCloseable {
             }
             show();
             deliveries = batch.breaksTails ? List.of() : followers.pick(batch.tails, batch.tailGaps);
+            batch.tailGaps.forEach(each -> scanner.removed(each.channel(), each.gap()));
             batch.tails.clear();
             batch.tailGaps.clear();
         }
         if (batch.breaksTails) {
             batch.breaksTails = false;
+            scanner.loseAll();
             followers.loseAll();
         }
         deliveries.forEach(delivery -> delivery.run(epoch()));
@@ -456,5 +467,6 @@ public final class ShardMachine implements AutoCloseable {
         holders = state.presence.holders();
         trimmed.show();
         housekeeping.show(state);
+        scanner.show(state.progress, state.tails, !state.breaksTails && state.tailGaps.isEmpty());
     }
 }

@@ -129,6 +129,9 @@ final class ShardState {
             adopt(entry.policy());
         }
         breaksTails |= progress.beginEpoch(entry.newEpoch());
+        consumerOutcomes = entry.consumers().isEmpty()
+                ? List.of()
+                : entry.consumers().stream().map(consumers::apply).toList();
         commandOutcome = command(entry);
         List<PublishOutcome> outcomes = commandOutcome == null ? publish(entry) : List.of();
         ids.endEntry();

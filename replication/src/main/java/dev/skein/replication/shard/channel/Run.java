@@ -22,6 +22,18 @@ public record Run(long firstSerial, long index, long timeMillis, int count, long
         return firstSerial + count - 1;
     }
 
+    /** The first serial whose message has a higher shard serial; past the run if there is none. */
+    public long firstSerialAbove(long shardSerial) {
+        long serial = firstSerial;
+        for (Slice slice : slices) {
+            if (shardSerial < slice.shardSerial() + slice.count() - 1) {
+                return serial + Math.max(0, shardSerial + 1 - slice.shardSerial());
+            }
+            serial += slice.count();
+        }
+        return lastSerial() + 1;
+    }
+
     /** Of the last slice's first message; 0 without slices. */
     long lastShardSerial() {
         return slices.isEmpty() ? 0 : slices.get(slices.size() - 1).shardSerial();

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.consumer;
 
+import dev.skein.proto.replication.v1.ConsumerBacklog;
 import dev.skein.proto.replication.v1.ChannelLoss;
 import dev.skein.proto.replication.v1.ChannelProgress;
 import dev.skein.proto.replication.v1.ConsumerProgress;
@@ -54,6 +55,24 @@ public final class ConsumerReader {
         try (StoreView view = guard.view(store)) {
             return find(view, group).map(rows -> rows.losses.list(max)).orElse(List.of());
         }
+    }
+
+    /** Where each group's backlog begins, for a backup. Otherwise like {@link #load}. */
+    public List<ConsumerBacklog> backlogs() {
+        try (StoreView view = guard.view(store)) {
+            return headers().keySet().stream()
+                    .sorted()
+                    .flatMap(group -> find(view, group).stream())
+                    .map(group -> backlog(view, group))
+                    .toList();
+        }
+    }
+
+    private static ConsumerBacklog backlog(StoreReader view, GroupRows group) {
+        ConsumerBacklog.Builder backlog =
+                ConsumerBacklog.newBuilder().setGroup(group.name()).setGeneration(group.header.getGeneration());
+        long oldest = Backlog.oldestMillis(view, group);
+        return (oldest == Backlog.NONE ? backlog : backlog.setOldestMs(oldest)).build();
     }
 
     private static Optional<GroupRows> find(StoreReader view, String group) {

@@ -7,7 +7,6 @@ import dev.skein.proto.replication.v1.DoneSerials;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Run;
-import dev.skein.replication.shard.channel.Slice;
 import dev.skein.replication.store.StoreReader;
 import java.util.List;
 
@@ -27,7 +26,7 @@ final class Losses {
      */
     static long trimmed(GroupRows group, StoreReader store, ChannelHead head, Run run, long readable) {
         ChannelProgress row = group.channels.get(head.channel());
-        long next = Math.max(readable, row == null ? firstAbove(run, group.floor()) : row.getDoneThrough() + 1);
+        long next = Math.max(readable, row == null ? run.firstSerialAbove(group.floor()) : row.getDoneThrough() + 1);
         long lost = 0;
         for (DoneSerials done : row == null ? List.<DoneSerials>of() : row.getDoneAheadList()) {
             if (done.getFirst() > run.lastSerial()) {
@@ -54,18 +53,6 @@ final class Losses {
                 .setFirstSerial(reported.getLastSerial() + 1)
                 .setMessages(Math.min(left, row.getLastSerial() - reported.getLastSerial()))
                 .build());
-    }
-
-    /** The first serial of a run whose shard serial is above a floor; past the run if there is none. */
-    private static long firstAbove(Run run, long floor) {
-        long serial = run.firstSerial();
-        for (Slice slice : run.slices()) {
-            if (floor < slice.shardSerial() + slice.count() - 1) {
-                return serial + Math.max(0, floor + 1 - slice.shardSerial());
-            }
-            serial += slice.count();
-        }
-        return run.lastSerial() + 1;
     }
 
     private static long addReadable(GroupRows group, StoreReader store, ChannelHead head, long first, long last) {
