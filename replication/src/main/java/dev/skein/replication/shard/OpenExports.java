@@ -1,14 +1,14 @@
 package dev.skein.replication.shard;
 
-import java.util.List;
-import dev.skein.proto.replication.v1.ConsumerBacklog;
 import dev.skein.core.Checks;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ConsumerBacklog;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardExport;
 import dev.skein.wire.Errors;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 

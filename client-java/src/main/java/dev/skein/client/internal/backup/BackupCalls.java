@@ -1,6 +1,7 @@
 package dev.skein.client.internal.backup;
 
 import dev.skein.client.internal.grpc.AdminCalls;
+import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.backup.v1.BackupGrpc;
 import dev.skein.proto.backup.v1.BeginBackupRequest;
 import dev.skein.proto.backup.v1.BeginBackupResponse;
@@ -98,12 +99,14 @@ final class BackupCalls {
         return send(transfers, (stub, answer) -> stub.import_(request, answer));
     }
 
-    void finishRestore(String namespace, String restoreId) {
+    FinishRestoreResponse finishRestore(String namespace, String restoreId, List<CreateGroupRequest> groups) {
         var request = FinishRestoreRequest.newBuilder()
                 .setNamespace(namespace)
                 .setRestoreId(restoreId)
+                .addAllGroups(groups)
                 .build();
-        await(this.<FinishRestoreResponse>send(transfers, (stub, answer) -> stub.finishRestore(request, answer)));
+        return await(
+                this.<FinishRestoreResponse>send(transfers, (stub, answer) -> stub.finishRestore(request, answer)));
     }
 
     int importKeys(Keys keys) {

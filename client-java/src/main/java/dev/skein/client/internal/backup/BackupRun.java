@@ -62,6 +62,9 @@ final class BackupRun {
                 var record = NamespaceRecord.newBuilder()
                         .setSpec(namespace.getSpec())
                         .setEpoch(namespace.getEpoch());
+                cluster.getGroupsList().stream()
+                        .filter(group -> group.getNamespace().equals(name(namespace)))
+                        .forEach(record::addGroups);
                 while (record.getShardsCount() < namespace.getSpec().getShards()) {
                     record.addShards(copied.next());
                 }

@@ -7,6 +7,7 @@ import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
@@ -27,10 +28,12 @@ import java.util.stream.Stream;
  * Which files restore one namespace.
  *
  * @param spec the settings in the backup
+ * @param groups its consumer groups at that time
  * @param deleted whether the cluster no longer had this namespace at the last increment
  * @param expiredMillis messages whose time to live had passed at this time are left out
  */
-record RestorePlan(NamespaceSpec spec, List<Shard> shards, boolean deleted, long expiredMillis) {
+record RestorePlan(
+        NamespaceSpec spec, List<ConsumerGroup> groups, List<Shard> shards, boolean deleted, long expiredMillis) {
 
     /**
      * The files of one source shard.
@@ -116,7 +119,12 @@ record RestorePlan(NamespaceSpec spec, List<Shard> shards, boolean deleted, long
             long until = untilMillis(options);
             shards.add(options.undoRemovals() ? asOf(files, until) : latest(files, until));
         }
-        return new RestorePlan(version.record.getSpec(), shards, !exists(last, version.record), version.timeMillis);
+        return new RestorePlan(
+                version.record.getSpec(),
+                version.record.getGroupsList(),
+                shards,
+                !exists(last, version.record),
+                version.timeMillis);
     }
 
     /** The newest history, with every removal that the backup knows. */

@@ -7,13 +7,16 @@ import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.backup.v1.BeginRestoreRequest;
 import dev.skein.proto.backup.v1.BeginRestoreResponse;
 import dev.skein.proto.backup.v1.Catalog;
+import dev.skein.proto.backup.v1.FinishRestoreResponse;
 import dev.skein.proto.backup.v1.Keys;
+import dev.skein.proto.backup.v1.ShardRecord;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,7 +76,9 @@ final class RestoreRun {
         for (int i = 0; i < plans.size(); i++) {
             restored.add(fill(plans.get(i), requests.get(i), fileBytes));
         }
-        requests.forEach(request -> calls.finishRestore(request.getSpec().getName(), request.getRestoreId()));
+        for (int i = 0; i < plans.size(); i++) {
+            finish(plans.get(i), requests.get(i));
+        }
         meter.add(1, 0, 0);
         return new RestoreReport(restored, keysAdded, notes);
     }
@@ -157,6 +162,17 @@ final class RestoreRun {
         noteChanges(request.getSpec(), spec);
         return new RestoreReport.Namespace(
                 spec.getName(), plan.name(), namespace.getEpoch(), spec.getShards(), messages, begun.getResumed());
+    }
+
+    private void finish(RestorePlan plan, BeginRestoreRequest request) {
+        String name = request.getSpec().getName();
+        List<ShardRecord> shards =
+                plan.shards().stream().map(shard -> shard.last().record()).toList();
+        List<CreateGroupRequest> groups = plan.groups().stream()
+                .map(group -> RestoredGroups.request(group, shards, name))
+                .toList();
+        FinishRestoreResponse response = calls.finishRestore(name, request.getRestoreId(), groups);
+        groups.forEach(group -> notes.add(RestoredGroups.note(group, response)));
     }
 
     private void noteChanges(NamespaceSpec wanted, NamespaceSpec actual) {

@@ -1,11 +1,11 @@
 package dev.skein.replication.shard.consumer;
 
 import dev.skein.proto.client.v1.HistoryGap;
-import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.proto.replication.v1.ChannelProgress;
 import dev.skein.proto.replication.v1.DoneSerials;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.EntryRuns;
+import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.RunCursor;
 import dev.skein.replication.shard.read.ChannelReader;

@@ -1,8 +1,8 @@
 package dev.skein.replication.shard.consumer;
 
-import dev.skein.proto.replication.v1.ConsumerBacklog;
 import dev.skein.proto.replication.v1.ChannelLoss;
 import dev.skein.proto.replication.v1.ChannelProgress;
+import dev.skein.proto.replication.v1.ConsumerBacklog;
 import dev.skein.proto.replication.v1.ConsumerProgress;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.LoadGuard;

@@ -63,8 +63,8 @@ final class ConsumerModelTest {
     @TempDir
     Path directory;
 
-    private final ConsumingShard it =
-            new ConsumingShard(FeatureLevel.CONSUMER_GROUPS, Retention.newBuilder().setMessagesPerChannel(6));
+    private final ConsumingShard it = new ConsumingShard(
+            FeatureLevel.CONSUMER_GROUPS, Retention.newBuilder().setMessagesPerChannel(6));
     private final Map<String, ConsumerModel> groups = new TreeMap<>();
     private final List<Message> readable = new ArrayList<>();
     private final Map<String, Long> lastSerials = new HashMap<>();
@@ -139,7 +139,8 @@ final class ConsumerModelTest {
             entry.addSections(TestShard.to(channel, texts.toArray(String[]::new)));
             for (int i = 0; i < texts.size(); i++) {
                 indexes.add(it.shard.machine.appliedIndex() + 1);
-                readable.add(new Message(channel, lastSerials.merge(channel, 1L, Long::sum), indexes.size(), it.shard.now));
+                readable.add(
+                        new Message(channel, lastSerials.merge(channel, 1L, Long::sum), indexes.size(), it.shard.now));
             }
         }
         it.apply(entry);

@@ -61,7 +61,9 @@ final class ConsumingShard {
         for (byte table : List.of(Keys.CONSUMERS, Keys.CONSUMER_CHANNELS, Keys.CONSUMER_LOSSES)) {
             try (Cursor cursor = store.ascending(Keys.start(table), Keys.end(table))) {
                 while (cursor.next()) {
-                    rows.put(HexFormat.of().formatHex(cursor.key()), HexFormat.of().formatHex(cursor.value()));
+                    rows.put(
+                            HexFormat.of().formatHex(cursor.key()),
+                            HexFormat.of().formatHex(cursor.value()));
                 }
             }
         }

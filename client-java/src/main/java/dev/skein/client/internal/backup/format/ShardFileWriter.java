@@ -89,6 +89,7 @@ public final class ShardFileWriter implements AutoCloseable {
         blocks.sync();
         return Optional.of(record.setThroughIndex(Math.max(record.getThroughIndex(), chunk.getThroughIndex()))
                 .setTimeMs(chunk.getTimeMs())
+                .addAllConsumers(chunk.getConsumersList())
                 .setFile(blocks.digest())
                 .build());
     }
