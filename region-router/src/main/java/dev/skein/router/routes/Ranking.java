@@ -113,12 +113,12 @@ public final class Ranking {
             Long probe = probes.get(to);
             if (probe != null) {
                 rtts.put(to, probe);
+            } else if (to.equals(from)) {
+                // The round trip between a region's nodes measures its slowest node, not the client's distance.
+                rtts.put(to, OWN_REGION_MICROS);
             } else {
                 view.rtts().smoothedMicros(from, to).ifPresent(micros -> rtts.put(to, micros));
             }
-        }
-        if (view.region(from).isPresent()) {
-            rtts.putIfAbsent(from, OWN_REGION_MICROS);
         }
         return rtts;
     }

@@ -29,6 +29,13 @@ class RankingTest {
     }
 
     @Test
+    void aSlowNodeDoesNotSendClientsOutOfItsRegion() {
+        cluster.rtt("us", "us", 900);
+
+        assertEquals(List.of("us", "eu", "ap"), regions(from("us").setCurrentRegion("us")));
+    }
+
+    @Test
     void gatewaysComeBeforeStorageNodesUnlessTheyDrain() {
         cluster.change("us-b", r -> r.setGateway(true).setLoadPercent(90));
         cluster.change("us-c", r -> r.setGateway(true).setDraining(true));
