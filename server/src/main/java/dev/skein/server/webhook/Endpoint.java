@@ -1,0 +1,64 @@
+package dev.skein.server.webhook;
+
+import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.WebhookSpec;
+import dev.skein.server.outbound.BackendClient;
+import dev.skein.server.webhook.allow.AllowList;
+import dev.skein.server.webhook.allow.Destination;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Signs batches and sends them to one webhook's URL. Every request passes the allow-list here. Immutable. */
+final class Endpoint {
+    /** The body is not used. It is read so that the connection can be kept; a longer one closes the connection. */
+    static final int RESPONSE_BYTES_MAX = 64 * 1024;
+
+    private final Destination destination;
+    private final SigningKey key;
+    private final Duration timeout;
+    private final AllowList allowList;
+    private final Http http;
+    private final TimeSource time;
+
+    /** {@link BackendClient#post}. */
+    interface Http extends Function<BackendClient.Request, CompletableFuture<BackendClient.Result>> {}
+
+    Endpoint(WebhookSpec spec, AllowList allowList, Http http, TimeSource time) {
+        this.destination = Destination.parse(spec.getUrl());
+        this.key = SigningKey.parse(spec.getSecret());
+        this.timeout = Duration.ofMillis(spec.getTimeoutMs());
+        this.allowList = allowList;
+        this.http = http;
+        this.time = time;
+    }
+
+    boolean isAllowed() {
+        return allowList.allows(destination);
+    }
+
+    /** Completes within the timeout, and never exceptionally. */
+    CompletableFuture<Outcome> send(Batch batch) {
+        if (!isAllowed()) {
+            return CompletableFuture.completedFuture(
+                    new Outcome(Outcome.Kind.UNAVAILABLE, "node.webhooks.allow does not match the URL", 0));
+        }
+        long seconds = time.wallMillis() / 1_000;
+        Map<String, String> headers = Map.of(
+                "Content-Type", "application/json",
+                "webhook-id", batch.id(),
+                "webhook-timestamp", Long.toString(seconds),
+                "webhook-signature", key.sign(batch.id(), seconds, batch.body()),
+                "skein-delivery-count",
+                        Integer.toString(batch.items().get(0).delivery().getDeliveryCount()));
+        return http.apply(new BackendClient.Request(
+                        destination.uri(), headers, batch.body(), timeout, RESPONSE_BYTES_MAX))
+                .thenApply(result -> Outcome.of(result, time.wallMillis()));
+    }
+
+    @Override
+    public String toString() {
+        return destination.toString();
+    }
+}

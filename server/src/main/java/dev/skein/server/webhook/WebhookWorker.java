@@ -1,0 +1,304 @@
+package dev.skein.server.webhook;
+
+import com.codahale.metrics.MetricRegistry;
+import dev.skein.core.Backoff;
+import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.ConsumerGroup;
+import dev.skein.proto.admin.v1.GroupSpec;
+import dev.skein.proto.client.v1.Deliveries;
+import dev.skein.proto.client.v1.Rejection;
+import dev.skein.proto.client.v1.Settle;
+import dev.skein.server.loop.Loop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's worker of one webhook. It sends the deliveries that it gets in batches, and settles them by the
+ * responses. All methods run on the host's loop.
+ *
+ * <p>A failed request with one message rejects that message, and the group's backoff, attempts and dead-letter channel
+ * apply. A failed batch cannot be treated so: the group would deliver its messages in other batches, with other ids,
+ * and one bad message would use up the attempts of the rest. The worker therefore keeps the leases and repeats the
+ * batch unchanged. If the endpoint still refuses it, the messages are sent one by one. If the endpoint is still
+ * unavailable, the first message of each channel is rejected.
+ */
+final class WebhookWorker {
+    /** How often a failed batch of several messages is sent again with the same id. */
+    static final int BATCH_REPEATS = 2;
+
+    private static final Logger log = LoggerFactory.getLogger(WebhookWorker.class);
+    private static final long REPEAT_DELAY_MILLIS_MAX = 1_000;
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int HELD_MAX = 4_096;
+
+    /** The worker's side of its membership in the group. */
+    interface Membership {
+        void credit(int deliveries);
+
+        void settle(Settle.Builder settle);
+
+        /** Leaves the group once everything that was settled has been answered. */
+        void leave();
+    }
+
+    /**
+     * What the workers of a node share.
+     *
+     * @param pause pauses a group for the whole cluster
+     */
+    record Shared(
+            Loop loop,
+            TimeSource time,
+            RandomGenerator random,
+            RequestSlots slots,
+            MetricRegistry metrics,
+            Consumer<ConsumerGroup> pause) {}
+
+    private final ConsumerGroup group;
+    private final GroupSpec spec;
+    private final Endpoint endpoint;
+    private final Membership membership;
+    private final Shared shared;
+    private final Backlog backlog;
+    private final Throttle throttle;
+    private final WebhookMetrics metrics;
+    /** One instance, so that the worker waits for a slot only once. */
+    private final Runnable advance = this::advance;
+    /** Failed batches that will be repeated. Their lanes stay busy. */
+    private final List<Repeat> repeats = new ArrayList<>();
+
+    private int requests;
+    private int unusedCredit;
+    private long quietUntilNanos;
+    private long nextWarningNanos;
+    private boolean extending;
+    private boolean stopping;
+    private boolean stopped;
+
+    WebhookWorker(ConsumerGroup group, Endpoint endpoint, Membership membership, Shared shared) {
+        this.group = group;
+        this.spec = group.getSpec();
+        this.endpoint = endpoint;
+        this.membership = membership;
+        this.shared = shared;
+        backlog = new Backlog(spec.getUnordered(), spec.getWebhook().getBatchMessagesMax());
+        throttle = new Throttle(shared.random());
+        metrics = new WebhookMetrics(shared.metrics(), spec.getName());
+        quietUntilNanos = shared.time().nanoTime();
+        nextWarningNanos = quietUntilNanos;
+    }
+
+    void start() {
+        advance();
+    }
+
+    void deliver(Deliveries deliveries) {
+        unusedCredit -= deliveries.getDeliveriesCount();
+        deliveries.getDeliveriesList().forEach(delivery -> backlog.add(new Leased(deliveries.getEpoch(), delivery)));
+        advance();
+    }
+
+    void revoke(List<Long> ids) {
+        backlog.revoke(ids);
+        advance();
+    }
+
+    /** Starts no further request, settles those in progress, hands back the rest and leaves the group. */
+    void stop() {
+        stopping = true;
+        advance();
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    private void advance() {
+        if (stopped) {
+            return;
+        }
+        abandonRepeats();
+        if (stopping || !hasPassed(quietUntilNanos)) {
+            // Another node may be able to send them.
+            releaseWaiting();
+        } else {
+            startRequests();
+            grantCredit();
+        }
+        if (stopping && requests == 0) {
+            stopped = true;
+            membership.leave();
+        }
+        extendLater();
+    }
+
+    /** A batch that has lost a lease may be with another node by now. */
+    private void abandonRepeats() {
+        List<Repeat> abandoned = repeats.stream()
+                .filter(repeat -> stopping || !repeat.batch().items().stream().allMatch(backlog::holds))
+                .toList();
+        repeats.removeAll(abandoned);
+        abandoned.forEach(repeat -> backlog.putBack(repeat.batch().items()));
+    }
+
+    private void releaseWaiting() {
+        List<Leased> waiting = backlog.removeWaiting();
+        if (!waiting.isEmpty()) {
+            membership.settle(Settle.newBuilder().addAllRelease(ids(waiting)));
+        }
+    }
+
+    private void startRequests() {
+        for (Repeat repeat : List.copyOf(repeats)) {
+            if (hasPassed(repeat.dueNanos()) && acquireSlot()) {
+                repeats.remove(repeat);
+                send(repeat.batch(), repeat.number());
+            }
+        }
+        while (backlog.hasBatch() && acquireSlot()) {
+            send(new Batch(group, backlog.takeBatch(), shared.time().wallMillis()), 0);
+        }
+    }
+
+    private boolean acquireSlot() {
+        return requests < spec.getWebhook().getConcurrency() && shared.slots().tryAcquire(advance);
+    }
+
+    /** Enough for the requests in progress and for those that follow them, or for a few probes during an outage. */
+    private void grantCredit() {
+        int concurrency = spec.getWebhook().getConcurrency();
+        int window = throttle.isOpen()
+                ? concurrency
+                : Math.min(HELD_MAX, 2 * concurrency * spec.getWebhook().getBatchMessagesMax());
+        int credit = window - backlog.size() - unusedCredit;
+        if (credit > 0) {
+            unusedCredit += credit;
+            membership.credit(credit);
+        }
+    }
+
+    private void send(Batch batch, int repeated) {
+        requests++;
+        long startNanos = shared.time().nanoTime();
+        CompletableFuture<Outcome> response = endpoint.send(batch);
+        response.thenAccept(outcome -> shared.loop().execute(() -> {
+            metrics.record(outcome, batch.items().size(), shared.time().nanoTime() - startNanos);
+            requests--;
+            slowDown(throttle.record(outcome));
+            settle(batch, repeated, outcome);
+            shared.slots().release();
+            advance();
+        }));
+    }
+
+    private void settle(Batch batch, int repeated, Outcome outcome) {
+        List<Leased> items = batch.items();
+        if (outcome.kind() == Outcome.Kind.DELIVERED) {
+            membership.settle(Settle.newBuilder().addAllAcknowledge(backlog.complete(items)));
+            return;
+        }
+        warn(outcome);
+        if (outcome.kind() == Outcome.Kind.GONE) {
+            backlog.putBack(items);
+            pauseGroup();
+        } else if (items.size() == 1 || outcome.retryAfterMillis() > Throttle.RETRY_AFTER_MILLIS_MAX) {
+            reject(items, outcome);
+        } else if (repeated < BATCH_REPEATS) {
+            repeatLater(batch, repeated, outcome);
+        } else if (outcome.kind() == Outcome.Kind.REFUSED) {
+            backlog.split(items);
+        } else {
+            reject(items, outcome);
+        }
+    }
+
+    /** A worker that is stopping may have a URL that the group no longer has. */
+    private void pauseGroup() {
+        if (!stopping) {
+            shared.pause().accept(group);
+        }
+    }
+
+    private void repeatLater(Batch batch, int repeated, Outcome outcome) {
+        long backoffMillis = Math.min(spec.getBackoffMinMs(), REPEAT_DELAY_MILLIS_MAX) << repeated;
+        long delayMillis = Math.max(backoffMillis, outcome.retryAfterMillis());
+        repeats.add(new Repeat(batch, repeated + 1, advanceAfter(delayMillis)));
+    }
+
+    private void reject(List<Leased> items, Outcome outcome) {
+        Settle.Builder settle = Settle.newBuilder();
+        for (List<Leased> lane : backlog.fail(items)) {
+            Leased failed = lane.get(0);
+            Rejection.Builder rejection =
+                    settle.addRejectBuilder().setId(failed.id()).setReason(outcome.reason());
+            if (outcome.retryAfterMillis() > backoffMillis(failed)) {
+                rejection.setDelayMs(Math.toIntExact(outcome.retryAfterMillis()));
+            }
+            settle.addAllRelease(ids(lane.subList(1, lane.size())));
+        }
+        membership.settle(settle);
+    }
+
+    /** The delay that the group applies by itself. */
+    private long backoffMillis(Leased failed) {
+        return Backoff.withoutJitter(
+                        Duration.ofMillis(spec.getBackoffMinMs()), Duration.ofMillis(spec.getBackoffMaxMs()))
+                .delay(failed.delivery().getDeliveryCount() - 1)
+                .toMillis();
+    }
+
+    private void slowDown(long millis) {
+        if (millis > 0) {
+            long untilNanos = advanceAfter(millis);
+            quietUntilNanos = untilNanos - quietUntilNanos > 0 ? untilNanos : quietUntilNanos;
+        }
+    }
+
+    /** Returns the time at which the delay ends. */
+    private long advanceAfter(long millis) {
+        long dueNanos = shared.time().nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        shared.loop().schedule(millis, advance);
+        return dueNanos;
+    }
+
+    private void extendLater() {
+        if (extending || backlog.size() == 0) {
+            return;
+        }
+        extending = true;
+        shared.loop().schedule(spec.getLeaseMs() / 3, () -> {
+            extending = false;
+            membership.settle(Settle.newBuilder().addAllExtend(backlog.ids()));
+            extendLater();
+        });
+    }
+
+    private void warn(Outcome outcome) {
+        if (hasPassed(nextWarningNanos)) {
+            nextWarningNanos = shared.time().nanoTime() + WARNING_INTERVAL_NANOS;
+            log.warn(
+                    "webhook {}: a request to {} failed: {}; further failures are logged once a minute",
+                    spec.getName(),
+                    endpoint,
+                    outcome.reason());
+        }
+    }
+
+    private boolean hasPassed(long nanos) {
+        return shared.time().nanoTime() - nanos >= 0;
+    }
+
+    private static List<Long> ids(List<Leased> items) {
+        return items.stream().map(Leased::id).toList();
+    }
+
+    /** @param number 1 for the first repetition */
+    private record Repeat(Batch batch, int number, long dueNanos) {}
+}
