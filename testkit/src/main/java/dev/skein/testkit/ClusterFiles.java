@@ -51,7 +51,7 @@ final class ClusterFiles {
                     directory.resolve("token.secret"), settings.tokenSecret().orElseThrow());
         }
         for (Node node : nodes) {
-            Files.writeString(configuration(node), clusterPart(settings) + nodePart(node));
+            Files.writeString(configuration(node), clusterPart(settings) + nodePart(node, settings));
         }
     }
 
@@ -91,7 +91,14 @@ final class ClusterFiles {
                 .formatted(settings.regions(), members, ClusterSettings.SHARDS);
     }
 
-    private String nodePart(Node node) {
+    private String nodePart(Node node, ClusterSettings settings) {
+        List<String> hooks = settings.hooks().entrySet().stream()
+                .map(hook -> "{event: %s, endpoint: %s, httpHeaders: [Cookie, Origin]}"
+                        .formatted(
+                                literal(hook.getKey()), literal(hook.getValue().toString())))
+                .toList();
+        List<String> allow =
+                settings.webhookAllow().stream().map(ClusterFiles::literal).toList();
         String part =
                 """
                 node:
@@ -100,9 +107,10 @@ final class ClusterFiles {
                   dataDirectory: %s
                   logSegmentBytes: 4MiB
                   eventLoopThreads: 1
-                  edge: {listen: '%s', origins: ['http://localhost:*', 'http://127.0.0.1:*']}
+                  edge: {listen: '%s', origins: ['http://localhost:*', 'http://127.0.0.1:*'], hooks: %s}
+                  webhooks: {allow: %s}
                 """
-                        .formatted(node.id(), quoted(node.region()), node.gateway());
+                        .formatted(node.id(), quoted(node.region()), node.gateway(), hooks, allow);
         return apiKey.isEmpty()
                 ? part
                 : part
@@ -112,6 +120,10 @@ final class ClusterFiles {
 
     private String quoted(String file) {
         return "'" + directory.resolve(file).toString().replace("'", "''").replace("$", "$$") + "'";
+    }
+
+    private static String literal(String text) {
+        return "'" + text.replace("'", "''").replace("${", "$${") + "'";
     }
 
     private static String newRootKey() {

@@ -1,12 +1,20 @@
 package dev.skein.testkit;
 
 import dev.skein.client.admin.NamespaceSpec;
+import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** What a test asks for. Each region has one node. */
-record ClusterSettings(List<String> regions, List<NamespaceSpec> namespaces, Optional<String> tokenSecret) {
+record ClusterSettings(
+        List<String> regions,
+        List<NamespaceSpec> namespaces,
+        Optional<String> tokenSecret,
+        List<String> webhookAllow,
+        Map<String, URI> hooks) {
 
     /** Of a namespace that names no number. Each shard is a Raft group, and costs time at the start. */
     static final int SHARDS = 2;
@@ -14,7 +22,7 @@ record ClusterSettings(List<String> regions, List<NamespaceSpec> namespaces, Opt
     private static final int SECRET_LENGTH_MIN = 32;
 
     static ClusterSettings of(String... regions) {
-        return new ClusterSettings(List.of(regions), List.of(), Optional.empty());
+        return new ClusterSettings(List.of(regions), List.of(), Optional.empty(), List.of(), Map.of());
     }
 
     ClusterSettings withNamespace(NamespaceSpec spec) {
@@ -25,7 +33,11 @@ record ClusterSettings(List<String> regions, List<NamespaceSpec> namespaces, Opt
         }
         NamespaceSpec sized = spec.shards() == 0 ? spec.withShards(SHARDS) : spec;
         return new ClusterSettings(
-                regions, Stream.concat(namespaces.stream(), Stream.of(sized)).toList(), tokenSecret);
+                regions,
+                Stream.concat(namespaces.stream(), Stream.of(sized)).toList(),
+                tokenSecret,
+                webhookAllow,
+                hooks);
     }
 
     ClusterSettings withTokenSecret(String secret) {
@@ -33,6 +45,18 @@ record ClusterSettings(List<String> regions, List<NamespaceSpec> namespaces, Opt
             throw new IllegalArgumentException(
                     "tokenSecret: " + secret.length() + " characters (expected: at least " + SECRET_LENGTH_MIN + ")");
         }
-        return new ClusterSettings(regions, namespaces, Optional.of(secret));
+        return new ClusterSettings(regions, namespaces, Optional.of(secret), webhookAllow, hooks);
+    }
+
+    ClusterSettings withWebhookAllow(String prefix) {
+        List<String> allow =
+                Stream.concat(webhookAllow.stream(), Stream.of(prefix)).toList();
+        return new ClusterSettings(regions, namespaces, tokenSecret, allow, hooks);
+    }
+
+    ClusterSettings withHook(String event, URI endpoint) {
+        Map<String, URI> all = new TreeMap<>(hooks);
+        all.put(event, endpoint);
+        return new ClusterSettings(regions, namespaces, tokenSecret, webhookAllow, all);
     }
 }

@@ -83,6 +83,26 @@ public final class SkeinExtension
         return new SkeinExtension(settings.withTokenSecret(secret));
     }
 
+    /**
+     * A copy whose nodes may also send webhooks to these URLs. By default, they may send none.
+     *
+     * @param prefix an entry of {@code node.webhooks.allow}, such as {@code http://127.0.0.1:*}
+     */
+    public SkeinExtension withWebhookAllow(String prefix) {
+        return new SkeinExtension(settings.withWebhookAllow(prefix));
+    }
+
+    /**
+     * A copy whose gateways ask a backend about an event, for all channels or methods. They forward the headers {@code
+     * Cookie} and {@code Origin}.
+     *
+     * @param event {@code subscribe}, {@code sub_refresh}, {@code publish} or {@code rpc}; with {@link #withTokenSecret}
+     *     also {@code connect} or {@code refresh}
+     */
+    public SkeinExtension withHook(String event, URI endpoint) {
+        return new SkeinExtension(settings.withHook(event, endpoint));
+    }
+
     /** A client that all tests share. The extension closes it. */
     public SkeinClient client() {
         return cluster().client();

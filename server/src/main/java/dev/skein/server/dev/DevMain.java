@@ -14,6 +14,10 @@ import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
@@ -69,6 +73,19 @@ public final class DevMain implements Callable<Integer> {
             description = "Require credentials: a JWT for the audience skein that is signed with this HMAC secret, or"
                     + " the secret itself as an API key.")
     private @Nullable String tokenSecret;
+
+    @Option(
+            names = "--webhook-allow",
+            paramLabel = "URL",
+            description = "Allow webhooks to URLs with this prefix, such as http://127.0.0.1:8080. Repeatable.")
+    private List<String> webhookAllow = new ArrayList<>();
+
+    @Option(
+            names = "--hook",
+            paramLabel = "EVENT=URL",
+            description = "Let the gateway ask a backend about an event: connect, refresh, subscribe, sub_refresh,"
+                    + " publish or rpc. The first two need --token-secret. Repeatable.")
+    private Map<String, String> hooks = new LinkedHashMap<>();
 
     @Option(names = "--json", description = "Print the addresses as one line of JSON.")
     private boolean json;
@@ -136,8 +153,8 @@ public final class DevMain implements Callable<Integer> {
     }
 
     private int runIn(Path directory, DevNode node, Runnable afterSignal) {
-        ExitCode ended =
-                new ForegroundNode(err(), server -> announce(node, directory), afterSignal).run(node.config(directory));
+        ExitCode ended = new ForegroundNode(err(), server -> announce(node, directory), afterSignal)
+                .run(node.config(directory, webhookAllow, hooks));
         if (ended == ExitCode.DATA_DIRECTORY_REFUSED) {
             fail(ended, "--data needs a new directory, or one that skein dev used before.");
         }

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
@@ -39,7 +41,8 @@ record DevNode(int port, Optional<String> tokenSecret) {
               id: dev
               transport: plaintext
               metrics: '%s'
-              edge: {listen: '%s', origins: ['http://localhost:*', 'http://127.0.0.1:*']}
+              edge: {listen: '%s', origins: ['http://localhost:*', 'http://127.0.0.1:*'], hooks: %s}
+              webhooks: {allow: %s}
               logSegmentBytes: 16MiB
               dataDirectory: %s
             """;
@@ -50,6 +53,8 @@ record DevNode(int port, Optional<String> tokenSecret) {
                 tokens: {secret: %1$s, audience: skein}
                 apiKeys: [{name: dev, key: %1$s, clientPort: true}]
             """;
+
+    private static final String HOOK = "{event: %s, endpoint: %s, httpHeaders: [Cookie, Origin]}";
 
     /** A node whose ports are free now. If none are found, {@link #takenPort} reports one that is not. */
     static DevNode onFreePorts(Optional<String> tokenSecret) {
@@ -81,12 +86,20 @@ record DevNode(int port, Optional<String> tokenSecret) {
         return address(lastPort());
     }
 
-    SkeinConfig config(Path data) {
+    /**
+     * @param webhookAllow the entries of {@code node.webhooks.allow}
+     * @param hooks the endpoints of the gateway's hooks, by event
+     */
+    SkeinConfig config(Path data, List<String> webhookAllow, Map<String, String> hooks) {
         String directory = quote(data.toAbsolutePath().toString().replace("$", "$$"));
-        String access = tokenSecret
-                .map(secret -> ACCESS.formatted(quote(secret.replace("${", "$${"))))
-                .orElse("");
-        String node = CONFIGURATION.formatted(address(firstPort()), client(), metrics(), gateway(), directory);
+        String access =
+                tokenSecret.map(secret -> ACCESS.formatted(literal(secret))).orElse("");
+        List<String> hookEntries = hooks.entrySet().stream()
+                .map(hook -> HOOK.formatted(literal(hook.getKey()), literal(hook.getValue())))
+                .toList();
+        List<String> allowEntries = webhookAllow.stream().map(DevNode::literal).toList();
+        String node = CONFIGURATION.formatted(
+                address(firstPort()), client(), metrics(), gateway(), hookEntries, allowEntries, directory);
         return SkeinConfig.parse(node + access, "skein dev");
     }
 
@@ -109,6 +122,11 @@ record DevNode(int port, Optional<String> tokenSecret) {
 
     private static String address(int port) {
         return HOST + ":" + port;
+    }
+
+    /** Quoted, and with no variable expanded. */
+    private static String literal(String text) {
+        return quote(text.replace("${", "$${"));
     }
 
     private static String quote(String text) {
