@@ -133,11 +133,12 @@ class RankingTest {
 
     @Test
     void aClientStaysWhileTheOtherRegionIsLessThanTwentyMillisecondsBetter() {
-        cluster.rtt("us", "us", 60).rtt("us", "eu", 41);
-        assertEquals("us", regions(from("us").setCurrentRegion("us")).get(0));
+        ResolveRequest.Builder request = from("us").setCurrentRegion("us").addProbes(probe("us", 60));
+        cluster.rtt("us", "eu", 41);
+        assertEquals("us", regions(request).get(0));
 
         cluster.rtt("us", "eu", 40);
-        assertEquals("eu", regions(from("us").setCurrentRegion("us")).get(0));
+        assertEquals("eu", regions(request).get(0));
     }
 
     @Test

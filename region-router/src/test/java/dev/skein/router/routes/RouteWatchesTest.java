@@ -47,13 +47,13 @@ class RouteWatchesTest {
     @Test
     void takesTheClientToBeWhereItWasSent() {
         follow("us");
-        cluster.rtt("us", "us", 50).rtt("us", "eu", 29);
+        cluster.rtt("us", "eu", 10).changeRegion("us", r -> r.setDraining(true));
         refresh();
         assertEquals("eu", told.get(1).getRegions(0).getRegion());
 
-        cluster.rtt("us", "us", 28);
+        cluster.changeRegion("us", r -> r.setDraining(false));
         refresh();
-        assertEquals(2, told.size(), "one millisecond is no reason to go back");
+        assertEquals("eu", told.get(2).getRegions(0).getRegion(), "ten milliseconds are no reason to go back");
     }
 
     @Test
