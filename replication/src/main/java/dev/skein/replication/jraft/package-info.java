@@ -1,9 +1,74 @@
 /**
- * Everything that touches JRaft; docs/jraft.md lists what is changed in it and why. This package has what its children
- * share: the names of groups and peers, and the peers' response times. All of it is thread-safe.
+ * Everything that touches JRaft. This package has what its children share: the names
+ * of groups and peers, and the peers' response times. All of it is thread-safe.
  *
  * <p>Start with {@code adapter} (a JRaft node as a {@code ShardLog}). It uses {@code storage} (log, term and vote),
  * {@code rpc} (requests), {@code stream} (connections), {@code timer} and {@code patch} (changed behaviour).
+ *
+ * <p>Each patch below relies on something that JRaft does not promise, and names the tests that guard it.
+ * docs/jraft.md has the steps of an upgrade.
+ *
+ * <h2>Consensus patches</h2>
+ *
+ * <ul>
+ *   <li>{@code GroupNode} extends {@code NodeImpl}. It refuses appends above 4 MiB of unapplied entries, and withholds
+ *       votes until a recreated replica has caught up. Assumes: the request handlers can be overridden; a leader
+ *       retries after {@code EBUSY}. Guard: {@code GroupNodeTest}, {@code ReplicaDeletionIT}.
+ *   <li>{@code LackingEntries} drops entries that a snapshot covers, and skips back over a conflicting tail. Assumes: a
+ *       leader continues from a refusal's last index. Guard: {@code LackingEntriesTest},
+ *       {@code ReplicationNodeIT#whoseSnapshotIsNewerThanTheLeadersGoesOnFromItsOwn}.
+ *   <li>{@code VotersLogs} adds the voter's last entry to its vote, and answers the new leader's first probe locally.
+ *       Assumes: response field 1000 is unused; a voter's log is on disk, and only the winner changes it. Guard:
+ *       {@code VotersLogsTest}.
+ *   <li>{@code SnapshotOffers} hides a log mismatch that overlaps a snapshot offer, after which JRaft would never offer
+ *       again. Assumes: a failed call restarts replication. Guard: {@code SnapshotOffersTest}.
+ *   <li>{@code TermGuard} hides higher terms from a leader whose disk is stalled. Assumes: a leader steps down without
+ *       a quorum's responses. Guard: {@code TermGuardTest},
+ *       {@code RaftLinksIT#aLeaderWhoseDiskStandsStillFallsSilentAndIsSucceeded}.
+ *   <li>{@code SenderGate} refuses non-members while a leader is known. Assumes: {@code getCurrentConf} lists the
+ *       members. Guard: {@code RaftLinksIT#aStrangersVoteDoesNotUnseatALeader}.
+ *   <li>{@code PushedCommit} injects an empty append for each commit, and {@code TimeoutNow} for a leadership transfer.
+ *       Assumes: an empty append advances the commit index; any voter may start an election. Guard:
+ *       {@code PushedCommitTest}, {@code RaftLinksIT#followersApplyAPushedCommitAtOnce},
+ *       {@code RaftLinksIT#anHeirStandsAsSoonAsItHasEverythingThatItsLeaderHas}.
+ *   <li>{@code RaftLinks.standFirst} injects {@code TimeoutNow} for term 0, so that a new shard's first voter stands at
+ *       once. Assumes: a replica in a later term ignores it. Guard: {@code FirstElectionIT}.
+ *   <li>{@code LinkedNodeOptions.whenSending} lets a new leader propose before its first commit. Assumes: only leaders
+ *       send appends; a proposal for another term fails. Guard: {@code ShardSimulationTest},
+ *       {@code RaftLinksIT#aProposalForAnotherTermFails}.
+ * </ul>
+ *
+ * <h2>Runtime patches</h2>
+ *
+ * <ul>
+ *   <li>{@code jraft-queues} replaces the Disruptor, so that groups share threads. Assumes: JRaft uses only these
+ *       types; only the log's queue has a {@code TimeoutBlockingWaitStrategy}. Guard: {@code RingBufferTest},
+ *       {@code RaftLinksIT#onlyTheQueueOfTheLogRunsOnTheLogsThread}.
+ *   <li>{@code GroupThreads} runs callbacks on the same threads. Assumes: JRaft only submits tasks to a group's pool.
+ *       Guard: {@code GroupThreadsTest}.
+ *   <li>{@code RaftTimers} counts election timeouts from the leader's last message, and sends all heartbeats together.
+ *       Assumes: timers are created inside {@code init}; a heartbeat is recognisable by its delay. Guard:
+ *       {@code RaftTimersTest}, {@code ElectionTimerTest}, {@code HeartbeatSchedulerTest},
+ *       {@code RaftLinksIT#anElectionTimerRunsFromAPushedCommitToo}.
+ *   <li>Option getters return live values. Timeouts follow round trips and response times, and under overload last
+ *       while the peers respond, up to 3 s. Busy links allow fewer requests in flight. Assumes: JRaft calls the getters
+ *       at each use. Guard: {@code RaftLinksIT#aLeaderStaysThoughAnswersTakeLongerThanItsTimeout},
+ *       {@code ReplicationNodeIT#aFollowerThatIsLateGetsEachEntryOnce}.
+ *   <li>{@code SkeinRaftRpcFactory} gives all groups one gRPC stream per peer, and JRaft no server. Assumes: the
+ *       factory receives the node's options; only pings are synchronous. Guard: {@code JRaftCommandsTest},
+ *       {@code RaftLinksIT#allGroupsShareOneStreamPerOrderedPair}.
+ *   <li>{@code CheckedSnapshotStorage} extends {@code LocalSnapshotStorage} with checksums and resumable copies.
+ *       Assumes: the directory layout and {@code remote://} URIs do not change. Guard: {@code RotIT},
+ *       {@code HistoryIT#theCopyOfASnapshotResumesWhereItStopped}.
+ *   <li>{@code NodeLogStorage} and {@code SyncedRaftMetaStorage} give all groups one log, and sync term and vote.
+ *       Assumes: configuration entries keep their encoding. Guard: {@code NodeLogStorageTest},
+ *       {@code SyncedRaftMetaStorageTest}, {@code StoredDataIT}.
+ *   <li>{@code JRaftProperties} enlarges callback pools and disables buffer recycling. Assumes: JRaft reads these
+ *       system properties when its classes load. Guard: {@code JRaftPropertiesTest},
+ *       {@code RaftLinksIT#noBufferIsKeptOnceItsEntriesAreSent}.
+ *   <li>{@code _JAVA_SR_SIGNUM=40} is set by the launcher, so that Flight Recorder suspends threads with a free signal.
+ *       Assumes: JRaft takes over {@code SIGUSR2}, the JVM's default. Guard: {@code JRaftPropertiesTest}.
+ * </ul>
  */
 @NullMarked
 package dev.skein.replication.jraft;
