@@ -18,12 +18,11 @@ export class ChannelList {
     byId('search').value = search;
     byId('namespace').onchange = () => this.show(['']);
     byId('search').oninput = () => {
-      clearTimeout(this.typing);
+      this.invalidate();
       this.typing = setTimeout(() => this.show(['']), TYPING_PAUSE_MS);
     };
     byId('search-form').onsubmit = (event) => {
       event.preventDefault();
-      clearTimeout(this.typing);
       this.show(['']);
     };
     byId('list-previous').onclick = () => this.show(this.starts.slice(0, -1));
@@ -46,14 +45,20 @@ export class ChannelList {
     }
   }
 
-  // `starts` has the starting point of each page up to the wanted one. A node runs only a few searches at a time, so a
-  // new one waits for the previous request, and replaces those that are waiting.
-  show(starts) {
-    const version = ++this.version;
-    const request = { namespace: byId('namespace').value, search: byId('search').value, after: starts.at(-1) };
+  // Marks the list as outdated, and makes the searches that have begun obsolete.
+  invalidate() {
+    clearTimeout(this.typing);
     byId('list-previous').disabled = true;
     byId('list-next').disabled = true;
     byId('channel-rows').setAttribute('aria-busy', true);
+    return ++this.version;
+  }
+
+  // `starts` has the starting point of each page up to the wanted one. A node runs only a few searches at a time, so a
+  // new one waits for the previous request, and replaces those that are waiting.
+  show(starts) {
+    const version = this.invalidate();
+    const request = { namespace: byId('namespace').value, search: byId('search').value, after: starts.at(-1) };
     this.running = (this.running ?? Promise.resolve()).then(async () => {
       let page = { channels: [], next: null, unavailableShards: [] };
       let problem = '';

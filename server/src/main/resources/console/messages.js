@@ -77,13 +77,17 @@ export class MessageBrowser {
     }
   }
 
-  // Reconnects after the last serial that it has, until it is stopped or refused.
+  // Reconnects after the last serial that it has, until it is stopped or refused. A new epoch reloads the page.
   async follow(signal) {
     this.setLive(true, 'connecting');
     while (!signal.aborted) {
       const request = { channel: this.channel, epoch: this.extent.epoch, after: this.extent.lastSerial };
+      let reset = false;
       try {
-        await stream('tail', request, signal, (event) => this.received(event));
+        await stream('tail', request, signal, (event) => {
+          reset ||= Boolean(event.reset);
+          this.received(event);
+        });
       } catch (failure) {
         if (failure instanceof Refusal && !failure.temporary) {
           throw failure;
@@ -93,14 +97,13 @@ export class MessageBrowser {
         this.setLive(true, 'reconnecting');
         await sleep(RETRY_MS);
       }
+      if (reset && !signal.aborted) {
+        this.show(null);
+      }
     }
   }
 
-  received({ epoch, rows, reset, error }) {
-    if (reset) {
-      this.show(null);
-      return;
-    }
+  received({ epoch, rows, error }) {
     showText(byId('messages-problem'), error);
     if (rows) {
       this.setLive(true, 'live');

@@ -10,7 +10,11 @@ const pages = new Map();
 let browser;
 
 // The one that npm brings along with the libraries it needs, where it is made for this machine; else one of the machine's own.
+// The environment variable SKEIN_CHROMIUM names another one.
 async function executable() {
+  if (process.env.SKEIN_CHROMIUM) {
+    return process.env.SKEIN_CHROMIUM;
+  }
   if (process.platform === 'linux' && process.arch === 'x64') {
     const home = path.join(__dirname, 'chromium');
     process.env.TMPDIR = home;
@@ -61,6 +65,16 @@ const actions = {
     const { page } = pages.get(number);
     await page.fill('#text', text);
     await page.click('#send:enabled');
+  },
+  async fill(number, { selector, text }) {
+    await pages.get(number).page.fill(selector, text);
+  },
+  async click(number, { selector }) {
+    await pages.get(number).page.click(selector);
+  },
+  async closeAll() {
+    pages.clear();
+    await Promise.all(browser.contexts().map((context) => context.close()));
   },
   async picture(number, { path, full }) {
     await pages.get(number).page.screenshot({ path, fullPage: full });

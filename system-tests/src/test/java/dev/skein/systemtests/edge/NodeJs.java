@@ -58,9 +58,12 @@ final class NodeJs implements AutoCloseable {
      * @param agent the script that is led
      */
     static NodeJs start(String agent) throws IOException {
-        // One for each script, because their tests run at the same time.
-        Path home = Files.createDirectories(
-                Path.of("target", "sdk-" + agent.replace(".js", "")).toAbsolutePath());
+        return start(agent, agent.replace(".js", ""));
+    }
+
+    /** @param folder one for each test class, because they run at the same time */
+    static NodeJs start(String agent, String folder) throws IOException {
+        Path home = Files.createDirectories(Path.of("target", "sdk-" + folder).toAbsolutePath());
         for (String file : List.of(agent, "package.json", "package-lock.json")) {
             try (InputStream in = Objects.requireNonNull(NodeJs.class.getResourceAsStream("/sdk/" + file), file)) {
                 Files.copy(in, home.resolve(file), StandardCopyOption.REPLACE_EXISTING);

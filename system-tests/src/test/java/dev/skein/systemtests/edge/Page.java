@@ -49,6 +49,23 @@ final class Page {
         ask("say", Map.of("text", text));
     }
 
+    /** Replaces the text of a field. */
+    Page fill(String selector, String text) {
+        ask("fill", Map.of("selector", selector, "text", text));
+        return this;
+    }
+
+    /** Clicks an element, once it is visible and enabled. */
+    Page click(String selector) {
+        ask("click", Map.of("selector", selector));
+        return this;
+    }
+
+    /** Closes every page of the browser. */
+    static void closeAll(NodeJs nodeJs) {
+        new Page(nodeJs).ask("closeAll", Map.of());
+    }
+
     void picture(Path file, boolean full) {
         ask("picture", Map.of("path", file.toString(), "full", full));
     }

@@ -1,0 +1,395 @@
+package dev.skein.server;
+
+import static dev.skein.core.testing.Eventually.eventuallyPasses;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import dev.skein.core.testing.FreePorts;
+import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.ApiKey;
+import dev.skein.proto.admin.v1.AuditGrpc;
+import dev.skein.proto.admin.v1.CreateKeyRequest;
+import dev.skein.proto.admin.v1.CreateKeyResponse;
+import dev.skein.proto.admin.v1.ReadAuditRequest;
+import dev.skein.proto.admin.v1.RevokeKeyRequest;
+import dev.skein.proto.client.v1.ChannelMessages;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.MessagingGrpc;
+import dev.skein.proto.client.v1.Publish;
+import dev.skein.proto.client.v1.PublishRequest;
+import dev.skein.proto.client.v1.Section;
+import dev.skein.server.config.CapabilityRules;
+import dev.skein.server.config.SkeinConfig;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The requests of the console's channel and group pages, at four storage nodes and a gateway-only node. */
+@Timeout(120)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleApiIT {
+
+    private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
+    private static final List<String> ROOMS =
+            IntStream.range(100, 160).mapToObj(i -> "chat:room." + i).toList();
+
+    @TempDir
+    private static Path directory;
+
+    private static final List<SkeinServer> running = new ArrayList<>();
+    private static SkeinServer us;
+    private static SkeinServer eu;
+    private static SkeinServer ap;
+    private static SkeinServer withoutReplicas;
+    private static SkeinServer gateway;
+    private static ManagedChannel grpc;
+
+    @BeforeAll
+    static void start() throws IOException {
+        Path root = Files.writeString(directory.resolve("root"), ROOT);
+        String options = "  access: {rootKey: " + root + "}\n"
+                + "  edge: {listen: \"127.0.0.1:0\", origins: [\"https://app.example\"]}\n";
+        String namespaces = "[{name: chat, shards: 3, regions: [us, eu, ap]}]";
+        running.addAll(new TestNodes(directory, namespaces, "us", "eu", "ap", "sa")
+                .withNodeOptions(options)
+                .startAll());
+        us = running.get(0);
+        eu = running.get(1);
+        ap = running.get(2);
+        withoutReplicas = running.get(3);
+        gateway = startGateway(options);
+        running.add(gateway);
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "apikey " + ROOT);
+        grpc = NettyChannelBuilder.forTarget(us.clientAddress())
+                .usePlaintext()
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .build();
+        ROOMS.forEach(channel -> publish(channel, 1, "hi"));
+    }
+
+    @AfterAll
+    static void stop() {
+        if (grpc != null) {
+            grpc.shutdownNow();
+        }
+        TestNodes.stopAll(running);
+    }
+
+    @Test
+    void everyKindOfNodeListsTheChannelsOfAllShards() {
+        for (SkeinServer node : List.of(us, withoutReplicas, gateway)) {
+            eventuallyPasses(() -> {
+                JsonNode first = ok(node, "channels", "{'namespace':'chat','search':'room.*'}");
+                assertEquals(ROOMS.subList(0, 50), first.findValuesAsText("channel"));
+                JsonNode second = ok(
+                        node, "channels", "{'namespace':'chat','search':'room.*','after':" + first.get("next") + "}");
+                assertEquals(ROOMS.subList(50, 60), second.findValuesAsText("channel"));
+                assertTrue(second.get("next").isNull());
+                assertEquals(List.of("chat:room.137"), channels(node, "{'namespace':'chat','search':'OM.137'}"));
+            });
+        }
+    }
+
+    @Test
+    void historyIsPagedNewestFirst() {
+        publish("chat:long", 70, "line");
+
+        JsonNode newest = ok(gateway, "messages", "{'channel':'chat:long'}");
+        JsonNode older = ok(gateway, "messages", "{'channel':'chat:long','from':20}");
+
+        assertEquals(List.of(70, 21), ends(newest));
+        assertEquals(List.of(20, 1), ends(older));
+        assertEquals(newest, ok(us, "messages", "{'channel':'chat:long','from':9000}"));
+        assertEquals(
+                0, ok(us, "messages", "{'channel':'chat:unused'}").get("rows").size());
+    }
+
+    @Test
+    void aLongPayloadIsCutBetweenCharactersAndBinaryDataBecomesHex() {
+        String euros = "\u20ac".repeat(1_000);
+        publish("chat:payloads", 1, euros);
+        publish("chat:payloads", 1, ByteString.fromHex("00ff3c"));
+
+        JsonNode rows = ok(us, "messages", "{'channel':'chat:payloads'}").get("rows");
+
+        assertEquals("00ff3c", rows.at("/0/payload/hex").asText());
+        assertEquals(euros.substring(0, 682), rows.at("/1/payload/text").asText());
+        assertTrue(rows.at("/1/payload/truncated").asBoolean());
+        JsonNode whole = ok(us, "message", "{'channel':'chat:payloads','serial':1}");
+        assertEquals(euros, whole.at("/payload/text").asText());
+    }
+
+    @Test
+    void publishingDeletingAndPurgingAreAuditedWithoutThePayload() {
+        String message = "{'channel':'chat:edited','id':'one','payload':'private'}";
+        assertEquals(1, ok(us, "publish", message).get("serial").asInt());
+        assertTrue(ok(us, "publish", message).get("duplicate").asBoolean());
+        publish("chat:edited", 3, "more");
+
+        ok(us, "delete", "{'channel':'chat:edited','serial':3}");
+        assertEquals(
+                "deleted",
+                ok(eu, "messages", "{'channel':'chat:edited'}")
+                        .at("/rows/1/gap")
+                        .asText());
+        assertEquals(
+                404,
+                post(eu, ROOT, "message", "{'channel':'chat:edited','serial':3}")
+                        .statusCode());
+        assertEquals(
+                2,
+                ok(us, "purge", "{'channel':'chat:edited','before':4}")
+                        .get("messages")
+                        .asInt());
+
+        assertEquals(
+                List.of(
+                        "channel.delete SUCCEEDED channel=chat:edited serials.first=3 serials.last=3 via=console",
+                        "channel.publish SUCCEEDED channel=chat:edited bytes=7 via=console",
+                        "channel.publish SUCCEEDED channel=chat:edited bytes=7 via=console",
+                        "channel.purge SUCCEEDED channel=chat:edited before_serial=4 via=console"),
+                audited("chat:edited"));
+    }
+
+    @Test
+    void everyRequestNeedsAnOperatorAndTheConsolesOwnPage() {
+        String reader = key("subscribe,history,publish,delete=*");
+        for (String name :
+                List.of("namespaces", "channels", "messages", "message", "tail", "publish", "delete", "purge")) {
+            String path = "/console/api/" + name;
+            assertEquals(401, EdgeHttpCall.post(edge(us), path, "{}").statusCode(), name);
+            assertEquals(401, post(us, reader, name, "{}").statusCode(), name);
+            assertEquals(405, EdgeHttpCall.get(edge(us), path).statusCode(), name);
+            HttpResponse<String> foreign = EdgeHttpCall.post(
+                    edge(us), path, "{}", "Authorization", "apikey " + ROOT, "Origin", "https://app.example");
+            assertEquals(403, foreign.statusCode(), name);
+        }
+    }
+
+    @Test
+    void anOperatorNeedsThePermissionOnTheChannelToo() {
+        publish("chat:closed", 1, "private");
+        String key = key("admin=*", "history,subscribe,publish,delete=chat:open");
+        String closed = "{'channel':'chat:closed','serial':1,'before':2,'after':0}";
+
+        for (String name : List.of("messages", "message", "tail", "publish", "delete", "purge")) {
+            assertEquals(403, post(us, key, name, closed).statusCode(), name);
+        }
+
+        assertEquals(200, post(us, key, "publish", "{'channel':'chat:open'}").statusCode());
+        assertEquals(List.of(1, 1), ends(ok(us, "messages", closed)));
+        assertEquals(
+                3,
+                audited("chat:closed").stream()
+                        .filter(record -> record.contains(" DENIED "))
+                        .count());
+    }
+
+    @Test
+    void badRequestsNameTheField() {
+        assertRefused(400, "request body: malformed", "channels", "{");
+        assertRefused(400, "request body: [] ", "channels", "[]");
+        assertRefused(400, "namespace: missing", "channels", "");
+        assertRefused(404, "namespace: nope", "channels", "{'namespace':'nope'}");
+        assertRefused(400, "search: 7", "channels", "{'namespace':'chat','search':7}");
+        assertRefused(400, "from: 0", "messages", "{'channel':'chat:a','from':0}");
+        assertRefused(400, "channel: ", "publish", "{'channel':'chat:'}");
+        assertRefused(400, "payload: ", "publish", "{'channel':'chat:a','payload':'\\ud800'}");
+        assertRefused(400, "headers[0]: 1", "publish", "{'channel':'chat:a','headers':[1]}");
+        assertRefused(400, "skein-edge-", "publish", "{'channel':'chat:a','headers':[{'name':'skein-edge-info'}]}");
+        assertRefused(400, "serial: 2", "delete", "{'channel':'chat:room.100','serial':2}");
+        assertRefused(409, "epoch: 1", "delete", "{'channel':'chat:room.100','serial':1,'epoch':'1'}");
+        assertRefused(400, "epoch: x", "tail", "{'channel':'chat:a','after':0,'epoch':'x'}");
+        assertRefused(404, "namespace: nope", "tail", "{'channel':'nope:a','after':0}");
+    }
+
+    @Test
+    void aTailThatFallsBehindSkipsAheadAndAccountsForEverySerial() throws Exception {
+        publish("chat:busy", 1, "first");
+        try (Stream<JsonNode> events = tail(gateway, ROOT, "chat:busy")) {
+            publish("chat:busy", 900, "flood");
+
+            long next = 2;
+            boolean skipped = false;
+            for (Iterator<JsonNode> each = events.iterator(); next <= 901; ) {
+                for (JsonNode row : each.next().get("rows")) {
+                    assertEquals(
+                            next, row.path(row.has("gap") ? "first" : "serial").asLong());
+                    next = row.get("serial").asLong() + 1;
+                    skipped |= row.path("gap").asText().equals("skipped");
+                }
+            }
+            assertTrue(skipped);
+        }
+    }
+
+    @Test
+    void aTailEndsWhenItsKeyIsRevoked() throws Exception {
+        String key = key("admin,subscribe=*");
+        try (Stream<JsonNode> events = tail(us, key, "chat:room.100")) {
+            AdminGrpc.newBlockingStub(grpc)
+                    .revokeKey(RevokeKeyRequest.newBuilder()
+                            .setId(key.substring(0, key.indexOf('.')))
+                            .build());
+
+            JsonNode last = events.reduce((earlier, later) -> later).orElseThrow();
+
+            assertTrue(last.path("error").asText().contains("revoked"), last::toString);
+        }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aListUsesOtherReplicasAndSaysWhichShardsHaveNoneLeft() {
+        String rooms = "{'namespace':'chat','search':'room.*'}";
+
+        stop(List.of(eu));
+        eventuallyPasses(() -> assertEquals(ROOMS.subList(0, 50), channels(gateway, rooms)));
+
+        stop(List.of(us, ap));
+        assertEquals(
+                "[0,1,2]",
+                ok(withoutReplicas, "channels", rooms).get("unavailableShards").toString());
+    }
+
+    private static void stop(List<SkeinServer> nodes) {
+        running.removeAll(nodes);
+        TestNodes.stopAll(nodes);
+    }
+
+    private static void assertRefused(int status, String text, String name, String request) {
+        HttpResponse<String> response = post(us, ROOT, name, request);
+        assertEquals(status, response.statusCode(), response::body);
+        assertTrue(response.body().contains(text), response::body);
+    }
+
+    /** Follows a channel after its present last serial. */
+    private static Stream<JsonNode> tail(SkeinServer node, String key, String channel) throws Exception {
+        JsonNode page = ok(node, "messages", "{'channel':'" + channel + "'}");
+        String body = "{\"channel\":\"%s\",\"epoch\":%s,\"after\":%s}"
+                .formatted(channel, page.get("epoch"), page.get("lastSerial"));
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + edge(node) + "/console/api/tail"))
+                .header("Authorization", "apikey " + key)
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        HttpResponse<Stream<String>> response =
+                HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofLines());
+        assertEquals(200, response.statusCode());
+        return response.body()
+                .filter(line -> !line.isEmpty())
+                .map(line -> EdgeHttpCall.parsed(line.substring("data: ".length())));
+    }
+
+    /** The serials of the first and the last row. */
+    private static List<Integer> ends(JsonNode page) {
+        JsonNode rows = page.get("rows");
+        return List.of(
+                rows.get(0).get("serial").asInt(),
+                rows.get(rows.size() - 1).get("serial").asInt());
+    }
+
+    private static List<String> channels(SkeinServer node, String request) {
+        return ok(node, "channels", request).findValuesAsText("channel");
+    }
+
+    private static JsonNode ok(SkeinServer node, String name, String request) {
+        HttpResponse<String> response = post(node, ROOT, name, request);
+        assertEquals(200, response.statusCode(), response::body);
+        return EdgeHttpCall.parsed(response.body());
+    }
+
+    /** @param request JSON with single quotes */
+    private static HttpResponse<String> post(SkeinServer node, String key, String name, String request) {
+        return EdgeHttpCall.post(
+                edge(node),
+                "/console/api/" + name,
+                request.replace('\'', '"'),
+                "Authorization",
+                "apikey " + key,
+                "Origin",
+                "http://" + edge(node));
+    }
+
+    private static void publish(String channel, int count, String payload) {
+        publish(channel, count, ByteString.copyFromUtf8(payload));
+    }
+
+    /** Retries through elections; the message ids make that safe. */
+    private static void publish(String channel, int count, ByteString payload) {
+        ChannelMessages.Builder messages = ChannelMessages.newBuilder().setChannel(channel);
+        for (int i = 0; i < count; i++) {
+            messages.addMessages(MessageBody.newBuilder()
+                    .setMessageId(UUID.randomUUID().toString())
+                    .setPayload(payload));
+        }
+        PublishRequest request = PublishRequest.newBuilder()
+                .setPublish(Publish.newBuilder().setSection(Section.newBuilder().addChannels(messages)))
+                .build();
+        eventuallyPasses(() -> MessagingGrpc.newBlockingStub(grpc).publish(request));
+    }
+
+    private static String key(String... rules) {
+        ApiKey.Builder key = ApiKey.newBuilder();
+        Stream.of(rules).forEach(rule -> key.addCapabilities(CapabilityRules.parse("allow", rule)));
+        CreateKeyResponse created = AdminGrpc.newBlockingStub(grpc)
+                .createKey(CreateKeyRequest.newBuilder().setKey(key).build());
+        return created.getKey().getId() + "." + created.getSecret();
+    }
+
+    private static List<String> audited(String target) {
+        return AuditGrpc.newBlockingStub(grpc)
+                .readAudit(ReadAuditRequest.newBuilder().setTarget(target).build())
+                .getRecordsList()
+                .stream()
+                .map(record -> record.getAction() + " "
+                        + record.getOutcome().name().replace("AUDIT_OUTCOME_", "") + " " + record.getDetails())
+                .sorted()
+                .toList();
+    }
+
+    private static String edge(SkeinServer node) {
+        return node.edgeAddress().orElseThrow();
+    }
+
+    private static SkeinServer startGateway(String options) {
+        List<Integer> ports = FreePorts.take(2);
+        String text =
+                """
+                cluster: {name: test, seeds: ["%s"]}
+                node:
+                  id: gw
+                  role: gateway
+                  region: eu
+                  peer: "127.0.0.1:%d"
+                  client: "127.0.0.1:%d"
+                  transport: plaintext
+                """
+                        .formatted(us.peerAddress(), ports.get(0), ports.get(1));
+        return SkeinServer.start(SkeinConfig.parse(text + options, "gateway.yaml"));
+    }
+}

@@ -1,0 +1,237 @@
+package dev.skein.systemtests.edge;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.skein.client.Credential;
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.SkeinClient;
+import dev.skein.local.process.Ports;
+import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console's channel and group pages in a browser, at a node that controls access. */
+@Timeout(180)
+class ConsoleBrowsingSystemTest {
+
+    private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
+    private static final String MARKUP = "<img src=/console/icon.svg onload=\"document.title='run'\"><b id=bold>b</b>";
+    private static final Path PICTURES = Page.pictures();
+
+    @TempDir
+    private static Path directory;
+
+    private static NodeJs nodeJs;
+    private static EmbeddedCluster cluster;
+    private static SkeinClient client;
+    private static String console;
+
+    @BeforeAll
+    static void start() throws IOException {
+        assumeTrue(NodeJs.isThere(), "neither Node.js nor npm is on the PATH");
+        nodeJs = NodeJs.start("browser.js", "browsing");
+        assumeTrue(Page.launch(nodeJs).isPresent(), "no Chromium is available for this machine");
+        Files.createDirectories(PICTURES);
+        List<Integer> ports = Ports.free(3);
+        String config =
+                """
+                cluster:
+                  name: test
+                  regions: [local]
+                  nodes: [{id: browsed, region: local, zone: a, peer: "127.0.0.1:%d", client: "127.0.0.1:%d"}]
+                  namespaces: [{name: default, shards: 4}]
+                node:
+                  id: browsed
+                  transport: plaintext
+                  edge: {listen: "127.0.0.1:%d"}
+                  access: {rootKey: "%s"}
+                  logSegmentBytes: 4MiB
+                  dataDirectory: "%s"
+                """
+                        .formatted(
+                                ports.get(0),
+                                ports.get(1),
+                                ports.get(2),
+                                Files.writeString(directory.resolve("root"), ROOT),
+                                directory.resolve("data"));
+        cluster = EmbeddedCluster.start(List.of(SkeinConfig.parse(config, "test.yaml")));
+        console = "http://127.0.0.1:" + ports.get(2) + "/console";
+        client = SkeinClient.builder()
+                .endpoints("127.0.0.1:" + ports.get(1))
+                .credential(Credential.apiKey(ROOT))
+                .build();
+    }
+
+    @AfterEach
+    void closePages() {
+        Page.closeAll(nodeJs);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (nodeJs != null) {
+            nodeJs.close();
+        }
+        if (client != null) {
+            client.close();
+        }
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    void anOperatorFindsAChannelFollowsItPublishesAndDeletes() {
+        IntStream.range(100, 170)
+                .mapToObj(room -> client.publish("room." + room, OutgoingMessage.of("hello")))
+                .toList()
+                .forEach(CompletableFuture::join);
+        Page page = open("/channels", 1280, "light");
+
+        page.fill("#search", "room.*").await(listed("room.100", "room.149"));
+        page.click("#list-next").await(listed("room.150", "room.169"));
+        page.click("#list-previous").await(listed("room.100", "room.149"));
+        page.fill("#search", "M.12").await(listed("room.120", "room.129"));
+        page.click("[data-channel='default:room.123']").await(serials("1")).await(text("#tail-state", "live"));
+
+        client.publish("room.123", OutgoingMessage.of("{\"text\": \"from a client\"}"))
+                .join();
+        page.await(serials("2,1"));
+        page.click("#compose summary")
+                .fill("#payload", "from the console")
+                .fill("#headers", "trace: 7")
+                .click("#publish")
+                .await(serials("3,2,1"))
+                .await(text("[data-serial='3'] .payload", "from the console"))
+                .await(text("[data-serial='3'] dd:last-child", "7"));
+        page.click("[data-serial='2'] [data-action=delete]").click("#confirm-cancel");
+        page.click("[data-serial='1'] [data-action=delete]")
+                .click("#confirm-ok")
+                .await(serials("3,2"));
+        page.click("#tail").await(text("#tail-state", "paused"));
+        page.click("#tail").await(text("#tail-state", "live")).await(serials("3,2"));
+        page.picture(PICTURES.resolve("channels.png"), false);
+
+        page.click("#purge").click("#confirm-ok").await(serials(""));
+        assertEquals(4, client.describeChannel("room.123").join().firstSerial());
+        page.assertNoProblems();
+    }
+
+    @Test
+    void historyIsPagedAndTheTailResumesAfterARestart() {
+        publish("paged", 120);
+        Page page = open("/channels#channel=paged", 1280, "light").await(between(120, 71));
+
+        page.click("#older").await(between(70, 21)).await(text("#tail-state", "paused"));
+        page.click("#older").await(between(20, 1)).await("document.querySelector('#older').disabled");
+        page.click("#newer").await(between(70, 21));
+        page.fill("#seek", "55").click("#seek-form button").await(between(55, 6));
+        page.click("#tail").await(between(120, 71)).await(text("#tail-state", "live"));
+
+        cluster.crash(List.of("browsed"));
+        page.await(text("#tail-state", "reconnecting"));
+        cluster.start(List.of("browsed"));
+        publish("paged", 2);
+
+        page.await(between(122, 71)).assertNoProblems();
+    }
+
+    @Test
+    void whatPublishersWroteIsOnlyEverText() {
+        String channel = "<i>odd\u202Egnp.exe";
+        String family = "\uD83D\uDC69\u200D\uD83D\uDC67";
+        List.of(
+                        OutgoingMessage.of(MARKUP).withHeader(MARKUP, MARKUP).withKey(MARKUP),
+                        OutgoingMessage.of("pay \u202E001\u202C\u001b[31m\u0000\u200B " + family + "\nnext line"),
+                        OutgoingMessage.of(new byte[] {(byte) 0xff, '<', 'b', '>', 0}),
+                        OutgoingMessage.of("long ".repeat(1_000) + "end"))
+                .forEach(message -> client.publish(channel, message).join());
+        Page page = open("/channels", 1280, "dark");
+
+        page.fill("#search", "odd").click("[data-channel*=odd]").await(serials("4,3,2,1"));
+
+        page.await(text("#channel-name", "default:<i>oddU+202Egnp.exe"));
+        assertEquals(MARKUP, payload(page, 1));
+        assertEquals("pay U+202E001U+202C U+001B[31mU+0000 U+200B " + family + "\nnext line", payload(page, 2));
+        assertTrue(payload(page, 3).matches("00000 +ff 3c 62 3e 00 +\\.<b>\\."), payload(page, 3));
+        assertFalse(payload(page, 4).endsWith("end"));
+        page.click("[data-serial='4'] [data-action=expand]")
+                .await("document.querySelector('[data-serial=\"4\"] .payload').textContent.endsWith('end')");
+        assertTrue(page.evaluate("document.querySelector('main :is(img, i, #bold)') === null")
+                .asBoolean());
+        page.picture(PICTURES.resolve("payloads.png"), true);
+        Page phone = open("/channels", 390, "light");
+        phone.fill("#search", "odd").click("[data-channel*=odd]").await(serials("4,3,2,1"));
+        phone.await("document.documentElement.scrollWidth <= 390")
+                .picture(PICTURES.resolve("channels-phone.png"), true);
+        page.assertNoProblems();
+    }
+
+    @Test
+    void aWrongKeyIsRefusedAndTheClusterPageSharesTheRightOne() {
+        Page page = Page.open(nodeJs, console, 1280, 900, "light");
+
+        signIn(page, "root.wrong").await("document.querySelector('#refused')?.innerText.includes('UNAUTHENTICATED')");
+        signIn(page, ROOT).await(text("#node", "browsed"));
+        page.click("nav [href='/console/channels']").await(text("#namespace", "default"));
+
+        page.click("#sign-out").click("#credential").assertNoProblems();
+    }
+
+    private static void publish(String channel, int count) {
+        IntStream.range(0, count)
+                .mapToObj(number -> client.publish(channel, OutgoingMessage.of("message " + number)))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private static Page open(String path, int width, String scheme) {
+        return signIn(Page.open(nodeJs, console + path, width, 900, scheme), ROOT)
+                .await("document.querySelector('#sign-out') !== null");
+    }
+
+    private static Page signIn(Page page, String key) {
+        return page.fill("#credential", key).click("#sign-in button");
+    }
+
+    private static String payload(Page page, int serial) {
+        return page.evaluate("document.querySelector('[data-serial=\"" + serial + "\"] .payload').textContent")
+                .asText();
+    }
+
+    private static String text(String selector, String text) {
+        return "document.querySelector(\"" + selector + "\")?.textContent === '" + text + "'";
+    }
+
+    private static String listed(String first, String last) {
+        return text("#channel-rows[aria-busy=false] li:first-child bdi", first) + " && "
+                + text("#channel-rows li:last-child bdi", last);
+    }
+
+    private static String serials(String newestFirst) {
+        return "[...document.querySelectorAll('[data-serial]')].map(row => row.dataset.serial).join() === '"
+                + newestFirst + "'";
+    }
+
+    private static String between(int newest, int oldest) {
+        return serials(String.join(
+                ",",
+                IntStream.iterate(newest, serial -> serial >= oldest, serial -> serial - 1)
+                        .mapToObj(String::valueOf)
+                        .toList()));
+    }
+}
