@@ -137,6 +137,11 @@ public interface ShardReplica {
      */
     Following follow(String channel, TailListener listener);
 
+    /** Reads this replica in log order, by pattern. */
+    default ShardScanner scanner() {
+        throw unsupported("reading by pattern");
+    }
+
     /** Who is in the shard's channels. */
     default ShardPresence presence() {
         throw new ReplicationException(

@@ -2,6 +2,7 @@ package dev.skein.server;
 
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.replication.Replication;
+import dev.skein.replication.consumer.DeadLetters;
 import dev.skein.router.RouterNode;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.audit.Audit;
@@ -9,8 +10,10 @@ import dev.skein.server.config.Address;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.console.Console;
 import dev.skein.server.console.api.ConsoleApi;
+import dev.skein.server.dispatch.DeadLetterPublisher;
 import dev.skein.server.gateway.EdgePort;
 import dev.skein.server.gateway.api.ServerApiCalls;
+import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.grpc.DeletionCalls;
 import dev.skein.server.grpc.MessagingCalls;
@@ -54,6 +57,7 @@ final class RunningMessaging implements AutoCloseable {
             Optional<AccessControl> access,
             Audit audit) {
         this.context = context;
+        Hooks hooks = cleanup.add(Hooks.start(context.config().node(), context.time(), context.metrics()));
         services = new MessagingServices(
                 new MessagingServices.Parts(
                         new NodeIdentity(
@@ -75,7 +79,7 @@ final class RunningMessaging implements AutoCloseable {
                         context.loops().edge()));
         cleanup.add(services);
         MessagingCalls grpc = new MessagingCalls(services);
-        gateway = context.config().node().edge().map(configured -> new EdgeSessions(services, access, audit));
+        gateway = context.config().node().edge().map(configured -> new EdgeSessions(services, access, audit, hooks));
         clientServices = List.of(
                 grpc,
                 new PresenceCalls(services),
@@ -128,6 +132,10 @@ final class RunningMessaging implements AutoCloseable {
     /** @param blocking runs reads of local replicas */
     ConsoleApi consoleApi(Audit audit, Executor blocking) {
         return new ConsoleApi(services, audit, blocking);
+    }
+
+    DeadLetters deadLetters() {
+        return new DeadLetterPublisher(services.publishing(), services.loops().of(0));
     }
 
     PublisherCounts publisherCounts() {

@@ -7,7 +7,7 @@ public interface DeadLetters {
 
     /**
      * Publishes a letter at most once, however often and on whichever node it is called for the same group generation,
-     * channel, epoch and serial. Does not block.
+     * channel and message. Does not block.
      *
      * @return completes when the letter is stored. After a failure the caller tries again
      */
@@ -19,5 +19,5 @@ public interface DeadLetters {
      * @param group has a dead-letter channel
      * @param reason of the last failure
      */
-    record Letter(GroupSpec group, String channel, long epoch, LeasedMessage message, int attempts, String reason) {}
+    record Letter(GroupSpec group, String channel, LeasedMessage message, int attempts, String reason) {}
 }

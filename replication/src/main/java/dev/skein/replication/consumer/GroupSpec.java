@@ -23,7 +23,7 @@ public record GroupSpec(
         Retries retries) {
 
     /**
-     * The group consumes the messages that pass both bounds.
+     * Where a group begins. At most one of the bounds is set.
      *
      * @param afterIndex only entries after this Raft index of the shard; 0: all
      * @param sinceMillis only messages whose log time is not before this; 0: all

@@ -11,7 +11,7 @@ import java.util.List;
  * @param inFlight messages in leases
  * @param retrying messages that have failed and are not yet acknowledged or dead letters
  * @param rows the rows of replicated state besides the group's cursor
- * @param totals since the generation began
+ * @param totals since the generation began, except for the failures
  */
 public record GroupStatus(
         long generation,
@@ -24,9 +24,10 @@ public record GroupStatus(
         List<Worker> workers) {
 
     /**
-     * Replicated counters.
+     * Counters.
      *
-     * @param failed deliveries that were rejected, expired or lost with their worker
+     * @param failed deliveries that were rejected, expired or lost with their worker; not replicated, so it starts
+     *     again with a new leader
      * @param lost messages that were reported as gaps
      */
     public record Totals(long acknowledged, long failed, long deadLetters, long lost) {}

@@ -12,7 +12,7 @@ public interface ShardGroups {
      *
      * @param version grows with every creation, reset and deletion of a group
      */
-    void define(long version, List<GroupSpec> groups, DeadLetters deadLetters);
+    void define(long version, List<GroupSpec> groups, DispatchContext context);
 
     /**
      * Attaches a worker, which begins without credit. A refusal arrives as {@link WorkerListener#ended}.

@@ -22,7 +22,7 @@ public interface ShardWorker {
      * Fails the first unacknowledged message of a lease, and ends the lease. Its other messages return without a failure.
      *
      * @param delay before the next delivery; negative: the group's backoff
-     * @param reason recorded in the dead letter, truncated to 200 bytes
+     * @param reason recorded in the dead letter, truncated to 200 characters
      */
     void reject(long lease, Duration delay, String reason);
 

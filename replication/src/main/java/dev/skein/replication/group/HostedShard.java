@@ -28,8 +28,11 @@ import dev.skein.replication.ShardExport;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.ShardReplica.TailListener;
+import dev.skein.replication.ShardScanner;
 import dev.skein.replication.UnsupportedFormatException;
+import dev.skein.replication.consumer.ShardGroups;
 import dev.skein.replication.disk.DiskFitness;
+import dev.skein.replication.dispatch.ShardDispatch;
 import dev.skein.replication.group.GroupMachine.CommittedEntries;
 import dev.skein.replication.group.GroupMachine.SnapshotWrite;
 import dev.skein.replication.presence.PresenceOutcome;
@@ -91,6 +94,8 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     private final NodeId self;
     private final StateJury jury = new StateJury();
     private final ReadConfirmations confirmations;
+    private final ShardLeadership leadership;
+    private final ShardDispatch dispatch;
 
     private volatile @Nullable ShardLog log;
     private volatile Optional<NodeId> leader = Optional.empty();
@@ -138,6 +143,8 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         this.duties = new LeaderDuties(shard, machine, proposer, presence, time);
         this.confirmations =
                 new ReadConfirmations(millis -> requireLog().confirmRead(millis), environment.timer(), time);
+        this.leadership = new ShardLeadership(proposer, time, () -> leadingTerm, this::notLeading, this::confirmRead);
+        this.dispatch = new ShardDispatch(shard, machine, leadership, time, clock::wallMillis);
     }
 
     /** Connects the replica to its log, once that has started. */
@@ -366,6 +373,17 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     }
 
     @Override
+    public ShardScanner scanner() {
+        requireRunning();
+        return machine.scanner();
+    }
+
+    @Override
+    public ShardGroups groups() {
+        return dispatch;
+    }
+
+    @Override
     public ShardPresence presence() {
         return presence;
     }
@@ -462,6 +480,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
 
     /** Looks after the shard: policy, members, old messages, snapshots, and where the leader should be. */
     public void tick(ShardDirective directive) {
+        dispatch.tick();
         ShardLog attached = log;
         if (attached == null || fenced.isPresent()) {
             return;
@@ -471,6 +490,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         }
         lookBehind(attached);
         machine.housekeeping().tidy();
+        machine.scanner().expire();
         snapshots.tick(attached);
         long term = leadingTerm;
         if (term != 0) {
@@ -539,6 +559,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     /** Proposes nothing more as long as the disk stands still. Neither waits for the disk nor for anybody who does; any thread. */
     public void suspend() {
         proposer.close(notLeading());
+        dispatch.tick();
     }
 
     /** Hands leadership, if it is here, to the first of the heirs that can take it. May wait for the group's lock; any thread. */
@@ -671,7 +692,12 @@ public final class HostedShard implements ShardReplica, GroupMachine {
             snapshots.applied(data.size());
             Proposal proposal = entries.proposal();
             if (proposal instanceof Proposer.ProposedEntry proposed) {
+                leadership.confirmed(proposed.proposedNanos());
                 mine.add(new Applied(proposed, () -> proposed.applied(outcomes)));
+            } else if (proposal instanceof Proposer.ProposedProgress proposed) {
+                List<Optional<Error>> refusals = batch.consumers();
+                leadership.confirmed(proposed.proposedNanos());
+                mine.add(new Applied(proposed, () -> proposed.applied(refusals)));
             } else if (proposal instanceof Proposer.ProposedPresence proposed) {
                 List<PresenceOutcome> changes = batch.presence();
                 mine.add(new Applied(proposed, () -> proposed.applied(changes)));
@@ -703,6 +729,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         presence.leads();
         leadingTerm = term;
         openIfReady();
+        dispatch.tick();
     }
 
     // Publishes wait until the namespace's policy is in force: the first one gives the shard its epoch.
@@ -720,6 +747,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     public void leaderStopped() {
         leadingTerm = 0;
         proposer.close(notLeading());
+        dispatch.tick();
     }
 
     @Override
@@ -760,6 +788,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         leadingTerm = 0;
         leader = Optional.empty();
         proposer.close(notLeading());
+        dispatch.tick();
         machine.close();
         if (!unsupported) {
             LOG.error("shard {} is fenced on this node: {}", shard, reason);
@@ -771,6 +800,7 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         closed = true;
         archive.stopFetching();
         proposer.close(notLeading());
+        dispatch.tick();
         ShardLog attached = log;
         if (attached != null) {
             attached.close();

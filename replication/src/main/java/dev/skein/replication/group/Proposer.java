@@ -7,6 +7,7 @@ import dev.skein.core.Limits;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ConsumerCommand;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
@@ -254,15 +255,34 @@ final class Proposer {
                 refusal = Errors.overloaded("node: " + unapplied.max() + " bytes in flight (expected: fewer)");
             } else {
                 commandsInFlight++;
-                ByteString time =
-                        ShardEntry.newBuilder().setTimeMs(clock.stamp()).build().toByteString();
-                ByteBuffer entry = ByteBuffer.wrap(time.concat(untimed).toByteArray());
-                log.get().propose(entry, term, new ProposedCommand(whenDone, untimed.size(), opening));
+                log.get().propose(stamped(untimed), term, new ProposedCommand(whenDone, untimed.size(), opening));
             }
         }
         if (refusal != null) {
             whenDone.accept(new CommandOutcome.Refused(refusal));
         }
+    }
+
+    /**
+     * Proposes the progress of a consumer group at once, in an entry of its own. It is not refused under load, because
+     * each dispatcher limits what it has in flight, and a refusal would end all its leases.
+     */
+    void consumers(ConsumerCommand command, Consumer<Optional<Error>> whenDone, Supplier<Error> whenClosed) {
+        ByteString untimed =
+                ShardEntry.newBuilder().addConsumers(command).build().toByteString();
+        synchronized (this) {
+            if (term != 0) {
+                log.get().propose(stamped(untimed), term, new ProposedProgress(whenDone, time.nanoTime()));
+                return;
+            }
+        }
+        whenDone.accept(Optional.of(whenClosed.get()));
+    }
+
+    private ByteBuffer stamped(ByteString untimed) {
+        ByteString stamp =
+                ShardEntry.newBuilder().setTimeMs(clock.stamp()).build().toByteString();
+        return ByteBuffer.wrap(stamp.concat(untimed).toByteArray());
     }
 
     private void proposeWhatMayGo() {
@@ -392,6 +412,10 @@ final class Proposer {
             finished(this);
         }
 
+        long proposedNanos() {
+            return proposedNanos;
+        }
+
         private void giveBack() {
             long bytes = 0;
             for (Waiting publish : publishes) {
@@ -444,6 +468,23 @@ final class Proposer {
             } catch (RuntimeException defect) {
                 LOG.error("a publish callback failed", defect);
             }
+        }
+    }
+
+    /** An entry with the progress of a consumer group, on its way. */
+    record ProposedProgress(Consumer<Optional<Error>> whenDone, long proposedNanos) implements Proposal {
+
+        /** The entry was applied here and is visible to readers. */
+        void applied(List<Optional<Error>> refusals) {
+            whenDone.accept(
+                    refusals.isEmpty()
+                            ? Optional.of(Errors.of(Reason.REASON_OUTCOME_UNKNOWN, "entry: applied before"))
+                            : refusals.get(0));
+        }
+
+        @Override
+        public void failed(Error error) {
+            whenDone.accept(Optional.of(error));
         }
     }
 

@@ -1,0 +1,47 @@
+package dev.skein.replication.dispatch;
+
+import dev.skein.replication.consumer.Lease;
+import dev.skein.replication.consumer.WorkerListener;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A worker as one shard's leader knows it. */
+final class Attachment {
+
+    final String name;
+    final WorkerListener listener;
+    final Map<Long, HeldLease> leases = new LinkedHashMap<>();
+
+    /** The leases of this turn, which are sent together. */
+    List<Lease> unsent = new ArrayList<>();
+
+    long lastLeaseId;
+    int credit;
+
+    /** The messages in its leases, and their size. */
+    int inFlight;
+
+    long bytes;
+
+    /** Whether it is in the rotation of workers that can take messages. */
+    boolean queued;
+
+    /** Whether it was told that messages wait, and has not given credit since. */
+    boolean toldStarved;
+
+    /** A worker that has let a lease expire gets no more until this time, or until it responds. 0: not suspended. */
+    long suspendedUntilNanos;
+
+    boolean closing;
+
+    Attachment(String name, WorkerListener listener) {
+        this.name = name;
+        this.listener = listener;
+    }
+
+    boolean canTake() {
+        return credit > 0 && bytes < DispatchLimits.WORKER_BYTES_MAX && suspendedUntilNanos == 0 && !closing;
+    }
+}

@@ -1,0 +1,56 @@
+package dev.skein.replication.dispatch;
+
+import dev.skein.proto.replication.v1.MessageRetry;
+import dev.skein.replication.TailMessage;
+import org.jspecify.annotations.Nullable;
+
+/** A message that a dispatcher has read and that is not done. A channel's slots form a list in serial order. */
+final class Slot {
+
+    enum State {
+        /** May be leased. */
+        WAITING,
+        LEASED,
+        /** Waits for its next attempt, or for its dead letter to be stored. */
+        FAILED,
+        /** No longer in its channel's list: done, or to be read again. */
+        GONE
+    }
+
+    final ChannelQueue channel;
+    final long serial;
+    final long shardSerial;
+    final long timeMillis;
+
+    /** The Raft index, if the scan found the message; otherwise 0. */
+    long index;
+
+    /** Only until the first delivery. A redelivery reads the message again, and so honours deletions. */
+    @Nullable
+    TailMessage message;
+
+    int bytes;
+
+    /** Null until a delivery fails. */
+    @Nullable
+    MessageRetry retry;
+
+    State state = State.WAITING;
+
+    @Nullable
+    Slot previous;
+
+    @Nullable
+    Slot next;
+
+    Slot(ChannelQueue channel, long serial, long shardSerial, long timeMillis) {
+        this.channel = channel;
+        this.serial = serial;
+        this.shardSerial = shardSerial;
+        this.timeMillis = timeMillis;
+    }
+
+    int attempts() {
+        return retry == null ? 0 : retry.getAttempts();
+    }
+}
