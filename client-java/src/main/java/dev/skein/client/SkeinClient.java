@@ -96,7 +96,7 @@ public interface SkeinClient extends AutoCloseable {
         return consume(group, ConsumeOptions.concurrency(concurrency), handler);
     }
 
-    /** Joins a consumer group as a worker. Close the worker before the client, which does not wait for handlers. */
+    /** Joins a consumer group as a worker. */
     default Worker consume(String group, ConsumeOptions options, DeliveryHandler handler) {
         throw new UnsupportedOperationException("consume");
     }
@@ -175,7 +175,10 @@ public interface SkeinClient extends AutoCloseable {
     ClientStats stats();
 
     /**
-     * Closes the client. New publishes are refused at once, and those in flight get up to {@link
+     * Closes the client. Workers are {@linkplain Worker#stop stopped} first, and get up to {@link
+     * SkeinClientBuilder#closeTimeout} to finish.
+     *
+     * <p>New publishes are then refused, and those in flight get up to {@link
      * SkeinClientBuilder#closeTimeout} to finish; an interrupt ends that wait. Then subscriptions end with {@link
      * Closed}, and every future that is still open fails with {@link Reason#CLIENT_CLOSED}.
      */

@@ -11,7 +11,7 @@ public interface Worker extends AutoCloseable {
 
     /**
      * Completes when the worker has stopped. Fails if the cluster ended it, for example because the group was deleted or
-     * the credential revoked, or if the client was closed.
+     * the credential revoked, or if the client was closed before the worker had finished.
      */
     CompletableFuture<Void> ended();
 

@@ -1,5 +1,16 @@
 package dev.skein.client.internal;
 
+import dev.skein.client.ConsumeOptions;
+import dev.skein.client.DeliveryHandler;
+import dev.skein.client.Worker;
+import dev.skein.client.PatternListener;
+import dev.skein.client.PatternSubscription;
+import dev.skein.client.internal.consumer.Workers;
+import dev.skein.client.internal.consumer.WorkerContext;
+import dev.skein.client.internal.pattern.PatternContext;
+import dev.skein.client.internal.pattern.PatternSubscriptions;
+import dev.skein.client.internal.grpc.DedicatedStream;
+import dev.skein.proto.client.v1.ConsumersGrpc;
 import com.google.protobuf.ByteString;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.ChannelExtent;
@@ -119,6 +130,9 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     private final Attendance attendance;
     private final PresenceRequests presence;
 
+    private final Optional<SuppliedCredentials> credentials;
+    private final Workers workers;
+    private final PatternSubscriptions patterns;
     private final KnownChannels channels = new KnownChannels();
 
     // Of the loop.
@@ -136,7 +150,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         this.settings = settings;
         this.callbacks = callbacks(settings, "skein-client-callback");
         this.listeners = callbacks(settings, "skein-client-listener");
-        Optional<SuppliedCredentials> credentials =
+        this.credentials =
                 settings.credentials().map(supplier -> new SuppliedCredentials(supplier, callbacks));
         this.transport = new Transport(settings.httpConnectProxy(), settings.tls(), credentials);
         this.loop = new ClientLoop(transport.eventLoop(), this::recover);
@@ -163,6 +177,9 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         random.nextBytes(secret);
         this.attendance = new Attendance(timers, random, ByteString.copyFrom(secret), settings.requestTimeout());
         this.presence = new PresenceRequests(requests, settings.requestTimeout());
+        this.workers = new Workers(new WorkerContext(settings.agent(), loop, timers, callbacks, random, counters,
+            DedicatedStream.opener(transport, ConsumersGrpc.getConsumeMethod(), loop), this::publish));
+        this.patterns = new PatternSubscriptions(new PatternContext(loop, timers, callbacks, listeners, random, counters), loop::offer);
     }
 
     private static Callbacks callbacks(ClientSettings settings, String name) {
@@ -325,6 +342,16 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         return new SubscriptionPublisher(this, listeners, Channel.parse(channel).full(), options);
     }
 
+    @Override
+    public PatternSubscription subscribePattern(String pattern, SubscribeOptions options, PatternListener listener) {
+        return patterns.subscribe(pattern, options, listener);
+    }
+
+    @Override
+    public Worker consume(String group, ConsumeOptions options, DeliveryHandler handler) {
+        return workers.start(group, options, handler);
+    }
+
     // ------------------------------------------------------------------ reading and operating
 
     @Override
@@ -433,6 +460,8 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
 
     @Override
     public void close() {
+        // First, because their handlers may still publish.
+        workers.stopAll(loop.isCurrentThread() ? Duration.ZERO : settings.closeTimeout());
         if (!closed.compareAndSet(false, true)) {
             return;
         }
@@ -471,6 +500,8 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
             routeFinder.close();
             refresh.stop();
             attendance.close(cause);
+            workers.abortAll(cause);
+            patterns.close(cause);
             attach.close();
             session.close(cause);
             requests.failAll(cause);
@@ -513,7 +544,10 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         refresh.expiresIn(link, welcome.getCredentialExpiresInMs());
         if (link instanceof SessionStream stream) {
             attendance.attached(events -> PresenceLink.open(stream.channel(), loop, events));
+            patterns.moveTo(stream.channel());
         }
+        refreshWorkers();
+        workers.attached(link.endpoint());
         if (settings.followRoutes() && link instanceof SessionStream stream) {
             routeFinder.watch(stream.channel());
         }
@@ -533,6 +567,8 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         }
         attachedTo = null;
         attendance.detached();
+        workers.detached();
+        patterns.moveTo(null);
         publishBytesMax = PUBLISH_BYTES_DEFAULT;
         routeFinder.stopWatching();
         refresh.stop();
@@ -543,6 +579,11 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     @Override
     public void refreshed(SessionLink link, long expiresInMillis) {
         refresh.expiresIn(link, expiresInMillis);
+        refreshWorkers();
+    }
+
+    private void refreshWorkers() {
+        credentials.flatMap(SuppliedCredentials::last).ifPresent(workers::refresh);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.skein.client.internal.core;
 
+import io.grpc.Metadata;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
@@ -62,6 +63,17 @@ public final class Failures {
         String text = Objects.requireNonNullElse(
                 status.getDescription(), status.getCode().name());
         return new SkeinException(Reason.UNAVAILABLE, text, RetryAdvice.SAFE, Map.of());
+    }
+
+    /** Why a stream that was meant to stay open has ended. A node of an earlier release does not know its RPC. */
+    public static SkeinException ofStream(Status status, Metadata trailers) {
+        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            String text = "the node runs a release without this feature";
+            return new SkeinException(Reason.FEATURE_LEVEL_TOO_LOW, text, RetryAdvice.NEVER, Map.of());
+        }
+        return status.isOk()
+                ? new SkeinException(Reason.UNAVAILABLE, "the node ended the stream", false)
+                : of(status.asRuntimeException(trailers));
     }
 
     /** The exception for something that the client's own code should never throw. The outcome is unknown. */

@@ -1,6 +1,6 @@
 package dev.skein.client.internal.core;
 
-import dev.skein.proto.client.v1.ClientFrame;
+import java.util.function.Consumer;
 import dev.skein.proto.client.v1.Ping;
 import java.time.Duration;
 
@@ -8,8 +8,10 @@ import java.time.Duration;
  * Keeps a session's stream known to be alive: pings when nothing else was sent for an interval, and gives the stream up when nothing was
  * heard for three.
  */
-final class Heartbeat {
+public final class Heartbeat {
 
+    private static final Duration INTERVAL_DEFAULT = Duration.ofMillis(500);
+    private static final int MILLIS_MIN = 10;
     private static final int INTERVALS_MAX = 3;
 
     /**
@@ -22,7 +24,7 @@ final class Heartbeat {
     private static final int TURNS_PER_INTERVAL = 2;
 
     private final Timers timers;
-    private final SessionLink link;
+    private final Consumer<Ping> ping;
     private final Runnable overdue;
     private final Runnable silent;
     private final long intervalNanos;
@@ -35,9 +37,9 @@ final class Heartbeat {
     private int intervalsMax = FIRST_INTERVALS_MAX;
     private boolean reportedOverdue;
 
-    Heartbeat(Timers timers, SessionLink link, Duration interval, Runnable overdue, Runnable silent) {
+    public Heartbeat(Timers timers, Consumer<Ping> ping, Duration interval, Runnable overdue, Runnable silent) {
         this.timers = timers;
-        this.link = link;
+        this.ping = ping;
         this.overdue = overdue;
         this.silent = silent;
         this.intervalNanos = interval.toNanos();
@@ -47,17 +49,22 @@ final class Heartbeat {
         this.turn = timers.at(heardNanos + turnNanos, this::turn);
     }
 
-    void heard() {
+    /** The interval for what a server has announced, where 0 stands for the default. */
+    public static Duration interval(int announcedMillis) {
+        return announcedMillis == 0 ? INTERVAL_DEFAULT : Duration.ofMillis(Math.max(MILLIS_MIN, announcedMillis));
+    }
+
+    public void heard() {
         intervalsMax = INTERVALS_MAX;
         reportedOverdue = false;
         heardNanos = timers.nanoTime();
     }
 
-    void sent() {
+    public void sent() {
         sentNanos = timers.nanoTime();
     }
 
-    void stop() {
+    public void stop() {
         turn.cancel();
     }
 
@@ -74,9 +81,7 @@ final class Heartbeat {
             return;
         }
         if (now - sentNanos >= intervalNanos - turnNanos) {
-            link.send(ClientFrame.newBuilder()
-                    .setPing(Ping.newBuilder().setNonce(++nonce))
-                    .build());
+            ping.accept(Ping.newBuilder().setNonce(++nonce).build());
             sentNanos = now;
         }
         long untilOverdueNanos = leftNanos - intervalNanos;

@@ -26,6 +26,11 @@ public final class MessageReader {
 
     /** A message as the application sees it. */
     public Message read(long epoch, StoredMessage stored) {
+        return read(channel, epoch, stored);
+    }
+
+    /** The same for a message of another channel. */
+    public Message read(String channel, long epoch, StoredMessage stored) {
         MessageBody body = stored.getBody();
         return new Message(
                 channel,

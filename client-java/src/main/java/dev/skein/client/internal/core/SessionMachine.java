@@ -4,7 +4,6 @@ import dev.skein.client.SkeinException;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.proto.client.v1.Welcome;
-import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -15,9 +14,6 @@ import org.jspecify.annotations.Nullable;
  * stays, and the next stream is brought up to date: subscriptions from their positions, publishes from the first unanswered.
  */
 public final class SessionMachine {
-
-    private static final Duration HEARTBEAT_DEFAULT = Duration.ofMillis(500);
-    private static final int HEARTBEAT_MS_MIN = 10;
 
     private final Timers timers;
     private final PublishDesk publishes;
@@ -53,7 +49,7 @@ public final class SessionMachine {
             detached();
         }
         this.link = link;
-        this.heartbeat = new Heartbeat(timers, link, interval(welcome), overdue, silent);
+        this.heartbeat = new Heartbeat(timers, ping -> link.send(ClientFrame.newBuilder().setPing(ping).build()), Heartbeat.interval(welcome.getHeartbeatMs()), overdue, silent);
         subscriptions.attached(this::send);
         publishes.attached(this::sendSection, welcome.getLimits());
     }
@@ -154,11 +150,5 @@ public final class SessionMachine {
             heartbeat.sent();
             link.send(frame);
         }
-    }
-
-    private static Duration interval(Welcome welcome) {
-        return welcome.getHeartbeatMs() == 0
-                ? HEARTBEAT_DEFAULT
-                : Duration.ofMillis(Math.max(HEARTBEAT_MS_MIN, welcome.getHeartbeatMs()));
     }
 }

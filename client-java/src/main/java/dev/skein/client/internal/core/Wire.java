@@ -1,5 +1,9 @@
 package dev.skein.client.internal.core;
 
+import dev.skein.client.Gap;
+import dev.skein.client.PatternGap;
+import dev.skein.proto.client.v1.GroupGap;
+import java.util.Optional;
 import com.google.protobuf.ByteString;
 import dev.skein.client.GapCause;
 import dev.skein.client.Payload;
@@ -21,6 +25,21 @@ public final class Wire {
             case GAP_CAUSE_SUPERSEDED -> GapCause.SUPERSEDED;
             default -> GapCause.UNKNOWN;
         };
+    }
+
+    public static PatternGap gap(int shard, String channel, long epoch, dev.skein.proto.client.v1.PatternGap gap) {
+        GapCause cause = gapCause(gap.getCause());
+        Gap range = new Gap(channel, epoch, gap.getFirstSerial(), gap.getLastSerial(), cause);
+        return new PatternGap(shard, cause, gap.getMessages(), channel.isEmpty() ? Optional.empty() : Optional.of(range));
+    }
+
+    public static PatternGap gap(String channel, long epoch, GroupGap gap) {
+        GapCause cause = gapCause(gap.getCause());
+        if (channel.isEmpty()) {
+            return new PatternGap(gap.getShard(), cause, 0, Optional.empty());
+        }
+        Gap range = new Gap(channel, epoch, gap.getFirstSerial(), gap.getLastSerial(), cause);
+        return new PatternGap(gap.getShard(), cause, range.lastSerial() - range.firstSerial() + 1, Optional.of(range));
     }
 
     static Start start(StartPoint point) {

@@ -1,5 +1,6 @@
 package dev.skein.client.internal.grpc;
 
+import java.util.Optional;
 import dev.skein.client.Credential;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
@@ -40,6 +41,11 @@ public final class SuppliedCredentials extends CallCredentials implements Client
         Credential fresh = supplier.get();
         last = fresh;
         return header(fresh);
+    }
+
+    /** The credential that was supplied last, as the header has it. */
+    public Optional<String> last() {
+        return Optional.ofNullable(last).map(SuppliedCredentials::header);
     }
 
     @Override

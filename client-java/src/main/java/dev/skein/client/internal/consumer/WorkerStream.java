@@ -1,0 +1,181 @@
+package dev.skein.client.internal.consumer;
+
+import dev.skein.client.Reason;
+import dev.skein.client.SkeinException;
+import dev.skein.client.internal.core.Heartbeat;
+import dev.skein.client.internal.core.StreamLink;
+import dev.skein.client.internal.core.Timers;
+import dev.skein.proto.client.v1.ConsumeRequest;
+import dev.skein.proto.client.v1.ConsumeResponse;
+import dev.skein.proto.client.v1.Credit;
+import dev.skein.proto.client.v1.GoAway;
+import dev.skein.proto.client.v1.GroupJoined;
+import dev.skein.proto.client.v1.JoinGroup;
+import dev.skein.proto.client.v1.Refresh;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One Consume stream: its credit, settlements and heartbeat. It belongs to the loop. */
+final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
+
+    private final String endpoint;
+    private final Timers timers;
+    private final DeliveryQueue queue;
+    private final Owner owner;
+    private final SettleRequests requests;
+    private final StreamLink<ConsumeRequest> link;
+    private final Timers.Timer joinDeadline;
+    private @Nullable Joined joined;
+    private long credit;
+    private boolean draining;
+    private boolean over;
+
+    interface Owner {
+        void joined(WorkerStream stream, GroupJoined frame);
+
+        void goAway(WorkerStream stream, GoAway frame);
+
+        /** Deliveries may have become ready, or credit or settlements due. */
+        void progress();
+
+        void ended(WorkerStream stream, SkeinException cause);
+    }
+
+    private record Joined(StreamLeases leases, Heartbeat heartbeat, int idsMax, boolean credentialExpires) {}
+
+    WorkerStream(String endpoint, JoinGroup join, WorkerContext context, DeliveryQueue queue, Owner owner) {
+        this.endpoint = endpoint;
+        this.timers = context.timers();
+        this.queue = queue;
+        this.owner = owner;
+        this.requests = new SettleRequests(queue, context.callbacks());
+        this.link = context.streams().open(endpoint, this);
+        this.joinDeadline = timers.in(
+                JOIN_TIMEOUT,
+                () -> abort(new SkeinException(Reason.UNAVAILABLE, endpoint + ": no response to the join", false)));
+        link.send(ConsumeRequest.newBuilder().setJoin(join).build());
+    }
+
+    String endpoint() {
+        return endpoint;
+    }
+
+    @Override
+    public void frame(ConsumeResponse frame) {
+        Joined stream = joined;
+        if (stream == null) {
+            if (frame.hasJoined()) {
+                join(frame.getJoined());
+            }
+            return;
+        }
+        stream.heartbeat.heard();
+        switch (frame.getFrameCase()) {
+            case DELIVERIES -> {
+                credit = Math.max(0, credit - frame.getDeliveries().getDeliveriesCount());
+                queue.add(stream.leases, frame.getDeliveries());
+            }
+            case SETTLED -> requests.answered(frame.getSettled());
+            case REVOKED -> queue.revoke(stream.leases, frame.getRevoked().getIdsList());
+            case GO_AWAY -> owner.goAway(this, frame.getGoAway());
+            default -> {
+                return;
+            }
+        }
+        owner.progress();
+    }
+
+    private void join(GroupJoined frame) {
+        joinDeadline.cancel();
+        Heartbeat heartbeat = new Heartbeat(
+                timers,
+                ping -> link.send(ConsumeRequest.newBuilder().setPing(ping).build()),
+                Heartbeat.interval(frame.getHeartbeatMs()),
+                () -> {},
+                () -> abort(new SkeinException(
+                        Reason.HEARTBEAT_TIMEOUT, endpoint + ": the node missed three heartbeats", false)));
+        int idsMax = Math.max(1, frame.getInFlightMax());
+        joined = new Joined(new StreamLeases(frame), heartbeat, idsMax, frame.getCredentialExpiresInMs() > 0);
+        owner.joined(this, frame);
+    }
+
+    /** Sends the settlements and the credit that are due, and half-closes once a draining stream is idle. */
+    void flush() {
+        Joined stream = joined;
+        if (stream == null || over) {
+            return;
+        }
+        List<Settlement> unsent = queue.takeUnsent(stream.leases);
+        for (int from = 0; from < unsent.size(); from += stream.idsMax) {
+            List<Settlement> part = unsent.subList(from, Math.min(unsent.size(), from + stream.idsMax));
+            send(stream, ConsumeRequest.newBuilder().setSettle(requests.begin(part, timers.nanoTime())));
+        }
+        if (!draining) {
+            grantCredit(stream);
+        } else if (queue.isDrained(stream.leases)) {
+            link.finish();
+        }
+    }
+
+    private void grantCredit(Joined stream) {
+        int wanted = queue.credit();
+        if (wanted > credit && credit <= wanted * 3L / 4) {
+            send(stream, ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setDeliveries((int) (wanted - credit))));
+            credit = wanted;
+        }
+    }
+
+    void maintain() {
+        if (joined != null) {
+            queue.maintain(joined.leases);
+        }
+    }
+
+    void refresh(String authorization) {
+        if (joined != null && joined.credentialExpires) {
+            send(joined, ConsumeRequest.newBuilder().setRefresh(Refresh.newBuilder().setAuthorization(authorization)));
+        }
+    }
+
+    /** Takes no more deliveries, and ends when those in progress are settled and confirmed. */
+    void drain() {
+        if (draining) {
+            return;
+        }
+        draining = true;
+        if (joined == null) {
+            abort(new SkeinException(Reason.UNAVAILABLE, "the worker left before it had joined", false));
+        } else {
+            send(joined, ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setWithdraw(true)));
+            queue.drain(joined.leases);
+            flush();
+        }
+    }
+
+    void abort(SkeinException cause) {
+        link.close();
+        ended(cause);
+    }
+
+    @Override
+    public void ended(SkeinException cause) {
+        if (over) {
+            return;
+        }
+        over = true;
+        joinDeadline.cancel();
+        if (joined != null) {
+            joined.heartbeat.stop();
+            queue.revokeAll(joined.leases);
+            requests.failAll(cause, queue.takeUnsent(joined.leases));
+        }
+        owner.ended(this, cause);
+    }
+
+    private void send(Joined stream, ConsumeRequest.Builder frame) {
+        stream.heartbeat.sent();
+        link.send(frame.build());
+    }
+}
