@@ -8,10 +8,9 @@ import dev.skein.cli.output.PipeWatch;
 import dev.skein.cli.output.StandardOutput;
 import dev.skein.client.CaughtUp;
 import dev.skein.client.Closed;
-import dev.skein.client.ConnectionEvent;
 import dev.skein.client.Message;
+import dev.skein.client.PatternSubscription;
 import dev.skein.client.Position;
-import dev.skein.client.Reason;
 import dev.skein.client.ResumeToken;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
@@ -21,13 +20,10 @@ import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
 import dev.skein.core.Checks;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -51,7 +47,8 @@ public final class SubscribeCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "CHANNEL",
-            description = "namespace:name, or a name in the namespace default.")
+            description = "namespace:name, or a name in the namespace default. With * at its end, every channel that"
+                    + " begins so; --after, --last and serials other than 1 then do not apply.")
     private String channel = "";
 
     @ArgGroup
@@ -63,15 +60,16 @@ public final class SubscribeCommand implements Callable<Integer> {
     @Option(names = "--until-caught-up", description = "Exit after the stored messages.")
     private boolean untilCaughtUp;
 
+    @Option(names = "--literal", description = "CHANNEL is one channel's name, even if it ends with *.")
+    private boolean literal;
+
     /** How long an interrupted command may take to say where it was. */
-    private static final long LAST_WORDS_SECONDS = 2;
+    private static final Duration LAST_WORDS = Duration.ofSeconds(2);
 
     private final CompletableFuture<Subscription> subscribed = new CompletableFuture<>();
     private final CompletableFuture<Closed> closed = new CompletableFuture<>();
-    private final CountDownLatch told = new CountDownLatch(1);
     private long printed;
     private volatile boolean finished;
-    private volatile String lastFailure = "no node has responded";
 
     /** Where to start; latest when none is given. */
     static final class Start {
@@ -128,62 +126,48 @@ public final class SubscribeCommand implements Callable<Integer> {
         Output output = cluster.output();
         format.prepare(output);
         StartPoint point = start == null ? new StartPoint.Latest() : start.point();
-        try (SkeinClient client = cluster.connect()) {
-            client.onConnection(this::remember);
-            Subscription subscription =
-                    client.subscribe(channel, SubscribeOptions.from(point), event -> handle(output, event));
-            subscribed.complete(subscription);
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted(subscription), "skein-interrupted"));
-            if (output.is(StandardOutput.Kind.PIPE)) {
-                PipeWatch.start(this::readerLeft);
+        try (Following following = new Following();
+                SkeinClient client = cluster.connect()) {
+            following.watch(client);
+            if (channel.endsWith("*") && !literal) {
+                followPattern(client, SubscribeOptions.from(point), output, following);
+            } else {
+                followChannel(client, SubscribeOptions.from(point), output, following);
             }
-            follow(output, subscription);
-        } finally {
-            told.countDown();
         }
         return 0;
     }
 
-    private void follow(Output output, Subscription subscription) {
-        awaitStart(subscription);
+    private void followChannel(SkeinClient client, SubscribeOptions options, Output output, Following following) {
+        Subscription subscription = client.subscribe(channel, options, event -> handle(output, event));
+        subscribed.complete(subscription);
+        following.onInterrupt(subscription::close, LAST_WORDS);
+        if (output.is(StandardOutput.Kind.PIPE)) {
+            PipeWatch.start(this::readerLeft);
+        }
+        following.awaitStart(subscription.started(), "subscribed", cluster.timeout());
         Optional<SkeinException> cause = closed.join().cause();
-        // Not reached after a write error, because the token would skip what was not printed.
-        subscription.resumeToken().ifPresent(token -> output.note("resume token: " + token));
+        finish(output, subscription.resumeToken(), cause);
+    }
+
+    private void followPattern(SkeinClient client, SubscribeOptions options, Output output, Following following) {
+        PatternPrinter printer = new PatternPrinter(output, format, count, untilCaughtUp);
+        PatternSubscription subscription = client.subscribePattern(channel, options, printer);
+        printer.bind(subscription);
+        following.onInterrupt(subscription::close, LAST_WORDS);
+        if (output.is(StandardOutput.Kind.PIPE)) {
+            PipeWatch.start(printer::readerLeft);
+        }
+        following.awaitStart(subscription.started(), "subscribed", cluster.timeout());
+        Optional<SkeinException> cause = printer.awaitEnd();
+        finish(output, subscription.resumeToken(), cause);
+    }
+
+    /** Not reached after a write error, because the token would skip what was not printed. */
+    private static void finish(Output output, Optional<ResumeToken> token, Optional<SkeinException> cause) {
+        token.ifPresent(text -> output.note("resume token: " + text));
         if (cause.isPresent()) {
             throw cause.get();
-        }
-    }
-
-    private void remember(ConnectionEvent event) {
-        if (event instanceof ConnectionEvent.Disconnected gone) {
-            lastFailure = gone.endpoint() + ": " + gone.cause().getMessage();
-        }
-    }
-
-    private void awaitStart(Subscription subscription) {
-        try {
-            subscription
-                    .started()
-                    .orTimeout(cluster.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-        } catch (CompletionException failed) {
-            if (failed.getCause() instanceof TimeoutException) {
-                throw new SkeinException(
-                        Reason.DEADLINE,
-                        "not subscribed within " + cluster.timeout().toMillis() + " ms; " + lastFailure,
-                        false);
-            }
-            // Its end says why.
-        }
-    }
-
-    /** The process goes when this returns. */
-    private void interrupted(Subscription subscription) {
-        subscription.close();
-        try {
-            told.await(LAST_WORDS_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException again) {
-            Thread.currentThread().interrupt();
         }
     }
 

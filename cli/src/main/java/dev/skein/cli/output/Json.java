@@ -27,7 +27,7 @@ public final class Json {
     private Json() {}
 
     /** A map with these keys and values, in order. A wide number is followed by its string form. */
-    public static Map<String, Object> of(Object... keysAndValues) {
+    public static Map<String, Object> of(@Nullable Object... keysAndValues) {
         Map<String, Object> map = new LinkedHashMap<>();
         for (int i = 0; i < keysAndValues.length; i += 2) {
             map.put((String) keysAndValues[i], keysAndValues[i + 1]);

@@ -1,14 +1,17 @@
 package dev.skein.cli.output;
 
 import dev.skein.client.CaughtUp;
+import dev.skein.client.Delivery;
 import dev.skein.client.Gap;
 import dev.skein.client.Message;
+import dev.skein.client.PatternGap;
 import dev.skein.client.SubscriptionEvent;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How {@code subscribe} and {@code history} print messages: as text, JSON or raw bytes. */
+/** How {@code subscribe}, {@code consume} and {@code history} print messages: as text, JSON or raw bytes. */
 public final class MessageFormat {
 
     @Option(names = "--raw", description = "Print only the payloads, byte for byte, with nothing between them.")
@@ -45,25 +48,73 @@ public final class MessageFormat {
         if (output.json()) {
             output.print(Json.event(event), "");
         } else if (event instanceof Message message) {
-            printMessage(output, message);
+            printMessage(output, "", message);
         } else if (event instanceof Gap gap) {
             String line = "-- gap: serials " + gap.firstSerial() + " to " + gap.lastSerial() + " (" + gap.cause() + ")";
-            if (raw) {
-                output.note(line);
-            } else {
-                output.line(line);
-            }
+            printGap(output, line);
         } else if (event instanceof CaughtUp caughtUp && !raw) {
             output.line("-- caught up at serial " + caughtUp.position().serial());
         }
     }
 
-    private void printMessage(Output output, Message message) {
+    /** Prints a message of a pattern. As text, its channel comes first. */
+    public void printWithChannel(Output output, Message message) {
+        if (output.json()) {
+            output.print(Json.message(message), "");
+        } else {
+            printMessage(output, message.channel() + "  ", message);
+        }
+    }
+
+    /** Prints a message of a group. As JSON, it has its delivery count. */
+    public void print(Output output, Delivery delivery) {
+        if (output.json()) {
+            Map<String, Object> json = Json.message(delivery.message());
+            json.put("deliveryCount", delivery.deliveryCount());
+            output.print(json, "");
+        } else {
+            printWithChannel(output, delivery.message());
+        }
+    }
+
+    public void print(Output output, PatternGap gap) {
+        if (output.json()) {
+            Map<String, Object> json = gap.range()
+                    .map(Json::gap)
+                    .orElseGet(() -> Json.of(
+                            "type", "gap", "channel", null, "cause", gap.cause().name()));
+            json.putAll(Json.of("shard", gap.shard(), "messages", gap.messages()));
+            output.print(json, "");
+            return;
+        }
+        String what = gap.range()
+                .map(range -> "serials " + range.firstSerial() + " to " + range.lastSerial() + " of " + range.channel())
+                .orElse((gap.messages() > 0 ? "up to " + gap.messages() + " " : "") + "messages of shard "
+                        + gap.shard());
+        printGap(output, "-- gap: " + what + " (" + gap.cause() + ")");
+    }
+
+    public void printCaughtUp(Output output, String pattern) {
+        if (!raw) {
+            output.print(Json.of("type", "caughtUp", "pattern", pattern), "-- caught up");
+        }
+    }
+
+    private void printGap(Output output, String line) {
+        if (raw) {
+            output.note(line);
+        } else {
+            output.line(line);
+        }
+    }
+
+    private void printMessage(Output output, String prefix, Message message) {
         byte[] payload = message.payload().toByteArray();
         if (raw) {
             output.bytes(payload, terminator);
         } else {
-            output.line(message.serial() + (message.ephemeral() ? "~ " : "  ") + message.time() + "  ", payload);
+            output.line(
+                    prefix + message.serial() + (message.ephemeral() ? "~ " : "  ") + message.time() + "  ", payload);
         }
     }
 }

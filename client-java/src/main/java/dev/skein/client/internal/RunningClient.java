@@ -1,16 +1,5 @@
 package dev.skein.client.internal;
 
-import dev.skein.client.ConsumeOptions;
-import dev.skein.client.DeliveryHandler;
-import dev.skein.client.Worker;
-import dev.skein.client.PatternListener;
-import dev.skein.client.PatternSubscription;
-import dev.skein.client.internal.consumer.Workers;
-import dev.skein.client.internal.consumer.WorkerContext;
-import dev.skein.client.internal.pattern.PatternContext;
-import dev.skein.client.internal.pattern.PatternSubscriptions;
-import dev.skein.client.internal.grpc.DedicatedStream;
-import dev.skein.proto.client.v1.ConsumersGrpc;
 import com.google.protobuf.ByteString;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.ChannelExtent;
@@ -18,10 +7,14 @@ import dev.skein.client.ChannelPresence;
 import dev.skein.client.ClientStats;
 import dev.skein.client.ConnectionEvent;
 import dev.skein.client.ConnectionListener;
+import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Deletions;
+import dev.skein.client.DeliveryHandler;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.PatternListener;
+import dev.skein.client.PatternSubscription;
 import dev.skein.client.PublishOptions;
 import dev.skein.client.Reason;
 import dev.skein.client.Receipt;
@@ -33,12 +26,15 @@ import dev.skein.client.SubscribeOptions;
 import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
 import dev.skein.client.SubscriptionListener;
+import dev.skein.client.Worker;
 import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
 import dev.skein.client.balancer.Balancer;
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.groups.Groups;
 import dev.skein.client.internal.backup.RunningBackups;
+import dev.skein.client.internal.consumer.WorkerContext;
+import dev.skein.client.internal.consumer.Workers;
 import dev.skein.client.internal.core.AttachMachine;
 import dev.skein.client.internal.core.Attendance;
 import dev.skein.client.internal.core.Channel;
@@ -56,6 +52,7 @@ import dev.skein.client.internal.core.Timers;
 import dev.skein.client.internal.grpc.AdminCalls;
 import dev.skein.client.internal.grpc.AdminRequests;
 import dev.skein.client.internal.grpc.BalancerRequests;
+import dev.skein.client.internal.grpc.DedicatedStream;
 import dev.skein.client.internal.grpc.DeletionRequests;
 import dev.skein.client.internal.grpc.ErasureRequests;
 import dev.skein.client.internal.grpc.GroupRequests;
@@ -67,9 +64,12 @@ import dev.skein.client.internal.grpc.RouteFinder;
 import dev.skein.client.internal.grpc.SessionStream;
 import dev.skein.client.internal.grpc.SuppliedCredentials;
 import dev.skein.client.internal.grpc.Transport;
+import dev.skein.client.internal.pattern.PatternContext;
+import dev.skein.client.internal.pattern.PatternSubscriptions;
 import dev.skein.client.recovery.Recovery;
 import dev.skein.client.topology.Regions;
 import dev.skein.core.Limits;
+import dev.skein.proto.client.v1.ConsumersGrpc;
 import dev.skein.proto.client.v1.Hello;
 import dev.skein.proto.client.v1.ResolveRequest;
 import dev.skein.proto.client.v1.Welcome;
@@ -150,8 +150,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         this.settings = settings;
         this.callbacks = callbacks(settings, "skein-client-callback");
         this.listeners = callbacks(settings, "skein-client-listener");
-        this.credentials =
-                settings.credentials().map(supplier -> new SuppliedCredentials(supplier, callbacks));
+        this.credentials = settings.credentials().map(supplier -> new SuppliedCredentials(supplier, callbacks));
         this.transport = new Transport(settings.httpConnectProxy(), settings.tls(), credentials);
         this.loop = new ClientLoop(transport.eventLoop(), this::recover);
         this.reports = new ConnectionReports(listeners);
@@ -177,9 +176,17 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         random.nextBytes(secret);
         this.attendance = new Attendance(timers, random, ByteString.copyFrom(secret), settings.requestTimeout());
         this.presence = new PresenceRequests(requests, settings.requestTimeout());
-        this.workers = new Workers(new WorkerContext(settings.agent(), loop, timers, callbacks, random, counters,
-            DedicatedStream.opener(transport, ConsumersGrpc.getConsumeMethod(), loop), this::publish));
-        this.patterns = new PatternSubscriptions(new PatternContext(loop, timers, callbacks, listeners, random, counters), loop::offer);
+        this.workers = new Workers(new WorkerContext(
+                settings.agent(),
+                loop,
+                timers,
+                callbacks,
+                random,
+                counters,
+                DedicatedStream.opener(transport, ConsumersGrpc.getConsumeMethod(), loop),
+                this::publish));
+        this.patterns = new PatternSubscriptions(
+                new PatternContext(loop, timers, callbacks, listeners, random, counters), loop::offer);
     }
 
     private static Callbacks callbacks(ClientSettings settings, String name) {

@@ -26,7 +26,8 @@ final class Outputs {
      * it keeps, and assigns the serials of lost ones again at a later time.
      */
     Outputs(long groupId, Message input) {
-        this.source = groupId + "\n" + input.channel() + "\n" + input.serial() + "\n" + input.time().toEpochMilli();
+        this.source = groupId + "\n" + input.channel() + "\n" + input.serial() + "\n"
+                + input.time().toEpochMilli();
     }
 
     /** Gives the next output to a channel its message id. Every version of the client must derive the same one. */

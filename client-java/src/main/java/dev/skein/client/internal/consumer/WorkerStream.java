@@ -122,7 +122,9 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
     private void grantCredit(Joined stream) {
         int wanted = queue.credit();
         if (wanted > credit && credit <= wanted * 3L / 4) {
-            send(stream, ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setDeliveries((int) (wanted - credit))));
+            send(
+                    stream,
+                    ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setDeliveries((int) (wanted - credit))));
             credit = wanted;
         }
     }
@@ -135,7 +137,9 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
 
     void refresh(String authorization) {
         if (joined != null && joined.credentialExpires) {
-            send(joined, ConsumeRequest.newBuilder().setRefresh(Refresh.newBuilder().setAuthorization(authorization)));
+            send(
+                    joined,
+                    ConsumeRequest.newBuilder().setRefresh(Refresh.newBuilder().setAuthorization(authorization)));
         }
     }
 
@@ -148,7 +152,6 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
         if (joined == null) {
             abort(new SkeinException(Reason.UNAVAILABLE, "the worker left before it had joined", false));
         } else {
-            send(joined, ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setWithdraw(true)));
             queue.drain(joined.leases);
             flush();
         }

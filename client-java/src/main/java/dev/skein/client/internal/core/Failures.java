@@ -1,12 +1,12 @@
 package dev.skein.client.internal.core;
 
-import io.grpc.Metadata;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.RetryClass;
 import dev.skein.wire.Errors;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.skein.client.internal.core;
 
-import java.util.function.Consumer;
 import dev.skein.proto.client.v1.Ping;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * Keeps a session's stream known to be alive: pings when nothing else was sent for an interval, and gives the stream up when nothing was

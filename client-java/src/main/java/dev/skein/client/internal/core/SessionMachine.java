@@ -49,7 +49,12 @@ public final class SessionMachine {
             detached();
         }
         this.link = link;
-        this.heartbeat = new Heartbeat(timers, ping -> link.send(ClientFrame.newBuilder().setPing(ping).build()), Heartbeat.interval(welcome.getHeartbeatMs()), overdue, silent);
+        this.heartbeat = new Heartbeat(
+                timers,
+                ping -> link.send(ClientFrame.newBuilder().setPing(ping).build()),
+                Heartbeat.interval(welcome.getHeartbeatMs()),
+                overdue,
+                silent);
         subscriptions.attached(this::send);
         publishes.attached(this::sendSection, welcome.getLimits());
     }

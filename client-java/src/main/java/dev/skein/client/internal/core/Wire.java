@@ -1,15 +1,15 @@
 package dev.skein.client.internal.core;
 
-import dev.skein.client.Gap;
-import dev.skein.client.PatternGap;
-import dev.skein.proto.client.v1.GroupGap;
-import java.util.Optional;
 import com.google.protobuf.ByteString;
+import dev.skein.client.Gap;
 import dev.skein.client.GapCause;
+import dev.skein.client.PatternGap;
 import dev.skein.client.Payload;
 import dev.skein.client.Position;
 import dev.skein.client.StartPoint;
+import dev.skein.proto.client.v1.GroupGap;
 import dev.skein.proto.client.v1.Start;
+import java.util.Optional;
 
 /** Translates values between the API and the wire. */
 public final class Wire {
@@ -30,7 +30,8 @@ public final class Wire {
     public static PatternGap gap(int shard, String channel, long epoch, dev.skein.proto.client.v1.PatternGap gap) {
         GapCause cause = gapCause(gap.getCause());
         Gap range = new Gap(channel, epoch, gap.getFirstSerial(), gap.getLastSerial(), cause);
-        return new PatternGap(shard, cause, gap.getMessages(), channel.isEmpty() ? Optional.empty() : Optional.of(range));
+        return new PatternGap(
+                shard, cause, gap.getMessages(), channel.isEmpty() ? Optional.empty() : Optional.of(range));
     }
 
     public static PatternGap gap(String channel, long epoch, GroupGap gap) {

@@ -1,6 +1,5 @@
 package dev.skein.client.internal.grpc;
 
-import java.util.Optional;
 import dev.skein.client.Credential;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
@@ -13,6 +12,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -139,11 +139,11 @@ final class PatternStream {
         retry = timers.in(backoff.next(), this::open);
     }
 
-    /** A node that does not know a position or namespace from which messages were delivered is only behind. */
+    /** A node that does not know a namespace from which messages were delivered is only behind. */
     private boolean isFinal(SkeinException cause) {
         return switch (cause.reason()) {
-            case POSITION_LOST, WRONG_EPOCH -> true;
-            case FUTURE_POSITION, NAMESPACE_RESTORING, FEATURE_LEVEL_TOO_LOW -> received == null;
+            case POSITION_LOST, WRONG_EPOCH, FUTURE_POSITION -> true;
+            case NAMESPACE_RESTORING, FEATURE_LEVEL_TOO_LOW -> received == null;
             case UNKNOWN_NAMESPACE -> received == null || cause.metadata().containsKey("deleted");
             default -> cause.advice() == RetryAdvice.NEVER;
         };

@@ -1,0 +1,5 @@
+/** {@code skein groups}: creating and operating consumer groups and webhooks. */
+@NullMarked
+package dev.skein.cli.groups;
+
+import org.jspecify.annotations.NullMarked;
