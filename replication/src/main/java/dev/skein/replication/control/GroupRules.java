@@ -43,6 +43,16 @@ public final class GroupRules {
         return Errors.of(Reason.REASON_NOT_FOUND, Checks.text("group", name, "an existing consumer group"));
     }
 
+    /** A group as clients and gateways see it: without its webhook's secret and the Raft indexes of its start. */
+    public static ConsumerGroup redacted(ConsumerGroup group) {
+        ConsumerGroup.Builder shown = group.toBuilder();
+        shown.getStartBuilder().clearAfterIndexes();
+        if (group.getSpec().hasWebhook()) {
+            shown.getSpecBuilder().getWebhookBuilder().clearSecret();
+        }
+        return shown.build();
+    }
+
     /** The command that pauses or resumes a group. */
     public static ControlCommand.Builder pause(ConsumerGroup group, boolean paused) {
         return command(changeOf(group).setPaused(paused));

@@ -1,5 +1,7 @@
 package dev.skein.server.stateless;
 
+import dev.skein.proto.admin.v1.ConsumerGroup;
+import dev.skein.replication.control.GroupRules;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.node.v1.ControlFrame;
@@ -21,8 +23,10 @@ final class ControlFrames {
     /** The frames that bring the receiver from the last encoded state to this one. */
     List<ControlFrame> encode(ControlState state, String sender) {
         List<ControlFrame> frames = new ArrayList<>();
+// A gateway sends no webhooks, so it does not get their secrets.
+List<ConsumerGroup> groups = state.getGroupsList().stream().map(GroupRules::redacted).toList();
         ControlUpdate.Builder update = ControlUpdate.newBuilder()
-                .setState(state.toBuilder().clearNamespaces())
+                .setState(state.toBuilder().clearNamespaces().clearGroups().addAllGroups(groups))
                 .setNode(sender);
         for (Namespace namespace : state.getNamespacesList()) {
             String name = namespace.getSpec().getName();

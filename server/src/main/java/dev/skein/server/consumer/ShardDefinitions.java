@@ -1,0 +1,78 @@
+package dev.skein.server.consumer;
+
+import dev.skein.core.ChannelPattern;
+import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.ConsumerGroup;
+import dev.skein.proto.admin.v1.GroupStart;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.consumer.GroupSpec;
+import dev.skein.replication.control.NamespaceLifecycle;
+import dev.skein.wire.ChannelHash;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Which shards a consumer group runs in, and what each of them needs to know about it. Stateless. */
+public final class ShardDefinitions {
+    private ShardDefinitions() {}
+
+    /** The shards that can hold matching channels, in ascending order. None if the namespace does not exist. */
+    public static List<ShardId> shards(ControlState state, ChannelPattern channels) {
+        int count = shardCount(state, channels.namespace());
+        IntStream numbers = channels.isPrefix() || count == 0
+                ? IntStream.range(0, count)
+                : IntStream.of(ChannelHash.shardOf(channels.prefix(), count));
+        return numbers.mapToObj(number -> new ShardId(channels.namespace(), number)).toList();
+    }
+
+    /** The groups that run in a shard. */
+    public static List<GroupSpec> specs(ControlState state, ShardId shard) {
+        int count = shardCount(state, shard.namespace());
+        return state.getGroupsList().stream()
+                .filter(group -> count > 0 && group.getNamespace().equals(shard.namespace()))
+                .map(group -> spec(group, shard.number()))
+                .filter(spec -> spec.channels().isPrefix()
+                        || ChannelHash.shardOf(spec.channels().prefix(), count) == shard.number())
+                .toList();
+    }
+
+    /** A group's pattern. */
+    public static ChannelPattern channels(ConsumerGroup group) {
+        return ChannelPattern.parse(group.getSpec().getChannels());
+    }
+
+    private static int shardCount(ControlState state, String namespace) {
+        return NamespaceLifecycle.find(state, namespace).map(found -> found.getSpec().getShards()).orElse(0);
+    }
+
+    private static GroupSpec spec(ConsumerGroup group, int shard) {
+        var spec = group.getSpec();
+        ChannelPattern channels = channels(group);
+        return new GroupSpec(
+                spec.getName(),
+                group.getGeneration(),
+                channels,
+                start(group, channels.isPrefix() ? shard : 0),
+                !spec.getUnordered(),
+                group.getPaused(),
+                Duration.ofMillis(spec.getLeaseMs()),
+                new GroupSpec.Retries(
+                        spec.getAttemptsMax(),
+                        Duration.ofMillis(spec.getBackoffMinMs()),
+                        Duration.ofMillis(spec.getBackoffMaxMs()),
+                        Optional.of(spec.getDeadLetterChannel()).filter(channel -> !channel.isEmpty())));
+    }
+
+    /** @param place of the shard among the group's shards */
+    private static GroupSpec.Start start(ConsumerGroup group, int place) {
+        GroupStart start = group.getStart();
+        return switch (start.getFromCase()) {
+            case EARLIEST -> GroupSpec.Start.EARLIEST;
+            case SINCE_MS -> new GroupSpec.Start(0, start.getSinceMs());
+            case LATEST, FROM_NOT_SET -> place < start.getAfterIndexesCount()
+                    ? new GroupSpec.Start(start.getAfterIndexes(place), 0)
+                    : new GroupSpec.Start(0, group.getStartedMs());
+        };
+    }
+}

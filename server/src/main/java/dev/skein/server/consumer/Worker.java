@@ -1,0 +1,324 @@
+package dev.skein.server.consumer;
+
+import dev.skein.core.Checks;
+import dev.skein.core.NodeId;
+import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.ConsumerGroup;
+import dev.skein.proto.client.v1.Rejection;
+import dev.skein.proto.client.v1.Revoked;
+import dev.skein.proto.client.v1.Settle;
+import dev.skein.proto.client.v1.Settled;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.consumer.AckResult;
+import dev.skein.replication.consumer.Lease;
+import dev.skein.replication.consumer.WorkerListener;
+import dev.skein.replication.control.GroupSpecs;
+import dev.skein.server.loop.Loop;
+import dev.skein.server.messaging.publish.Refusals;
+import dev.skein.wire.Errors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker of a consumer group. It stays attached to the leader of each of the group's shards, through leader changes
+ * and resets. Owned by the loop that it was created with: call it there, and its listener is called there.
+ */
+public final class Worker {
+    /** Unsettled deliveries of a worker, and ids in one Settle frame. Reached: deliveries wait; INVALID_ARGUMENT. */
+    public static final int IN_FLIGHT_MAX = 16_384;
+
+    /** The payload that a worker holds or has credit for, judged by recent messages. Reached: deliveries wait. */
+    static final int IN_FLIGHT_BYTES_MAX = 64 << 20;
+
+    private static final long RETRY_MILLIS_MIN = 25;
+    private static final long RETRY_MILLIS_MAX = 400;
+
+    /** Receives the frames of the Consume protocol. It must not block; it may call the worker. */
+    public interface Listener {
+        void deliveries(DeliveryBatch batch);
+
+        void settled(Settled settled);
+
+        void revoked(Revoked revoked);
+
+        /** The last call, unless the worker was closed: for example, the group was deleted. All leases have ended. */
+        void ended(Error error);
+
+        /** False stops new credit from reaching the shards, until {@link Worker#resume} is called. */
+        default boolean isReady() {
+            return true;
+        }
+    }
+
+    private final ConsumerGroups node;
+    private final ConsumerGroup group;
+    private final String name;
+    private final Loop loop;
+    private final Listener listener;
+    private final List<Slot> slots = new ArrayList<>();
+    private final CreditPool credit;
+    private final LeaseTable leases;
+    private long messageBytes = 1;
+    private boolean distributing;
+    private boolean recallTimerSet;
+    private boolean closed;
+
+    /** @param name unique in the cluster */
+    Worker(ConsumerGroups node, ConsumerGroup group, List<ShardId> shards, String name, Loop loop, Listener listener) {
+        this.node = node;
+        this.group = group;
+        this.name = name;
+        this.loop = loop;
+        this.listener = listener;
+        shards.forEach(shard -> slots.add(new Slot(slots.size(), shard)));
+        this.credit = new CreditPool(shards.size(), new CreditSender());
+        // In tasks of their own, so that a listener which settles again does not re-enter the table.
+        this.leases = new LeaseTable(
+                settled -> onLoop(() -> listener.settled(settled)), revoked -> onLoop(() -> listener.revoked(revoked)));
+    }
+
+    /** The group as it was when the worker joined. */
+    public ConsumerGroup group() {
+        return group;
+    }
+
+    /** Allows that many more deliveries. */
+    public void credit(long deliveries) {
+        credit.add(deliveries);
+        resume();
+    }
+
+    /** Acknowledges, rejects, releases and extends. An invalid frame ends the worker. */
+    public void settle(Settle request) {
+        if (closed) {
+            return;
+        }
+        String problem = problem(request);
+        if (problem != null) {
+            fail(Errors.of(Reason.REASON_INVALID_ARGUMENT, problem));
+            return;
+        }
+        node.metrics().settled(request);
+        leases.settle(request);
+        resume();
+    }
+
+    /** Whether so much waits for leaders that the caller should stop reading Settle frames. */
+    public boolean isBackedUp() {
+        return leases.unanswered() >= IN_FLIGHT_MAX || leases.unansweredIds() >= 4 * IN_FLIGHT_MAX;
+    }
+
+    /** Distributes credit soon. Call it when the listener is ready again. */
+    public void resume() {
+        if (!distributing) {
+            distributing = true;
+            onLoop(this::distribute);
+        }
+    }
+
+    /** Leaves the group, and releases the deliveries that are not settled. The listener is not called again. */
+    public void close() {
+        close(false);
+    }
+
+    /** Leaves the group because the worker was lost: its unsettled deliveries count as failed. */
+    public void abandon() {
+        close(true);
+    }
+
+    void start() {
+        onLoop(() -> slots.forEach(Slot::attach));
+    }
+
+    /** Ends the worker from any thread. */
+    void end(Error error) {
+        onLoop(() -> fail(error));
+    }
+
+    private void fail(Error error) {
+        close(false);
+        listener.ended(error);
+    }
+
+    private void close(boolean failed) {
+        if (!closed) {
+            closed = true;
+            node.left(this);
+            for (Slot slot : slots) {
+                if (slot.attachment != null) {
+                    slot.attachment.leader.close(failed);
+                }
+            }
+        }
+    }
+
+    private void distribute() {
+        distributing = false;
+        if (!listener.isReady()) {
+            return;
+        }
+        int limit = (int) Math.min(IN_FLIGHT_MAX, Math.max(1, IN_FLIGHT_BYTES_MAX / messageBytes));
+        if (credit.distribute(leases.held(), limit, node.time().nanoTime()) && !recallTimerSet) {
+            recallTimerSet = true;
+            loop.schedule(TimeUnit.NANOSECONDS.toMillis(CreditPool.RECALL_AFTER_NANOS), () -> {
+                recallTimerSet = false;
+                resume();
+            });
+        }
+    }
+
+    private void onLoop(Runnable task) {
+        loop.execute(() -> {
+            if (!closed) {
+                task.run();
+            }
+        });
+    }
+
+    private static @Nullable String problem(Settle request) {
+        int ids = request.getAcknowledgeCount()
+                + request.getRejectCount()
+                + request.getReleaseCount()
+                + request.getExtendCount();
+        if (ids > IN_FLIGHT_MAX) {
+            return Checks.text("settle ids", ids, "at most " + IN_FLIGHT_MAX);
+        }
+        for (Rejection rejection : request.getRejectList()) {
+            long delay = Integer.toUnsignedLong(rejection.getDelayMs());
+            if (delay > GroupSpecs.DELAY_MS_MAX) {
+                return Checks.text("reject.delay_ms", delay, "at most " + GroupSpecs.DELAY_MS_MAX);
+            }
+        }
+        return null;
+    }
+
+    private final class CreditSender implements CreditPool.Shards {
+        @Override
+        public void grant(int slot, int amount) {
+            slots.get(slot).current().leader.credit(amount);
+        }
+
+        @Override
+        public void recall(int slot, int amount) {
+            slots.get(slot).current().leader.recallCredit(amount);
+        }
+    }
+
+    /**
+     * The worker in one shard. It attaches again only after {@link #ended}, so every event belongs to the present
+     * attachment. The listener methods are called on any thread.
+     */
+    private final class Slot implements WorkerListener {
+        private final int number;
+        private final ShardId shard;
+        private LeaseTable.@Nullable Attachment attachment;
+        private Optional<NodeId> target = Optional.empty();
+        private long retryMillis = RETRY_MILLIS_MIN;
+
+        Slot(int number, ShardId shard) {
+            this.number = number;
+            this.shard = shard;
+        }
+
+        @Override
+        public void attached() {
+            handle(() -> {
+                retryMillis = RETRY_MILLIS_MIN;
+                credit.attached(number);
+            });
+        }
+
+        @Override
+        public void leased(List<Lease> granted) {
+            handle(() -> deliver(granted));
+        }
+
+        @Override
+        public void acknowledged(AckResult result) {
+            handle(() -> leases.acknowledged(current(), result));
+        }
+
+        @Override
+        public void expired(List<Long> ids) {
+            handle(() -> leases.expired(current(), ids));
+        }
+
+        @Override
+        public void creditReturned(int messages) {
+            handle(() -> credit.returned(number, messages));
+        }
+
+        @Override
+        public void starved() {
+            handle(() -> credit.starved(number));
+        }
+
+        @Override
+        public void ended(Optional<Error> error) {
+            handle(() -> detached(error.orElse(Error.getDefaultInstance())));
+        }
+
+        private LeaseTable.Attachment current() {
+            return Objects.requireNonNull(attachment);
+        }
+
+        private void attach() {
+            if (closed) {
+                return;
+            }
+            target = node.leaders().target(shard);
+            attachment = target.flatMap(leader ->
+                            node.links().attach(leader, shard, group.getSpec().getName(), name, this))
+                    .map(LeaseTable.Attachment::new)
+                    .orElse(null);
+            if (attachment == null) {
+                attachLater();
+            }
+        }
+
+        private void deliver(List<Lease> granted) {
+            List<DeliveryBatch> batches = DeliveryBatch.of(shard.number(), leases.add(current(), granted), granted);
+            for (DeliveryBatch batch : batches) {
+                credit.used(number, batch.count());
+                // Follows larger messages at once, and smaller ones gradually.
+                messageBytes = Math.max(batch.bytes() / batch.count(), messageBytes - messageBytes / 8);
+                node.metrics().delivered(batch.count());
+                if (!closed) {
+                    listener.deliveries(batch);
+                }
+            }
+        }
+
+        private void detached(Error error) {
+            leases.ended(current());
+            credit.detached(number);
+            attachment = null;
+            if (error.getReason() == Reason.REASON_OVERLOADED) {
+                end(error);
+                return;
+            }
+            if (error.getReason() != Reason.REASON_NO_LEADER) {
+                target.ifPresent(refuser -> node.leaders().refused(shard, refuser, Refusals.leader(error)));
+            }
+            attachLater();
+        }
+
+        private void attachLater() {
+            loop.schedule(retryMillis / 2 + ThreadLocalRandom.current().nextLong(retryMillis), this::attach);
+            retryMillis = Math.min(RETRY_MILLIS_MAX, 2 * retryMillis);
+        }
+
+        private void handle(Runnable event) {
+            onLoop(() -> {
+                event.run();
+                resume();
+            });
+        }
+    }
+}

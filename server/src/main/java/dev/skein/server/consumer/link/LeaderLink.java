@@ -1,0 +1,173 @@
+package dev.skein.server.consumer.link;
+
+import dev.skein.core.NodeId;
+import dev.skein.core.TimeSource;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.node.v1.AttachWorker;
+import dev.skein.proto.node.v1.EndLease;
+import dev.skein.proto.node.v1.ExtendLease;
+import dev.skein.proto.node.v1.LeasesGrpc;
+import dev.skein.proto.node.v1.WorkerCommand;
+import dev.skein.proto.node.v1.WorkerCommands;
+import dev.skein.proto.node.v1.WorkerEvent;
+import dev.skein.proto.node.v1.WorkerEvents;
+import dev.skein.replication.consumer.Ack;
+import dev.skein.replication.consumer.AckResult;
+import dev.skein.replication.consumer.ShardWorker;
+import dev.skein.replication.consumer.WorkerListener;
+import dev.skein.server.locate.WatchedStream;
+import dev.skein.server.loop.Loop;
+import dev.skein.wire.Errors;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One Attach stream to another node. It ends when the node is silent or no attachment is left, and is not used again.
+ * Thread-safe: the stream is written on its loop, and listeners are called under the link's lock.
+ */
+final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
+    private final NodeId node;
+    private final FrameBuffer<WorkerCommand> commands;
+    private final Map<Long, WorkerListener> listeners = new HashMap<>();
+    private long lastAttachment;
+    private volatile boolean closed;
+
+    LeaderLink(NodeId node, ManagedChannel channel, Loop loop, TimeSource time) {
+        super(loop, time);
+        this.node = node;
+        this.commands = new FrameBuffer<>(loop, this::write);
+        loop.execute(() -> {
+            channel.resetConnectBackoff();
+            resetSilence();
+            start(LeasesGrpc.newStub(channel)::attach);
+            watch();
+        });
+    }
+
+    /** Empty if the link has ended. */
+    synchronized Optional<ShardWorker> attach(AttachWorker request, WorkerListener listener) {
+        if (closed) {
+            return Optional.empty();
+        }
+        RemoteWorker worker = new RemoteWorker(++lastAttachment);
+        listeners.put(worker.attachment, listener);
+        worker.send(WorkerCommand.newBuilder().setAttach(request));
+        return Optional.of(worker);
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    @Override
+    protected synchronized void received(WorkerEvents frame) {
+        for (WorkerEvent event : frame.getEventsList()) {
+            long id = event.getAttachment();
+            WorkerListener listener = event.hasEnded() ? listeners.remove(id) : listeners.get(id);
+            if (listener != null) {
+                tell(listener, event);
+            }
+        }
+    }
+
+    @Override
+    protected synchronized void ended() {
+        closed = true;
+        Error lost = Errors.of(Reason.REASON_NOT_LEADER, "the connection to node " + node + " was lost");
+        listeners.values().forEach(listener -> listener.ended(Optional.of(lost)));
+        listeners.clear();
+    }
+
+    @Override
+    protected void tick() {
+        if (endIfUseless()) {
+            cancel();
+        } else {
+            write(List.of());
+            watch();
+        }
+    }
+
+    private synchronized boolean endIfUseless() {
+        if (listeners.isEmpty() || isSilent()) {
+            ended();
+        }
+        return closed;
+    }
+
+    private void write(List<WorkerCommand> frame) {
+        if (!closed) {
+            send(WorkerCommands.newBuilder().addAllCommands(frame).build());
+        }
+    }
+
+    private static void tell(WorkerListener listener, WorkerEvent event) {
+        switch (event.getEventCase()) {
+            case ATTACHED -> listener.attached();
+            case LEASED -> listener.leased(event.getLeased().getLeasesList().stream().map(LeaseCodec::decode).toList());
+            case ACKNOWLEDGED -> listener.acknowledged(new AckResult(
+                    LeaseCodec.decode(event.getAcknowledged().getConfirmed()),
+                    LeaseCodec.decode(event.getAcknowledged().getFenced())));
+            case EXPIRED -> listener.expired(event.getExpired().getLeasesList());
+            case CREDIT_RETURNED -> listener.creditReturned(event.getCreditReturned());
+            case STARVED -> listener.starved();
+            case ENDED -> listener.ended(
+                    Optional.of(event.getEnded()).filter(error -> error.getReason() != Reason.REASON_UNSPECIFIED));
+            case EVENT_NOT_SET -> {}
+        }
+    }
+
+    private final class RemoteWorker implements ShardWorker {
+        private final long attachment;
+
+        RemoteWorker(long attachment) {
+            this.attachment = attachment;
+        }
+
+        @Override
+        public void credit(int messages) {
+            send(WorkerCommand.newBuilder().setCredit(messages));
+        }
+
+        @Override
+        public void recallCredit(int messages) {
+            send(WorkerCommand.newBuilder().setRecallCredit(messages));
+        }
+
+        @Override
+        public void acknowledge(List<Ack> acks) {
+            send(WorkerCommand.newBuilder().setAcknowledge(LeaseCodec.encode(acks)));
+        }
+
+        @Override
+        public void reject(long lease, Duration delay, String reason) {
+            send(WorkerCommand.newBuilder()
+                    .setReject(EndLease.newBuilder().setLease(lease).setDelayMs(delay.toMillis()).setReason(reason)));
+        }
+
+        @Override
+        public void release(long lease) {
+            send(WorkerCommand.newBuilder().setRelease(lease));
+        }
+
+        @Override
+        public void extend(long lease, Duration duration) {
+            send(WorkerCommand.newBuilder()
+                    .setExtend(ExtendLease.newBuilder().setLease(lease).setDurationMs(duration.toMillis())));
+        }
+
+        @Override
+        public void close(boolean failed) {
+            send(WorkerCommand.newBuilder().setDetach(failed));
+        }
+
+        private void send(WorkerCommand.Builder command) {
+            commands.add(command.setAttachment(attachment).build());
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.skein.server.consumer.link;
+
+import dev.skein.core.NodeId;
+import dev.skein.core.ShardId;
+import dev.skein.core.TimeSource;
+import dev.skein.proto.node.v1.AttachWorker;
+import dev.skein.proto.node.v1.InspectShardRequest;
+import dev.skein.proto.node.v1.InspectShardResponse;
+import dev.skein.proto.node.v1.LeasesGrpc;
+import dev.skein.replication.consumer.ShardWorker;
+import dev.skein.replication.consumer.WorkerListener;
+import dev.skein.server.locate.PeerChannels;
+import dev.skein.server.locate.UnaryAnswer;
+import dev.skein.server.loop.Loops;
+import io.grpc.ManagedChannel;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Reaches the consumer groups of a shard at a given node, which may be this one. Thread-safe; never blocks. */
+public final class LeaderLinks {
+    private final NodeId self;
+    private final LocalShards local;
+    private final PeerChannels channels;
+    private final Loops loops;
+    private final TimeSource time;
+    private final Map<NodeId, LeaderLink> links = new HashMap<>();
+
+    public LeaderLinks(NodeId self, LocalShards local, PeerChannels channels, Loops loops, TimeSource time) {
+        this.self = self;
+        this.local = local;
+        this.channels = channels;
+        this.loops = loops;
+        this.time = time;
+    }
+
+    /** Attaches a worker. Empty if that is not possible at the moment; the listener is then not called. */
+    public Optional<ShardWorker> attach(
+            NodeId node, ShardId shard, String group, String worker, WorkerListener listener) {
+        if (node.equals(self)) {
+            return local.attach(shard, group, worker, listener);
+        }
+        AttachWorker request = AttachWorker.newBuilder()
+                .setNamespace(shard.namespace())
+                .setShard(shard.number())
+                .setGroup(group)
+                .setWorker(worker)
+                .build();
+        return channels.to(node).flatMap(channel -> link(node, channel).attach(request, listener));
+    }
+
+    /** Asks a node about a shard. Fails if the node does not respond in time. */
+    public CompletableFuture<InspectShardResponse> inspect(NodeId node, InspectShardRequest request, long millis) {
+        if (node.equals(self)) {
+            return local.inspect(request).orTimeout(millis, TimeUnit.MILLISECONDS);
+        }
+        return channels.to(node)
+                .map(channel -> LeasesGrpc.newStub(channel).withDeadlineAfter(millis, TimeUnit.MILLISECONDS))
+                .map(stub -> UnaryAnswer.<InspectShardResponse>of(out -> stub.inspectShard(request, out)))
+                .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("its address is unknown")));
+    }
+
+    private synchronized LeaderLink link(NodeId node, ManagedChannel channel) {
+        links.values().removeIf(LeaderLink::isClosed);
+        return links.computeIfAbsent(node, key -> new LeaderLink(node, channel, loops.of(node.hashCode()), time));
+    }
+}
