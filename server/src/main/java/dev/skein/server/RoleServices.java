@@ -1,5 +1,6 @@
 package dev.skein.server;
 
+import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.router.RouterNode;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.audit.log.AuditInterceptor;
@@ -32,7 +33,8 @@ interface RoleServices {
             Draining draining,
             ClusterView view,
             NodeFacts facts,
-            PublisherCounts publisherCounts) {
+            ConsumerGroups groups,
+PublisherCounts publisherCounts) {
 
         /** For the client port. */
         AuditInterceptor auditInterceptor() {

@@ -1,5 +1,7 @@
 package dev.skein.server;
 
+import dev.skein.server.consumer.ConsumerGroups;
+import dev.skein.server.grpc.ConsumerCalls;
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.replication.Replication;
 import dev.skein.replication.consumer.DeadLetters;
@@ -45,6 +47,7 @@ final class RunningMessaging implements AutoCloseable {
 
     private final NodeContext context;
     private final MessagingServices services;
+    private final ConsumerGroups groups;
     private final List<BindableService> clientServices;
     private final Optional<EdgeSessions> gateway;
     private final Cleanup cleanup = new Cleanup();
@@ -78,11 +81,13 @@ final class RunningMessaging implements AutoCloseable {
                         context.loops().peers(),
                         context.loops().edge()));
         cleanup.add(services);
+        groups = new ConsumerGroups(services);
         MessagingCalls grpc = new MessagingCalls(services);
         gateway = context.config().node().edge().map(configured -> new EdgeSessions(services, access, audit, hooks));
         clientServices = List.of(
                 grpc,
                 new PresenceCalls(services),
+ new ConsumerCalls(grpc, groups),
                 new DeletionCalls(services.deleter()),
                 new ServerApiCalls(gateway, services.loops()));
     }
@@ -137,6 +142,10 @@ final class RunningMessaging implements AutoCloseable {
     DeadLetters deadLetters() {
         return new DeadLetterPublisher(services.publishing(), services.loops().of(0));
     }
+
+    ConsumerGroups groups() {
+ return groups;
+}
 
     PublisherCounts publisherCounts() {
         return services.publisherCounts();

@@ -1,5 +1,6 @@
 package dev.skein.server;
 
+import dev.skein.server.groups.GroupsService;
 import dev.skein.replication.control.Topology;
 import dev.skein.replication.host.ReplicationNode;
 import dev.skein.server.access.KeyMint;
@@ -70,6 +71,8 @@ final class StorageServices implements RoleServices {
         clientServices.add(
                 new TopologyService(context.config().cluster().regions(), node, shared.control(), shared.view())
                         .bindService());
+        List<String> webhookAllow = context.config().node().webhooks().allow();
+ clientServices.add(new GroupsService(shared.groups(), shared.control(), webhookAllow, context.time()).bindService());
         clientServices.add(new RecoveryService(node).bindService());
         clientServices.add(new ErasureService(node, shared.peers()).bindService());
         clientServices.add(shared.audit().clientService().bindService());
@@ -79,6 +82,7 @@ final class StorageServices implements RoleServices {
         node.services().stream().map(BindableService::bindService).forEach(forPeers::add);
         forPeers.add(shared.audit().peerService().bindService());
         forPeers.add(survey.bindService());
+ forPeers.add(shared.groups().peerService().bindService());
         forPeers.add(backup.forPeers().bindService());
         forPeers.add(ServerInterceptors.intercept(admin, new AuditInterceptor(shared.audit(), context.time(), true)));
         forPeers.add(new GatewaysService(feed, node, forClients).bindService());

@@ -1,5 +1,6 @@
 package dev.skein.replication.control;
 
+import dev.skein.core.FeatureLevel;
 import static dev.skein.replication.control.ControlMachine.refuse;
 
 import dev.skein.core.ChannelPattern;
@@ -129,6 +130,13 @@ public final class GroupRules {
                 .toList();
         if (kept.size() < next.getGroupsCount()) {
             next.clearGroups().addAllGroups(kept);
+            raiseVersion(next, timeMillis);
+        }
+    }
+
+    /** Shards may have seen a version that the recovery has lost, and would ignore the definitions until a later one. */
+    static void controlRecovered(ControlState.Builder next, long timeMillis) {
+        if (FeatureGate.level(next) >= FeatureLevel.CONSUMER_GROUPS) {
             raiseVersion(next, timeMillis);
         }
     }

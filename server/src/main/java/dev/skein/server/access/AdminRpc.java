@@ -1,5 +1,6 @@
 package dev.skein.server.access;
 
+import dev.skein.proto.admin.v1.GroupsGrpc;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_ADMIN;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_AUDIT;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_BACKUP;
@@ -78,6 +79,14 @@ public record AdminRpc(List<Permission> anyOf, String action, boolean polled) {
         table.accept(PlanningGrpc.getPlanMethod(), unrecorded(PERMISSION_ADMIN));
         table.accept(BalancerGrpc.getGetBalancerMethod(), unrecorded(PERMISSION_ADMIN));
         table.accept(BalancerGrpc.getConfigureBalancerMethod(), action("balancer.configure", PERMISSION_ADMIN));
+        table.accept(GroupsGrpc.getCreateGroupMethod(), action("group.create", PERMISSION_ADMIN));
+        table.accept(GroupsGrpc.getListGroupsMethod(), unrecorded(PERMISSION_ADMIN));
+        table.accept(GroupsGrpc.getDescribeGroupMethod(), unrecorded(PERMISSION_ADMIN));
+        table.accept(GroupsGrpc.getResetGroupMethod(), action("group.reset", PERMISSION_ADMIN));
+        table.accept(GroupsGrpc.getPauseGroupMethod(), action("group.pause", PERMISSION_ADMIN));
+        table.accept(GroupsGrpc.getResumeGroupMethod(), action("group.resume", PERMISSION_ADMIN));
+        table.accept(GroupsGrpc.getUpdateWebhookMethod(), action("group.update", PERMISSION_ADMIN));
+        table.accept(GroupsGrpc.getDeleteGroupMethod(), action("group.delete", PERMISSION_ADMIN));
         table.accept(BackupGrpc.getBeginBackupMethod(), action("backup.create", PERMISSION_BACKUP));
         table.accept(BackupGrpc.getExportMethod(), unrecorded(PERMISSION_BACKUP));
         table.accept(BackupGrpc.getExportKeysMethod(), action("backup.keys", PERMISSION_BACKUP));

@@ -49,6 +49,17 @@ final class CreditPool {
         free = Math.min(free + credit, Long.MAX_VALUE / 2);
     }
 
+    /** Drops all unused credit. What the shards hold is recalled at once, and is owed until it returns. */
+    void withdraw() {
+        free = -granted;
+        for (Share share : shares) {
+            if (share.credit > 0) {
+                share.recalling = true;
+                shards.recall(share.shard, share.credit);
+            }
+        }
+    }
+
     /** A leader has accepted the worker. */
     void attached(int shard) {
         markLow(shares.get(shard), false);
@@ -77,6 +88,7 @@ final class CreditPool {
         Share share = shares.get(shard);
         share.credit -= credit;
         granted -= credit;
+        free = Math.max(free, -granted);
         markLow(share, true);
     }
 

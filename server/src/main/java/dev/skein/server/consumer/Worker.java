@@ -1,5 +1,7 @@
 package dev.skein.server.consumer;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -64,6 +66,10 @@ public final class Worker {
     private final List<Slot> slots = new ArrayList<>();
     private final CreditPool credit;
     private final LeaseTable leases;
+
+    /** What the table has for the listener. It is passed on between tasks, so the listener never re-enters the table. */
+    private final Queue<Runnable> outbox = new ArrayDeque<>();
+
     private long messageBytes = 1;
     private boolean distributing;
     private boolean recallTimerSet;
@@ -78,9 +84,8 @@ public final class Worker {
         this.listener = listener;
         shards.forEach(shard -> slots.add(new Slot(slots.size(), shard)));
         this.credit = new CreditPool(shards.size(), new CreditSender());
-        // In tasks of their own, so that a listener which settles again does not re-enter the table.
         this.leases = new LeaseTable(
-                settled -> onLoop(() -> listener.settled(settled)), revoked -> onLoop(() -> listener.revoked(revoked)));
+                settled -> outbox.add(() -> listener.settled(settled)), revoked -> outbox.add(() -> listener.revoked(revoked)));
     }
 
     /** The group as it was when the worker joined. */
@@ -92,6 +97,13 @@ public final class Worker {
     public void credit(long deliveries) {
         credit.add(deliveries);
         resume();
+    }
+
+    /** Drops the unused credit. Deliveries that are on their way still arrive. */
+    public void withdrawCredit() {
+        if (!closed) {
+            credit.withdraw();
+        }
     }
 
     /** Acknowledges, rejects, releases and extends. An invalid frame ends the worker. */
@@ -175,10 +187,18 @@ public final class Worker {
 
     private void onLoop(Runnable task) {
         loop.execute(() -> {
+            flushOutbox();
             if (!closed) {
                 task.run();
             }
+            flushOutbox();
         });
+    }
+
+    private void flushOutbox() {
+        while (!closed && !outbox.isEmpty()) {
+            outbox.remove().run();
+        }
     }
 
     private static @Nullable String problem(Settle request) {

@@ -123,13 +123,22 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
                 .thenApply(committed -> DeleteGroupResponse.getDefaultInstance()));
     }
 
-    private GroupSpec accept(GroupSpec wanted) {
-        ControlState state = groups.state();
+    /**
+     * Validates a group's settings and fills in the defaults. It does not look at namespaces.
+     *
+     * @throws IllegalArgumentException naming the first field that is invalid
+     */
+    public static GroupSpec complete(GroupSpec wanted, List<String> webhookAllow) {
         GroupSpec.Builder known = wanted.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
         if (wanted.hasWebhook()) {
             known.setWebhook(WebhookRules.accept(wanted.getWebhook(), webhookAllow));
         }
-        GroupSpec spec = GroupSpecs.complete(known.build());
+        return GroupSpecs.complete(known.build());
+    }
+
+    private GroupSpec accept(GroupSpec wanted) {
+        ControlState state = groups.state();
+        GroupSpec spec = complete(wanted, webhookAllow);
         groups.requireNamespace(ChannelPattern.parse(spec.getChannels()).namespace());
         if (!spec.getDeadLetterChannel().isEmpty()) {
             groups.requireNamespace(ChannelName.parse(spec.getDeadLetterChannel()).namespace());

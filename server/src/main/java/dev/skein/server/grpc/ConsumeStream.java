@@ -93,6 +93,9 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
     /** The client has half-closed the stream. */
     void finished() {
         finishing = true;
+        if (worker != null) {
+            worker.withdrawCredit();
+        }
         completeWhenAnswered();
     }
 
@@ -250,7 +253,10 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
 
     private void handle(Worker joined, ConsumeRequest frame) {
         switch (frame.getFrameCase()) {
-            case CREDIT -> joined.credit(Integer.toUnsignedLong(frame.getCredit().getDeliveries()));
+            case CREDIT -> {
+if (frame.getCredit().getWithdraw()) { joined.withdrawCredit(); }
+joined.credit(Integer.toUnsignedLong(frame.getCredit().getDeliveries()));
+}
             case SETTLE -> {
                 unansweredSettles++;
                 joined.settle(frame.getSettle());

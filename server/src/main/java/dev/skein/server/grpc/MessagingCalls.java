@@ -43,6 +43,10 @@ public final class MessagingCalls implements BindableService {
                 messaging.shards(), messaging.publishing(), messaging.fanout().reads(), messaging.loops());
     }
 
+    Sessions sessions() {
+        return sessions;
+    }
+
     @Override
     public ServerServiceDefinition bindService() {
         ServiceDescriptor generated = MessagingGrpc.getServiceDescriptor();

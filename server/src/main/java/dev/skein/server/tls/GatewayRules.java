@@ -1,5 +1,6 @@
 package dev.skein.server.tls;
 
+import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.core.Checks;
 import dev.skein.core.tls.PeerIdentity;
 import dev.skein.proto.admin.v1.AdminGrpc;
@@ -41,6 +42,8 @@ final class GatewayRules {
             NodeServiceGrpc.getEmulateMethod(),
             NodeServiceGrpc.getSteerSessionsMethod(),
             NodeServiceGrpc.getDescribeEdgeMethod(),
+            LeasesGrpc.getAttachMethod(),
+ LeasesGrpc.getInspectShardMethod(),
             AuditCopiesGrpc.getSyncAuditMethod());
 
     private static final Set<String> SERVED_BY_GATEWAYS = names(

@@ -1,5 +1,6 @@
 package dev.skein.server.tls;
 
+import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;
 import dev.skein.proto.backup.v1.BackupPeerGrpc;
@@ -93,6 +94,7 @@ final class PeerRpcs {
         put(all, BackupPeerGrpc.getExportMethod(), PeerRpc.ANONYMOUS);
         put(all, BackupPeerGrpc.getImportMethod(), PeerRpc.ANONYMOUS);
         GatewaysGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
+        LeasesGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
         AdminGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
         SurvivorGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
         return Map.copyOf(all);

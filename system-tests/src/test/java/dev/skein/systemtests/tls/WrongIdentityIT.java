@@ -60,16 +60,19 @@ class WrongIdentityIT {
             "skein.backup.v1.BackupPeer",
             "skein.gossip.v1.Gossip",
             "skein.node.v1.Gateways",
+            "skein.node.v1.Leases",
             "skein.node.v1.NodeService",
             "skein.admin.v1.Admin");
 
     static final Set<String> CLIENT_SERVICES = Set.of(
+            "skein.client.v1.Consumers",
             "skein.client.v1.Messaging",
             "skein.client.v1.Presence",
             "skein.client.v1.Routing",
             "skein.admin.v1.Admin",
             "skein.admin.v1.Audit",
             "skein.admin.v1.Balancer",
+            "skein.admin.v1.Groups",
             "skein.admin.v1.Planning",
             "skein.admin.v1.Deletion",
             "skein.admin.v1.Erasure",

@@ -58,7 +58,7 @@ public final class LocalShards {
 
     private static CompletableFuture<InspectShardResponse> end(ShardReplica replica) {
         return replica.confirmRead().thenApply(confirmed -> InspectShardResponse.newBuilder()
-                .setEndIndex(replica.scanner().end().index())
+                .setEndIndex(replica.report().appliedIndex())
                 .build());
     }
 
