@@ -12,8 +12,13 @@ import java.util.Map;
  *
  * @param info what others are told of it; empty: nothing
  * @param channels what it follows from the start, without asking
+ * @param meta what hooks are told of it; empty: nothing
  */
-public record ConnectionClaims(ByteString info, Map<String, ChannelClaims> channels) {
+public record ConnectionClaims(ByteString info, Map<String, ChannelClaims> channels, ByteString meta) {
+
+    public ConnectionClaims(ByteString info, Map<String, ChannelClaims> channels) {
+        this(info, channels, ByteString.EMPTY);
+    }
 
     /** Nothing. */
     public static final ConnectionClaims NONE = new ConnectionClaims(ByteString.EMPTY, Map.of());
@@ -39,6 +44,9 @@ public record ConnectionClaims(ByteString info, Map<String, ChannelClaims> chann
             Checks.check(valid, SUBS, "malformed", "an object of channels and their options");
             channels.put((String) name, ChannelClaims.of((Map<?, ?>) options));
         });
-        return new ConnectionClaims(JsonClaims.bytes(claims, "info", "b64info"), Collections.unmodifiableMap(channels));
+        return new ConnectionClaims(
+                JsonClaims.bytes(claims, "info", "b64info"),
+                Collections.unmodifiableMap(channels),
+                JsonClaims.json(claims, "meta"));
     }
 }

@@ -28,6 +28,11 @@ final class JsonClaims {
                 throw malformed(base64, "base64");
             }
         }
+        return json(claims, json);
+    }
+
+    /** A JSON value as its text; empty when it isn't there. */
+    static ByteString json(Map<?, ?> claims, String json) {
         Object value = claims.get(json);
         try {
             return value == null ? ByteString.EMPTY : ByteString.copyFrom(JSON.writeValueAsBytes(value));
