@@ -1,11 +1,11 @@
 package dev.skein.server;
 
-import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.router.RouterNode;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.audit.log.AuditInterceptor;
 import dev.skein.server.audit.log.AuditLog;
 import dev.skein.server.console.ConsoleDrain;
+import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.server.health.Draining;
 import dev.skein.server.health.NodeFacts;
 import dev.skein.server.locate.PeerChannels;
@@ -34,7 +34,7 @@ interface RoleServices {
             ClusterView view,
             NodeFacts facts,
             ConsumerGroups groups,
-PublisherCounts publisherCounts) {
+            PublisherCounts publisherCounts) {
 
         /** For the client port. */
         AuditInterceptor auditInterceptor() {

@@ -156,8 +156,8 @@ public final class SkeinServer implements AutoCloseable {
                     draining,
                     view,
                     facts,
-messaging.groups(),
-messaging.publisherCounts());
+                    messaging.groups(),
+                    messaging.publisherCounts());
             role = replication instanceof ControlFollower follower
                     ? new GatewayServices(shared, follower)
                     : new StorageServices(shared, (ReplicationNode) replication);

@@ -1,6 +1,5 @@
 package dev.skein.server;
 
-import dev.skein.server.groups.GroupsService;
 import dev.skein.replication.control.Topology;
 import dev.skein.replication.host.ReplicationNode;
 import dev.skein.server.access.KeyMint;
@@ -18,6 +17,7 @@ import dev.skein.server.backup.BackupServices;
 import dev.skein.server.balancer.BalancerService;
 import dev.skein.server.console.ConsoleDrain;
 import dev.skein.server.erasure.ErasureService;
+import dev.skein.server.groups.GroupsService;
 import dev.skein.server.home.HomeLoop;
 import dev.skein.server.home.SurveyService;
 import dev.skein.server.locate.Neighbours;
@@ -72,7 +72,8 @@ final class StorageServices implements RoleServices {
                 new TopologyService(context.config().cluster().regions(), node, shared.control(), shared.view())
                         .bindService());
         List<String> webhookAllow = context.config().node().webhooks().allow();
- clientServices.add(new GroupsService(shared.groups(), shared.control(), webhookAllow, context.time()).bindService());
+        clientServices.add(
+                new GroupsService(shared.groups(), shared.control(), webhookAllow, context.time()).bindService());
         clientServices.add(new RecoveryService(node).bindService());
         clientServices.add(new ErasureService(node, shared.peers()).bindService());
         clientServices.add(shared.audit().clientService().bindService());
@@ -82,7 +83,7 @@ final class StorageServices implements RoleServices {
         node.services().stream().map(BindableService::bindService).forEach(forPeers::add);
         forPeers.add(shared.audit().peerService().bindService());
         forPeers.add(survey.bindService());
- forPeers.add(shared.groups().peerService().bindService());
+        forPeers.add(shared.groups().peerService().bindService());
         forPeers.add(backup.forPeers().bindService());
         forPeers.add(ServerInterceptors.intercept(admin, new AuditInterceptor(shared.audit(), context.time(), true)));
         forPeers.add(new GatewaysService(feed, node, forClients).bindService());

@@ -115,9 +115,9 @@ public final class ControlMachine {
             case FINISH_RESTORE -> NamespaceLifecycle.finishRestore(next, command.getFinishRestore());
             case REMOVE_LOST_NODES -> LostNodes.remove(next, command);
             case CONTROL_RECOVERED -> {
-LostNodes.controlRecovered(next);
-GroupRules.controlRecovered(next, command.getTimeMs());
-}
+                LostNodes.controlRecovered(next);
+                GroupRules.controlRecovered(next, command.getTimeMs());
+            }
             case MOVE_SHARDS -> ShardMoves.apply(next, command.getMoveShards());
             case CONFIGURE_BALANCER -> ShardMoves.configure(next, command.getConfigureBalancer());
             case SET_NETWORK -> next.setNetwork(command.getSetNetwork());

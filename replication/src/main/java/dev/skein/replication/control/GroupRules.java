@@ -1,10 +1,10 @@
 package dev.skein.replication.control;
 
-import dev.skein.core.FeatureLevel;
 import static dev.skein.replication.control.ControlMachine.refuse;
 
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.GroupSpec;

@@ -1,6 +1,5 @@
 package dev.skein.server.access;
 
-import dev.skein.proto.admin.v1.GroupsGrpc;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_ADMIN;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_AUDIT;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_BACKUP;
@@ -15,6 +14,7 @@ import dev.skein.proto.admin.v1.BalancerGrpc;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.DeletionGrpc;
 import dev.skein.proto.admin.v1.ErasureGrpc;
+import dev.skein.proto.admin.v1.GroupsGrpc;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.PlanningGrpc;
 import dev.skein.proto.admin.v1.RecoveryGrpc;

@@ -1,5 +1,6 @@
 package dev.skein.server.consumer;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
@@ -14,7 +15,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import com.google.protobuf.ByteString;
 
 /** The content of one {@code Deliveries} frame. Its messages stay encoded, and are copied only into the frame. */
 public final class DeliveryBatch {
@@ -39,7 +39,9 @@ public final class DeliveryBatch {
             boolean gap = lease.gap().isPresent();
             int field = gap ? Delivery.GAP_FIELD_NUMBER : Delivery.MESSAGE_FIELD_NUMBER;
             for (int i = 0; i < lease.credit(); i++) {
-                ByteString content = gap ? encode(lease.gap().orElseThrow(), shard) : lease.messages().get(i).encoded();
+                ByteString content = gap
+                        ? encode(lease.gap().orElseThrow(), shard)
+                        : lease.messages().get(i).encoded();
                 Item item = new Item(id++, channel, i == 0 ? lease.deliveryCount() : 1, field, content);
                 open(batches, lease.epoch()).add(item);
             }

@@ -35,14 +35,19 @@ final class GroupSummary {
         groups.forEach(group -> byId.put(group.getId(), new GroupSummary()));
         for (ShardInspector.Report report : reports) {
             for (int place = 0; place < report.groups().size(); place++) {
-                byId.computeIfAbsent(report.groups().get(place).getId(), id -> new GroupSummary()).add(report, place);
+                byId.computeIfAbsent(report.groups().get(place).getId(), id -> new GroupSummary())
+                        .add(report, place);
             }
         }
-        return groups.stream().map(group -> byId.getOrDefault(group.getId(), new GroupSummary()).describe(group)).toList();
+        return groups.stream()
+                .map(group ->
+                        byId.getOrDefault(group.getId(), new GroupSummary()).describe(group))
+                .toList();
     }
 
     private void add(ShardInspector.Report report, int place) {
-        GroupShard.Builder shard = description.addShardsBuilder().setShard(report.shard().number());
+        GroupShard.Builder shard =
+                description.addShardsBuilder().setShard(report.shard().number());
         if (!report.has(place)) {
             description.setShardsUnavailable(description.getShardsUnavailable() + 1);
             total.setEstimated(true);

@@ -84,7 +84,8 @@ final class LeaseTable {
         // Found first, because ending a lease at one delivery drops the later ones, which the frame may name too.
         List<Runnable> endings = new ArrayList<>();
         for (Rejection rejection : request.getRejectList()) {
-            withHeld(rejection.getId(), pending, lease -> endings.add(() -> endAt(lease, rejection.getId(), rejection)));
+            withHeld(
+                    rejection.getId(), pending, lease -> endings.add(() -> endAt(lease, rejection.getId(), rejection)));
         }
         for (long id : request.getReleaseList()) {
             withHeld(id, pending, lease -> endings.add(() -> endAt(lease, id, null)));
@@ -277,7 +278,8 @@ final class LeaseTable {
         int kept;
 
         /** Of the message at {@code kept}. */
-        @Nullable Rejection rejection;
+        @Nullable
+        Rejection rejection;
 
         Held(Attachment from, Lease lease, long firstId) {
             this.from = from;

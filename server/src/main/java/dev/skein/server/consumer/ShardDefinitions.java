@@ -23,7 +23,8 @@ public final class ShardDefinitions {
         IntStream numbers = channels.isPrefix() || count == 0
                 ? IntStream.range(0, count)
                 : IntStream.of(ChannelHash.shardOf(channels.prefix(), count));
-        return numbers.mapToObj(number -> new ShardId(channels.namespace(), number)).toList();
+        return numbers.mapToObj(number -> new ShardId(channels.namespace(), number))
+                .toList();
     }
 
     /** The groups that run in a shard. */
@@ -43,7 +44,9 @@ public final class ShardDefinitions {
     }
 
     private static int shardCount(ControlState state, String namespace) {
-        return NamespaceLifecycle.find(state, namespace).map(found -> found.getSpec().getShards()).orElse(0);
+        return NamespaceLifecycle.find(state, namespace)
+                .map(found -> found.getSpec().getShards())
+                .orElse(0);
     }
 
     private static GroupSpec spec(ConsumerGroup group, int shard) {
@@ -70,9 +73,10 @@ public final class ShardDefinitions {
         return switch (start.getFromCase()) {
             case EARLIEST -> GroupSpec.Start.EARLIEST;
             case SINCE_MS -> new GroupSpec.Start(0, start.getSinceMs());
-            case LATEST, FROM_NOT_SET -> place < start.getAfterIndexesCount()
-                    ? new GroupSpec.Start(start.getAfterIndexes(place), 0)
-                    : new GroupSpec.Start(0, group.getStartedMs());
+            case LATEST, FROM_NOT_SET ->
+                place < start.getAfterIndexesCount()
+                        ? new GroupSpec.Start(start.getAfterIndexes(place), 0)
+                        : new GroupSpec.Start(0, group.getStartedMs());
         };
     }
 }

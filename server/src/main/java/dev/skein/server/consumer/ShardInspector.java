@@ -48,7 +48,8 @@ final class ShardInspector {
         /** Whether the leader runs the present generation of the group at this place. */
         boolean has(int place) {
             return place < response.getGroupsCount()
-                    && response.getGroups(place).getGeneration() >= groups.get(place).getGeneration();
+                    && response.getGroups(place).getGeneration()
+                            >= groups.get(place).getGeneration();
         }
     }
 
@@ -63,7 +64,8 @@ final class ShardInspector {
         return InspectShardRequest.newBuilder()
                 .setNamespace(shard.namespace())
                 .setShard(shard.number())
-                .addAllGroups(groups.stream().map(group -> group.getSpec().getName()).toList())
+                .addAllGroups(
+                        groups.stream().map(group -> group.getSpec().getName()).toList())
                 .build();
     }
 
@@ -115,7 +117,9 @@ final class ShardInspector {
         }
 
         private static InspectShardResponse noLeader(String text) {
-            return InspectShardResponse.newBuilder().setError(Errors.of(Reason.REASON_NO_LEADER, text)).build();
+            return InspectShardResponse.newBuilder()
+                    .setError(Errors.of(Reason.REASON_NO_LEADER, text))
+                    .build();
         }
     }
 }

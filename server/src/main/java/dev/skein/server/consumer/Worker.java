@@ -1,7 +1,5 @@
 package dev.skein.server.consumer;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -19,10 +17,12 @@ import dev.skein.replication.control.GroupSpecs;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.publish.Refusals;
 import dev.skein.wire.Errors;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,8 @@ public final class Worker {
         shards.forEach(shard -> slots.add(new Slot(slots.size(), shard)));
         this.credit = new CreditPool(shards.size(), new CreditSender());
         this.leases = new LeaseTable(
-                settled -> outbox.add(() -> listener.settled(settled)), revoked -> outbox.add(() -> listener.revoked(revoked)));
+                settled -> outbox.add(() -> listener.settled(settled)),
+                revoked -> outbox.add(() -> listener.revoked(revoked)));
     }
 
     /** The group as it was when the worker joined. */

@@ -73,7 +73,8 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> caller) {
         Reply.async(caller, () -> (request.getWithLag() ? groups.list() : definitions())
-                .thenApply(all -> ListGroupsResponse.newBuilder().addAllGroups(all).build()));
+                .thenApply(
+                        all -> ListGroupsResponse.newBuilder().addAllGroups(all).build()));
     }
 
     @Override
@@ -107,14 +108,18 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void updateWebhook(UpdateWebhookRequest request, StreamObserver<ConsumerGroup> caller) {
-        Reply.async(caller, () -> change(request.getName(), group -> {
-            GroupSpec spec = group.getSpec();
-            Checks.check(spec.hasWebhook(), "group", spec.getName(), "one that was created with a webhook");
-            WebhookSpec merged = spec.getWebhook().toBuilder().mergeFrom(request.getWebhook()).build();
-            WebhookSpec webhook = WebhookRules.accept(merged, webhookAllow);
-            GroupSpecs.checkTimeout(webhook, spec.getLeaseMs());
-            return GroupRules.updateWebhook(group, webhook);
-        }));
+        Reply.async(
+                caller,
+                () -> change(request.getName(), group -> {
+                    GroupSpec spec = group.getSpec();
+                    Checks.check(spec.hasWebhook(), "group", spec.getName(), "one that was created with a webhook");
+                    WebhookSpec merged = spec.getWebhook().toBuilder()
+                            .mergeFrom(request.getWebhook())
+                            .build();
+                    WebhookSpec webhook = WebhookRules.accept(merged, webhookAllow);
+                    GroupSpecs.checkTimeout(webhook, spec.getLeaseMs());
+                    return GroupRules.updateWebhook(group, webhook);
+                }));
     }
 
     @Override
@@ -141,7 +146,8 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
         GroupSpec spec = complete(wanted, webhookAllow);
         groups.requireNamespace(ChannelPattern.parse(spec.getChannels()).namespace());
         if (!spec.getDeadLetterChannel().isEmpty()) {
-            groups.requireNamespace(ChannelName.parse(spec.getDeadLetterChannel()).namespace());
+            groups.requireNamespace(
+                    ChannelName.parse(spec.getDeadLetterChannel()).namespace());
         }
         if (GroupRules.find(state, spec.getName()).isPresent()) {
             throw exists(spec);
@@ -153,7 +159,8 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
     private CompletableFuture<GroupStart> resolve(GroupStart wanted, ChannelPattern channels) {
         GroupStart.Builder start = GroupStart.newBuilder();
         return switch (wanted.getFromCase()) {
-            case EARLIEST -> CompletableFuture.completedFuture(start.setEarliest(true).build());
+            case EARLIEST ->
+                CompletableFuture.completedFuture(start.setEarliest(true).build());
             case SINCE_MS -> {
                 long since = wanted.getSinceMs();
                 Checks.check(
@@ -163,8 +170,10 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
                         "a time that is not in the future");
                 yield CompletableFuture.completedFuture(start.setSinceMs(since).build());
             }
-            case LATEST, FROM_NOT_SET -> groups.ends(channels)
-                    .thenApply(ends -> start.setLatest(true).addAllAfterIndexes(ends).build());
+            case LATEST, FROM_NOT_SET ->
+                groups.ends(channels)
+                        .thenApply(ends ->
+                                start.setLatest(true).addAllAfterIndexes(ends).build());
         };
     }
 
@@ -177,18 +186,22 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
         return GroupRules.redacted(group).toBuilder().setSpec(spec).build();
     }
 
-    private CompletableFuture<ConsumerGroup> change(String name, Function<ConsumerGroup, ControlCommand.Builder> command) {
+    private CompletableFuture<ConsumerGroup> change(
+            String name, Function<ConsumerGroup, ControlCommand.Builder> command) {
         return control.propose(command.apply(groups.find(name)))
                 .thenApply(committed -> GroupRules.redacted(groups.find(name)));
     }
 
     private CompletableFuture<List<GroupDescription>> definitions() {
         return CompletableFuture.completedFuture(groups.state().getGroupsList().stream()
-                .map(group -> GroupDescription.newBuilder().setGroup(GroupRules.redacted(group)).build())
+                .map(group -> GroupDescription.newBuilder()
+                        .setGroup(GroupRules.redacted(group))
+                        .build())
                 .toList());
     }
 
     private static ReplicationException exists(GroupSpec spec) {
-        return new ReplicationException(Reason.REASON_ALREADY_EXISTS, Checks.text("group", spec.getName(), "a new name"));
+        return new ReplicationException(
+                Reason.REASON_ALREADY_EXISTS, Checks.text("group", spec.getName(), "a new name"));
     }
 }

@@ -136,7 +136,9 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
             abandon(silent(now - lastHeardNanos));
         } else if (now - lastReadyNanos > parts.limits().stallNanosMax()) {
             abandon(parts.limits().slowConsumer(now - lastReadyNanos));
-        } else if (worker != null && ready && now - lastSentNanos >= parts.limits().heartbeatNanos()) {
+        } else if (worker != null
+                && ready
+                && now - lastSentNanos >= parts.limits().heartbeatNanos()) {
             respond(ConsumeResponse.newBuilder().setPong(Pong.getDefaultInstance()));
         }
     }
@@ -254,14 +256,18 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
     private void handle(Worker joined, ConsumeRequest frame) {
         switch (frame.getFrameCase()) {
             case CREDIT -> {
-if (frame.getCredit().getWithdraw()) { joined.withdrawCredit(); }
-joined.credit(Integer.toUnsignedLong(frame.getCredit().getDeliveries()));
-}
+                if (frame.getCredit().getWithdraw()) {
+                    joined.withdrawCredit();
+                }
+                joined.credit(Integer.toUnsignedLong(frame.getCredit().getDeliveries()));
+            }
             case SETTLE -> {
                 unansweredSettles++;
                 joined.settle(frame.getSettle());
             }
-            case PING -> respond(ConsumeResponse.newBuilder().setPong(Pong.newBuilder().setNonce(frame.getPing().getNonce())));
+            case PING ->
+                respond(ConsumeResponse.newBuilder()
+                        .setPong(Pong.newBuilder().setNonce(frame.getPing().getNonce())));
             case REFRESH -> refresh(joined, frame.getRefresh());
             case JOIN -> violation("frame", "JOIN", "JOIN only once");
             case FRAME_NOT_SET -> violation("frame", "none", "exactly one");

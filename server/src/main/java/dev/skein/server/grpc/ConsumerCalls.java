@@ -18,9 +18,10 @@ import java.util.function.Consumer;
 
 /** The Consumers service. It is bound by hand so that messages are sent as the bytes that are stored. Thread-safe. */
 public final class ConsumerCalls implements BindableService {
-    private static final MethodDescriptor<ConsumeRequest, FrameBytes> CONSUME = ConsumersGrpc.getConsumeMethod()
-            .toBuilder(ConsumersGrpc.getConsumeMethod().getRequestMarshaller(), FrameMarshaller.INSTANCE)
-            .build();
+    private static final MethodDescriptor<ConsumeRequest, FrameBytes> CONSUME =
+            ConsumersGrpc.getConsumeMethod().toBuilder(
+                            ConsumersGrpc.getConsumeMethod().getRequestMarshaller(), FrameMarshaller.INSTANCE)
+                    .build();
 
     private final Sessions sessions;
     private final ConsumerGroups groups;

@@ -1,12 +1,12 @@
 package dev.skein.server.stateless;
 
-import dev.skein.proto.admin.v1.ConsumerGroup;
-import dev.skein.replication.control.GroupRules;
 import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.node.v1.ControlFrame;
 import dev.skein.proto.node.v1.ControlUpdate;
 import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.control.GroupRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,8 +23,9 @@ final class ControlFrames {
     /** The frames that bring the receiver from the last encoded state to this one. */
     List<ControlFrame> encode(ControlState state, String sender) {
         List<ControlFrame> frames = new ArrayList<>();
-// A gateway sends no webhooks, so it does not get their secrets.
-List<ConsumerGroup> groups = state.getGroupsList().stream().map(GroupRules::redacted).toList();
+        // A gateway sends no webhooks, so it does not get their secrets.
+        List<ConsumerGroup> groups =
+                state.getGroupsList().stream().map(GroupRules::redacted).toList();
         ControlUpdate.Builder update = ControlUpdate.newBuilder()
                 .setState(state.toBuilder().clearNamespaces().clearGroups().addAllGroups(groups))
                 .setNode(sender);

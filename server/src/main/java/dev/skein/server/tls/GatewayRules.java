@@ -1,6 +1,5 @@
 package dev.skein.server.tls;
 
-import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.core.Checks;
 import dev.skein.core.tls.PeerIdentity;
 import dev.skein.proto.admin.v1.AdminGrpc;
@@ -10,6 +9,7 @@ import dev.skein.proto.gossip.v1.ExchangeRequest;
 import dev.skein.proto.gossip.v1.GossipGrpc;
 import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.proto.node.v1.GatewaysGrpc;
+import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.node.v1.WatchControlRequest;
 import dev.skein.proto.replication.v1.DiscoverRequest;
@@ -43,7 +43,7 @@ final class GatewayRules {
             NodeServiceGrpc.getSteerSessionsMethod(),
             NodeServiceGrpc.getDescribeEdgeMethod(),
             LeasesGrpc.getAttachMethod(),
- LeasesGrpc.getInspectShardMethod(),
+            LeasesGrpc.getInspectShardMethod(),
             AuditCopiesGrpc.getSyncAuditMethod());
 
     private static final Set<String> SERVED_BY_GATEWAYS = names(

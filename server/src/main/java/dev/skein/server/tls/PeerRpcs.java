@@ -1,6 +1,5 @@
 package dev.skein.server.tls;
 
-import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;
 import dev.skein.proto.backup.v1.BackupPeerGrpc;
@@ -8,6 +7,7 @@ import dev.skein.proto.gossip.v1.ExchangeRequest;
 import dev.skein.proto.gossip.v1.ExchangeResponse;
 import dev.skein.proto.gossip.v1.GossipGrpc;
 import dev.skein.proto.node.v1.GatewaysGrpc;
+import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.node.v1.ProposeControlRequest;
 import dev.skein.proto.replication.v1.DiscoverRequest;

@@ -104,8 +104,10 @@ final class AttachAdapter implements StreamObserver<WorkerCommands> {
                 worker.reject(reject.getLease(), Duration.ofMillis(reject.getDelayMs()), reject.getReason());
             }
             case RELEASE -> worker.release(command.getRelease());
-            case EXTEND -> worker.extend(
-                    command.getExtend().getLease(), Duration.ofMillis(command.getExtend().getDurationMs()));
+            case EXTEND ->
+                worker.extend(
+                        command.getExtend().getLease(),
+                        Duration.ofMillis(command.getExtend().getDurationMs()));
             case DETACH -> worker.close(command.getDetach());
             case ATTACH, COMMAND_NOT_SET -> {}
         }
@@ -159,7 +161,8 @@ final class AttachAdapter implements StreamObserver<WorkerCommands> {
         public void leased(List<Lease> leases) {
             FrameBuffer.split(
                     leases.stream().map(LeaseCodec::encode).toList(),
-                    part -> send(WorkerEvent.newBuilder().setLeased(GrantedLeases.newBuilder().addAllLeases(part))));
+                    part -> send(WorkerEvent.newBuilder()
+                            .setLeased(GrantedLeases.newBuilder().addAllLeases(part))));
         }
 
         @Override

@@ -109,15 +109,20 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
     private static void tell(WorkerListener listener, WorkerEvent event) {
         switch (event.getEventCase()) {
             case ATTACHED -> listener.attached();
-            case LEASED -> listener.leased(event.getLeased().getLeasesList().stream().map(LeaseCodec::decode).toList());
-            case ACKNOWLEDGED -> listener.acknowledged(new AckResult(
-                    LeaseCodec.decode(event.getAcknowledged().getConfirmed()),
-                    LeaseCodec.decode(event.getAcknowledged().getFenced())));
+            case LEASED ->
+                listener.leased(event.getLeased().getLeasesList().stream()
+                        .map(LeaseCodec::decode)
+                        .toList());
+            case ACKNOWLEDGED ->
+                listener.acknowledged(new AckResult(
+                        LeaseCodec.decode(event.getAcknowledged().getConfirmed()),
+                        LeaseCodec.decode(event.getAcknowledged().getFenced())));
             case EXPIRED -> listener.expired(event.getExpired().getLeasesList());
             case CREDIT_RETURNED -> listener.creditReturned(event.getCreditReturned());
             case STARVED -> listener.starved();
-            case ENDED -> listener.ended(
-                    Optional.of(event.getEnded()).filter(error -> error.getReason() != Reason.REASON_UNSPECIFIED));
+            case ENDED ->
+                listener.ended(
+                        Optional.of(event.getEnded()).filter(error -> error.getReason() != Reason.REASON_UNSPECIFIED));
             case EVENT_NOT_SET -> {}
         }
     }
@@ -147,7 +152,10 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
         @Override
         public void reject(long lease, Duration delay, String reason) {
             send(WorkerCommand.newBuilder()
-                    .setReject(EndLease.newBuilder().setLease(lease).setDelayMs(delay.toMillis()).setReason(reason)));
+                    .setReject(EndLease.newBuilder()
+                            .setLease(lease)
+                            .setDelayMs(delay.toMillis())
+                            .setReason(reason)));
         }
 
         @Override

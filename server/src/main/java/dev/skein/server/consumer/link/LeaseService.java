@@ -1,11 +1,11 @@
 package dev.skein.server.consumer.link;
 
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.InspectShardRequest;
 import dev.skein.proto.node.v1.InspectShardResponse;
 import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.proto.node.v1.WorkerCommands;
 import dev.skein.proto.node.v1.WorkerEvents;
-import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.loop.Loops;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -37,7 +37,8 @@ public final class LeaseService extends LeasesGrpc.LeasesImplBase {
                 out.onCompleted();
             });
         } catch (IllegalArgumentException invalid) {
-            out.onError(Errors.toStatus(Errors.of(Reason.REASON_INVALID_ARGUMENT, String.valueOf(invalid.getMessage()))));
+            out.onError(
+                    Errors.toStatus(Errors.of(Reason.REASON_INVALID_ARGUMENT, String.valueOf(invalid.getMessage()))));
         }
     }
 }

@@ -71,7 +71,8 @@ public final class LocalShards {
                 .toList();
         return CompletableFuture.allOf(statuses.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> InspectShardResponse.newBuilder()
-                        .addAllGroups(statuses.stream().map(CompletableFuture::join).toList())
+                        .addAllGroups(
+                                statuses.stream().map(CompletableFuture::join).toList())
                         .build());
     }
 
