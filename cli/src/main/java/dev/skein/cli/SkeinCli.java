@@ -2,7 +2,9 @@ package dev.skein.cli;
 
 import dev.skein.cli.backup.BackupCommand;
 import dev.skein.cli.balancer.BalancerCommand;
+import dev.skein.cli.groups.GroupsCommand;
 import dev.skein.cli.messages.ChannelsCommand;
+import dev.skein.cli.messages.ConsumeCommand;
 import dev.skein.cli.messages.DeleteCommand;
 import dev.skein.cli.messages.HistoryCommand;
 import dev.skein.cli.messages.PublishCommand;
@@ -46,11 +48,13 @@ import picocli.CommandLine.Spec;
         subcommands = {
             PublishCommand.class,
             SubscribeCommand.class,
+            ConsumeCommand.class,
             HistoryCommand.class,
             ChannelsCommand.class,
             DeleteCommand.class,
             PurgeCommand.class,
             NamespacesCommand.class,
+            GroupsCommand.class,
             BackupCommand.class,
             KeysCommand.class,
             TokenCommand.class,

@@ -1,7 +1,5 @@
 package dev.skein.server;
 
-import dev.skein.server.consumer.ConsumerGroups;
-import dev.skein.server.grpc.ConsumerCalls;
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.replication.Replication;
 import dev.skein.replication.consumer.DeadLetters;
@@ -12,11 +10,13 @@ import dev.skein.server.config.Address;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.console.Console;
 import dev.skein.server.console.api.ConsoleApi;
+import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.server.dispatch.DeadLetterPublisher;
 import dev.skein.server.gateway.EdgePort;
 import dev.skein.server.gateway.api.ServerApiCalls;
 import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.grpc.ConsumerCalls;
 import dev.skein.server.grpc.DeletionCalls;
 import dev.skein.server.grpc.MessagingCalls;
 import dev.skein.server.grpc.PresenceCalls;
@@ -87,7 +87,7 @@ final class RunningMessaging implements AutoCloseable {
         clientServices = List.of(
                 grpc,
                 new PresenceCalls(services),
- new ConsumerCalls(grpc, groups),
+                new ConsumerCalls(grpc, groups),
                 new DeletionCalls(services.deleter()),
                 new ServerApiCalls(gateway, services.loops()));
     }
@@ -144,8 +144,8 @@ final class RunningMessaging implements AutoCloseable {
     }
 
     ConsumerGroups groups() {
- return groups;
-}
+        return groups;
+    }
 
     PublisherCounts publisherCounts() {
         return services.publisherCounts();
