@@ -1,6 +1,8 @@
 package dev.skein.server.grpc;
 
 import dev.skein.proto.client.v1.MessagingGrpc;
+import dev.skein.proto.client.v1.PatternsGrpc;
+import dev.skein.proto.client.v1.SubscribePatternRequest;
 import dev.skein.proto.client.v1.SubscribeRequest;
 import dev.skein.server.access.Caller;
 import dev.skein.server.grpc.wire.FrameBytes;
@@ -16,8 +18,6 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The Messaging service. Bound by hand for one reason: frames of a session are read and written as bytes and not as decoded
@@ -32,6 +32,11 @@ public final class MessagingCalls implements BindableService {
     private static final MethodDescriptor<SubscribeRequest, FrameBytes> SUBSCRIBE =
             MessagingGrpc.getSubscribeMethod().toBuilder(
                             MessagingGrpc.getSubscribeMethod().getRequestMarshaller(), FrameMarshaller.INSTANCE)
+                    .build();
+
+    private static final MethodDescriptor<SubscribePatternRequest, FrameBytes> SUBSCRIBE_PATTERN =
+            PatternsGrpc.getSubscribePatternMethod().toBuilder(
+                            PatternsGrpc.getSubscribePatternMethod().getRequestMarshaller(), FrameMarshaller.INSTANCE)
                     .build();
 
     private final Sessions sessions;
@@ -81,15 +86,23 @@ public final class MessagingCalls implements BindableService {
         return inlet;
     }
 
-    /** gRPC runs the handlers only after this method has returned, so none of their events is missed. */
-    private void subscribe(SubscribeRequest request, StreamObserver<FrameBytes> observer) {
-        ServerCallStreamObserver<FrameBytes> out = (ServerCallStreamObserver<FrameBytes>) observer;
-        AtomicReference<Optional<SubscribeStream>> opened = new AtomicReference<>(Optional.empty());
-        out.setOnCancelHandler(
-                () -> opened.get().ifPresent(stream -> stream.loop().execute(stream::end)));
-        out.setOnReadyHandler(
-                () -> opened.get().ifPresent(stream -> stream.loop().execute(stream::ready)));
-        opened.set(sessions.open(
-                new StreamTransport(out), Caller.ofCall(), admission -> new SubscribeStream(admission, request)));
+    private void subscribe(SubscribeRequest request, StreamObserver<FrameBytes> out) {
+        ServerStream.open(sessions, out, admission -> new SubscribeStream(admission, request));
+    }
+
+    /** The Patterns service, whose streams count as sessions too. */
+    public BindableService patterns() {
+        ServiceDescriptor generated = PatternsGrpc.getServiceDescriptor();
+        ServiceDescriptor descriptor = ServiceDescriptor.newBuilder(generated.getName())
+                .setSchemaDescriptor(generated.getSchemaDescriptor())
+                .addMethod(SUBSCRIBE_PATTERN)
+                .build();
+        return () -> ServerServiceDefinition.builder(descriptor)
+                .addMethod(SUBSCRIBE_PATTERN, ServerCalls.asyncServerStreamingCall(this::subscribePattern))
+                .build();
+    }
+
+    private void subscribePattern(SubscribePatternRequest request, StreamObserver<FrameBytes> out) {
+        ServerStream.open(sessions, out, admission -> new PatternStream(admission, request));
     }
 }

@@ -1,8 +1,10 @@
 package dev.skein.server.grpc.wire;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import dev.skein.proto.client.v1.Messages;
 import dev.skein.proto.client.v1.ServerFrame;
+import dev.skein.proto.client.v1.SubscribePatternResponse;
 import dev.skein.replication.TailMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,6 +37,22 @@ record FrameBytes(byte[] bytes) {
                         + CodedOutputStream.computeUInt32SizeNoTag(inner)
                         + inner];
         write(CodedOutputStream.newInstance(bytes), inner, subscriptionId, epoch, messages);
+        return new FrameBytes(bytes);
+    }
+
+    /** A {@code SubscribePatternResponse} around a serialised {@code PatternEvents}. The token may be empty. */
+    public static FrameBytes ofPatternEvents(ByteString events, ByteString token) {
+        byte[] bytes = new byte
+                [CodedOutputStream.computeBytesSize(SubscribePatternResponse.EVENTS_FIELD_NUMBER, events)
+                        + CodedOutputStream.computeBytesSize(
+                                SubscribePatternResponse.RESUME_TOKEN_FIELD_NUMBER, token)];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        try {
+            out.writeBytes(SubscribePatternResponse.EVENTS_FIELD_NUMBER, events);
+            out.writeBytes(SubscribePatternResponse.RESUME_TOKEN_FIELD_NUMBER, token);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
         return new FrameBytes(bytes);
     }
 

@@ -24,6 +24,7 @@ public final class Fanout implements AutoCloseable {
     private final ChannelReads reads;
 
     private final Subscription.Parts parts;
+    private final PatternSubscriptions patterns;
 
     public Fanout(
             String clusterId,
@@ -40,6 +41,8 @@ public final class Fanout implements AutoCloseable {
 
         StartResolver starts = new StartResolver(reads, clusterId);
         parts = new Subscription.Parts(tails, reads, starts, limits, new FanoutMetrics(registry, time));
+        patterns = new PatternSubscriptions(clusterId, shards, reads, parts.metrics());
+        registry.gauge("deliver.patternShards", () -> patterns::shardsFollowed);
         registry.gauge("deliver.ringBytes", () -> tails::ringBytes);
         registry.gauge("deliver.channels", () -> tails::size);
     }
@@ -47,6 +50,10 @@ public final class Fanout implements AutoCloseable {
     /** Reads of channels, wherever their replicas are. */
     public ChannelReads reads() {
         return reads;
+    }
+
+    public PatternSubscriptions patterns() {
+        return patterns;
     }
 
     /** What lets the subscriptions of one session send in turn. */

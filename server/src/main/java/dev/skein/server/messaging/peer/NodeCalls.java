@@ -2,8 +2,10 @@ package dev.skein.server.messaging.peer;
 
 import com.google.protobuf.MessageLite;
 import dev.skein.core.ChannelName;
+import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
+import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.ChangePresenceRequest;
@@ -28,6 +30,8 @@ import dev.skein.proto.node.v1.ReadMembersRequest;
 import dev.skein.proto.node.v1.ReadMembersResponse;
 import dev.skein.proto.node.v1.RemoveMessagesRequest;
 import dev.skein.proto.node.v1.RemoveMessagesResponse;
+import dev.skein.proto.node.v1.ScanShardRequest;
+import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.proto.node.v1.SteerSessionsResponse;
 import dev.skein.proto.node.v1.WatchMembersRequest;
@@ -43,6 +47,7 @@ import dev.skein.server.messaging.deletion.LocalRemovals;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.ReaderPool;
+import dev.skein.server.messaging.source.ShardPoll;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -55,6 +60,9 @@ import java.util.function.Function;
 /** The node-to-node calls. Answers for this node's own replicas only; it never asks a third node. */
 public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
 
+    /** Scans of other nodes that may run or wait here at once. */
+    private static final int SCANS_MAX = 65_536;
+
     private final Replication replication;
     private final ShardMap shards;
     private final PublisherCounts counts;
@@ -62,6 +70,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     private final Loops loops;
     private final Optional<? extends GatewayCalls> edge;
     private final AtomicInteger streams = new AtomicInteger();
+    private final AtomicInteger scans = new AtomicInteger();
 
     public NodeCalls(
             Replication replication,
@@ -113,6 +122,33 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                 read(channel, request.getLinearizable(), replica -> headOf(replica.extent(channel))),
                 error -> ChannelHeadResponse.newBuilder().setError(error).build(),
                 out);
+    }
+
+    @Override
+    public void scanShard(ScanShardRequest request, StreamObserver<ScanShardResponse> out) {
+        CompletableFuture<ScanShardResponse> page = scan(request, scans.incrementAndGet());
+        page.whenComplete((response, failure) -> scans.decrementAndGet());
+        respond(page, error -> ScanShardResponse.newBuilder().setError(error).build(), out);
+    }
+
+    private CompletableFuture<ScanShardResponse> scan(ScanShardRequest request, int running) {
+        if (running > SCANS_MAX) {
+            return CompletableFuture.failedFuture(new ReplicationException(
+                    Reason.REASON_OVERLOADED, Checks.text("scans", running, "at most " + SCANS_MAX)));
+        }
+        try {
+            ShardId shard = new ShardId(
+                    ChannelPattern.parseInNamespace(request.getPattern()).namespace(), request.getShard());
+            return replication
+                    .replica(shard)
+                    .filter(ShardReplica::hasState)
+                    .map(replica -> ShardPoll.run(replica, request, readers, loops.here(shard.hashCode())))
+                    .orElseGet(() -> CompletableFuture.failedFuture(new ReplicationException(
+                            Reason.REASON_NO_REPLICA, Checks.text("shard", shard, "one with a replica here"))));
+        } catch (IllegalArgumentException invalid) {
+            return CompletableFuture.failedFuture(
+                    new ReplicationException(Reason.REASON_INVALID_ARGUMENT, String.valueOf(invalid.getMessage())));
+        }
     }
 
     @Override

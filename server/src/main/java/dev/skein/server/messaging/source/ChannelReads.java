@@ -6,6 +6,8 @@ import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.error.v1.RetryClass;
+import dev.skein.proto.node.v1.ScanShardRequest;
+import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
@@ -54,6 +56,18 @@ public final class ChannelReads {
     /** A page. */
     public CompletableFuture<ChannelPage> page(ShardId shard, ChannelQuery query, boolean linearizable) {
         return start(shard, source -> source.read(query, linearizable));
+    }
+
+    /** See {@link ChannelSource#scan}. */
+    public CompletableFuture<ScanShardResponse> scan(ShardId shard, ScanShardRequest request, Loop encoding) {
+        return start(shard, source -> source.scan(request, encoding));
+    }
+
+    /** Whether every replica would refuse a read in the same way. */
+    public static boolean isFinal(Error error) {
+        return Errors.retryClass(error.getReason()) == RetryClass.RETRY_CLASS_NEVER
+                || error.getReason() == Reason.REASON_WRONG_EPOCH
+                || error.getReason() == Reason.REASON_POSITION_LOST;
     }
 
     /** Some of a channel's members; confirmed with the leader. */
@@ -145,8 +159,7 @@ public final class ChannelReads {
 
         private void failed(@Nullable NodeId node, Throwable failure) {
             Error error = errorOf(failure);
-            boolean hopeless = Errors.retryClass(error.getReason()) == RetryClass.RETRY_CLASS_NEVER;
-            if (hopeless || time.nanoTime() - deadlineNanos >= 0) {
+            if (isFinal(error) || time.nanoTime() - deadlineNanos >= 0) {
                 result.completeExceptionally(new ReplicationException(error));
                 return;
             }

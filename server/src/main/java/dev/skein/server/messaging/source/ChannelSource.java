@@ -1,6 +1,8 @@
 package dev.skein.server.messaging.source;
 
 import dev.skein.core.NodeId;
+import dev.skein.proto.node.v1.ScanShardRequest;
+import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
@@ -8,6 +10,7 @@ import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.ShardPresence;
+import dev.skein.server.loop.Loop;
 import java.util.concurrent.CompletableFuture;
 
 /** One replica of a channel's shard, here or on another node. Thread-safe, never blocks the caller. */
@@ -23,6 +26,9 @@ public interface ChannelSource {
      * @return fails with {@link dev.skein.replication.ReplicationException} when the source refuses
      */
     CompletableFuture<ChannelPage> read(ChannelQuery query, boolean linearizable);
+
+    /** A page in log order, for a pattern. A local replica's recent messages are encoded on the given loop. */
+    CompletableFuture<ScanShardResponse> scan(ScanShardRequest request, Loop loop);
 
     /** The channel's extent. */
     CompletableFuture<ChannelExtent> head(String channel, boolean linearizable);

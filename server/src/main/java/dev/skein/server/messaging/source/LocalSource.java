@@ -1,6 +1,8 @@
 package dev.skein.server.messaging.source;
 
 import dev.skein.core.NodeId;
+import dev.skein.proto.node.v1.ScanShardRequest;
+import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
@@ -9,6 +11,7 @@ import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.ShardPresence;
+import dev.skein.server.loop.Loop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -34,6 +37,11 @@ final class LocalSource implements ChannelSource {
     @Override
     public CompletableFuture<ChannelPage> read(ChannelQuery query, boolean linearizable) {
         return confirmed(linearizable, () -> replica.read(query));
+    }
+
+    @Override
+    public CompletableFuture<ScanShardResponse> scan(ScanShardRequest request, Loop loop) {
+        return ShardPoll.run(replica, request, readers, loop);
     }
 
     @Override

@@ -11,6 +11,8 @@ import dev.skein.proto.node.v1.ReadChannelRequest;
 import dev.skein.proto.node.v1.ReadChannelResponse;
 import dev.skein.proto.node.v1.ReadMembersRequest;
 import dev.skein.proto.node.v1.ReadMembersResponse;
+import dev.skein.proto.node.v1.ScanShardRequest;
+import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
@@ -20,6 +22,7 @@ import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.ShardPresence;
 import dev.skein.server.locate.UnaryAnswer;
+import dev.skein.server.loop.Loop;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +66,13 @@ final class RemoteSource implements ChannelSource {
                         out -> stub().readChannel(request.build(), out),
                         (ReadChannelResponse it) -> it.hasError() ? it.getError() : null)
                 .thenApply(RemoteSource::page);
+    }
+
+    @Override
+    public CompletableFuture<ScanShardResponse> scan(ScanShardRequest request, Loop loop) {
+        NodeServiceGrpc.NodeServiceStub stub = NodeServiceGrpc.newStub(channel)
+                .withDeadlineAfter(request.getWaitMs() + CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        return call(out -> stub.scanShard(request, out), response -> response.hasError() ? response.getError() : null);
     }
 
     @Override

@@ -1,0 +1,135 @@
+package dev.skein.server.grpc;
+
+import com.google.protobuf.ByteString;
+import dev.skein.core.ChannelPattern;
+import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.client.v1.PatternCaughtUp;
+import dev.skein.proto.client.v1.PatternEvents;
+import dev.skein.proto.client.v1.PatternPosition;
+import dev.skein.proto.client.v1.PatternStarted;
+import dev.skein.proto.client.v1.Pong;
+import dev.skein.proto.client.v1.SubscribePatternRequest;
+import dev.skein.proto.client.v1.SubscribePatternResponse;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.ReplicationException;
+import dev.skein.server.grpc.wire.FrameBytes;
+import dev.skein.server.messaging.fanout.PatternOutlet;
+import dev.skein.server.messaging.fanout.PatternSubscription;
+import dev.skein.wire.Errors;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One call of the {@code SubscribePattern} RPC. Owned by one loop. */
+final class PatternStream extends ServerStream implements PatternOutlet {
+
+    private final SubscribePatternRequest request;
+    private @Nullable PatternSubscription subscription;
+
+    PatternStream(Sessions.Admission admission, SubscribePatternRequest request) {
+        super(admission, request.getHeartbeatMs());
+        this.request = request;
+    }
+
+    @Override
+    public int subscriptionCount() {
+        return 1;
+    }
+
+    @Override
+    void begin() {
+        if (ended) {
+            return;
+        }
+        try {
+            ChannelPattern pattern = ChannelPattern.parseInNamespace(request.getPattern());
+            Error denied = caller == null ? null : caller.mayOnAll(Permission.PERMISSION_SUBSCRIBE, pattern);
+            if (denied == null) {
+                subscription = parts.fanout().patterns().open(pattern, request, loop, this);
+            } else {
+                fail(denied);
+            }
+        } catch (IllegalArgumentException invalid) {
+            fail(Errors.of(Reason.REASON_INVALID_CHANNEL, String.valueOf(invalid.getMessage())));
+        } catch (ReplicationException refused) {
+            fail(refused.error());
+        }
+    }
+
+    @Override
+    public void tick(long now, boolean late) {
+        if (subscription != null) {
+            subscription.endIfDeleted();
+        }
+        super.tick(now, late);
+    }
+
+    @Override
+    boolean isHeldUp() {
+        return subscription != null && subscription.isHeldUp();
+    }
+
+    @Override
+    void go() {
+        if (subscription != null) {
+            subscription.go();
+        }
+    }
+
+    @Override
+    void sendHeartbeat() {
+        respond(SubscribePatternResponse.newBuilder().setHeartbeat(Pong.getDefaultInstance()), token());
+    }
+
+    @Override
+    public boolean isReady() {
+        return transport.isReady();
+    }
+
+    @Override
+    public void started(int shards) {
+        respond(
+                SubscribePatternResponse.newBuilder()
+                        .setStarted(PatternStarted.newBuilder().setShards(shards)),
+                Objects.requireNonNull(subscription).token());
+    }
+
+    @Override
+    public void events(int shard, ByteString events, PatternPosition through) {
+        PatternEvents rest =
+                PatternEvents.newBuilder().setShard(shard).setThrough(through).build();
+        send(FrameBytes.ofPatternEvents(events.concat(rest.toByteString()), token()));
+    }
+
+    @Override
+    public void caughtUp() {
+        respond(SubscribePatternResponse.newBuilder().setCaughtUp(PatternCaughtUp.getDefaultInstance()), token());
+    }
+
+    @Override
+    public void ended(Error error) {
+        fail(error);
+    }
+
+    private ByteString token() {
+        return request.getOmitTokens()
+                ? ByteString.EMPTY
+                : Objects.requireNonNull(subscription).token();
+    }
+
+    private void respond(SubscribePatternResponse.Builder response, ByteString token) {
+        send(new FrameBytes(response.setResumeToken(token).build().toByteArray()));
+    }
+
+    @Override
+    void subscriptionClosed(int id, @Nullable Error error) {
+        throw new IllegalStateException("a pattern stream has no subscriptions of channels");
+    }
+
+    @Override
+    void release() {
+        if (subscription != null) {
+            subscription.close();
+        }
+    }
+}
