@@ -86,6 +86,7 @@ final class RunningMessaging implements AutoCloseable {
         gateway = context.config().node().edge().map(configured -> new EdgeSessions(services, access, audit, hooks));
         clientServices = List.of(
                 grpc,
+                grpc.patterns(),
                 new PresenceCalls(services),
                 new ConsumerCalls(grpc, groups),
                 new DeletionCalls(services.deleter()),

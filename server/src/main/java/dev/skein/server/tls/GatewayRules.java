@@ -35,6 +35,7 @@ final class GatewayRules {
             NodeServiceGrpc.getFollowMethod(),
             NodeServiceGrpc.getReadChannelMethod(),
             NodeServiceGrpc.getChannelHeadMethod(),
+            NodeServiceGrpc.getScanShardMethod(),
             NodeServiceGrpc.getChangePresenceMethod(),
             NodeServiceGrpc.getReadMembersMethod(),
             NodeServiceGrpc.getWatchMembersMethod(),

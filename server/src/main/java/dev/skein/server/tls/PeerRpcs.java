@@ -81,6 +81,7 @@ final class PeerRpcs {
         put(all, NodeServiceGrpc.getFollowMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getReadChannelMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getChannelHeadMethod(), PeerRpc.ANONYMOUS);
+        put(all, NodeServiceGrpc.getScanShardMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getEmulateMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getChangePresenceMethod(), PeerRpc.ANONYMOUS);
         put(all, NodeServiceGrpc.getRemoveMessagesMethod(), PeerRpc.ANONYMOUS);

@@ -67,6 +67,7 @@ class WrongIdentityIT {
     static final Set<String> CLIENT_SERVICES = Set.of(
             "skein.client.v1.Consumers",
             "skein.client.v1.Messaging",
+            "skein.client.v1.Patterns",
             "skein.client.v1.Presence",
             "skein.client.v1.Routing",
             "skein.admin.v1.Admin",
