@@ -65,7 +65,10 @@ class ShardScanTest {
             starts.add(scanner().end());
         }
         shard.wallMillis = shard.now;
-        if (seed % 5 == 0) {
+        if (seed % 6 == 3) {
+            shard.policy(policy -> policy.clearRetention());
+        }
+        if (seed % 5 == 0 || seed % 8 == 1) {
             commands.erase(shard.now);
         }
         for (ChannelPattern pattern : List.of(ALL, ROOMS, ONE)) {
@@ -108,7 +111,12 @@ class ShardScanTest {
         assertFalse(isRecent(from));
         List<ScanEvent> events = scanAll(ALL, from, 10);
         assertEquals(
-                new ScanEvent.Hidden(TestShard.ROOM, 3, 3, GapCause.GAP_CAUSE_DELETED, events.get(0).after()),
+                new ScanEvent.Hidden(
+                        TestShard.ROOM,
+                        3,
+                        3,
+                        GapCause.GAP_CAUSE_DELETED,
+                        events.get(0).after()),
                 events.get(0));
     }
 
@@ -126,7 +134,8 @@ class ShardScanTest {
 
     @Test
     void retentionOfOtherChannelsIsNoGap() {
-        shard.policy(policy -> policy.setRetention(policy.getRetention().toBuilder().setMessagesPerChannel(1)));
+        shard.policy(
+                policy -> policy.setRetention(policy.getRetention().toBuilder().setMessagesPerChannel(1)));
         commands.publish("kept");
         IntStream.range(0, 5).forEach(i -> shard.publish(to("default:busy", "x")));
         assertEquals(List.of("kept"), describe(scanAll(ROOMS, ShardPosition.START, 10)));
@@ -201,7 +210,9 @@ class ShardScanTest {
         commands.restore(source.export(0)).publish("e");
         assertEquals(List.of("a", "c", "d", "e"), describe(scanAll(ROOMS, ShardPosition.START, 1)));
         assertEquals(List.of("d", "e"), describe(scanAll(ROOMS, scanner().seek(source.shard.now), 10)));
-        assertEquals(Reason.REASON_POSITION_LOST, refusal(source.shard.machine.scanner().end()));
+        assertEquals(
+                Reason.REASON_POSITION_LOST,
+                refusal(source.shard.machine.scanner().end()));
     }
 
     /** Compares a scan with what the channels' own reads return, and with all that was ever published. */
@@ -233,7 +244,8 @@ class ShardScanTest {
             passed = last;
         }
         assertEquals(List.of(), matching(pattern, passed, published.size()));
-        long messages = events.stream().filter(ScanEvent.Message.class::isInstance).count();
+        long messages =
+                events.stream().filter(ScanEvent.Message.class::isInstance).count();
         assertTrue(scanner().count(pattern, from, Integer.MAX_VALUE).messages() >= messages);
         return events;
     }
@@ -252,7 +264,8 @@ class ShardScanTest {
         long last = commands.extent(channel).lastSerial();
         if (kind == 0 && last > 0) {
             long first = 1 + random.nextLong(last);
-            commands.remove(DeletingShard.range(first, Math.min(last, first + 2)).setChannel(channel));
+            commands.remove(
+                    DeletingShard.range(first, Math.min(last, first + 2)).setChannel(channel));
         } else if (kind == 1) {
             shard.apply(ShardEntry.newBuilder().setTrimBeforeMs(shard.now - 30));
         } else {

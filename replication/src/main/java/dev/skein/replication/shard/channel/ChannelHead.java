@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.channel;
 
+import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
@@ -79,6 +80,15 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
     }
 
     public static ChannelHead read(String channel, byte @Nullable [] row) {
+        return read(channel, row, true);
+    }
+
+    /** Only the counters and marks, which is much cheaper. The result must not be used to find runs. */
+    public static ChannelHead readWithoutRuns(String channel, byte @Nullable [] row) {
+        return read(channel, row, false);
+    }
+
+    private static ChannelHead read(String channel, byte @Nullable [] row, boolean withRuns) {
         ChannelHead head = new ChannelHead(channel);
         if (row != null) {
             RowReader reader = new RowReader(row);
@@ -87,7 +97,9 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
             head.bytes = reader.number();
             head.trimmedTime = reader.number();
             head.firstBlock = reader.number();
-            head.open = RunBlock.read(reader.number(), reader.bytes().toByteArray());
+            long openSerial = reader.number();
+            ByteString runs = reader.bytes();
+            head.open = withRuns ? RunBlock.read(openSerial, runs.toByteArray()) : new RunBlock(openSerial);
             head.marks = HeadMarks.read(reader);
         }
         return head;

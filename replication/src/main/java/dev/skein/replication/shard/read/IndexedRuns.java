@@ -76,13 +76,14 @@ public final class IndexedRuns {
             if (channels.size() == CHANNELS_MAX) {
                 channels.remove(channels.keySet().iterator().next());
             }
-            channel = new Channel(ChannelHead.read(name, view.get(Keys.head(name))));
+            channel = new Channel(name, view.get(Keys.head(name)));
             channels.put(name, channel);
         }
         return channel;
     }
 
     private final class Channel {
+        private final byte @Nullable [] row;
         private final ChannelHead head;
         private List<Run> block = List.of();
 
@@ -90,15 +91,18 @@ public final class IndexedRuns {
         private long clearFrom;
         private long clearThrough;
 
-        Channel(ChannelHead head) {
-            this.head = head;
+        Channel(String name, byte @Nullable [] row) {
+            this.row = row;
+            this.head = ChannelHead.readWithoutRuns(name, row);
         }
 
         Run run(long firstSerial) {
             if (block.isEmpty()
                     || firstSerial < block.get(0).firstSerial()
                     || firstSerial > block.get(block.size() - 1).firstSerial()) {
-                block = RunCursor.block(view, head, firstSerial);
+                // Only the block that still grows is part of the head's row.
+                boolean inHead = firstSerial >= head.open.firstSerial();
+                block = RunCursor.block(view, inHead ? ChannelHead.read(head.channel(), row) : head, firstSerial);
             }
             for (Run run : block) {
                 if (run.firstSerial() == firstSerial) {

@@ -64,8 +64,12 @@ final class PlainEntry {
         return firstShardSerial;
     }
 
-    /** Adds matching messages to a page. False if it stopped early: at a full page, or where messages were removed. */
-    boolean read(ChannelPattern pattern, IndexedRuns runs, ScanCollector page) {
+    /**
+     * Adds matching messages to a page. False if it stopped early: at a full page, or where messages were removed.
+     *
+     * @param allIntact whether the heads need not be asked, because the log alone shows what was removed
+     */
+    boolean read(ChannelPattern pattern, IndexedRuns runs, boolean allIntact, ScanCollector page) {
         long shardSerial = firstShardSerial;
         for (int i = 0; i < entry.sections(); i++) {
             SectionView section = entry.section(i);
@@ -81,7 +85,7 @@ final class PlainEntry {
                 long serial = channel.nextSerial;
                 if (shardSerial + count - 1 <= page.shardSerial() || !pattern.covers(name)) {
                     page.pass(index, shardSerial + count - 1, timeMillis);
-                } else if (runs.isIntact(name, serial, serial + count - 1)) {
+                } else if (allIntact || runs.isIntact(name, serial, serial + count - 1)) {
                     page.take(name, index, new TailSlice(key, section, first, count, serial, shardSerial, timeMillis));
                 } else {
                     return false;

@@ -65,7 +65,8 @@ final class RecentEntries {
         long now = time.nanoTime();
         boolean keep = onlyAppended && progress.epoch() == end.epoch() && (watched || wantedUntilNanos - now > 0);
         int from = 0;
-        for (int i = 0; keep && i < boundaries.size(); i++) {
+        // A state that replaces a broken one has no slices for the boundaries that its predecessor left.
+        for (int i = 0; keep && !slices.isEmpty() && i < boundaries.size(); i++) {
             add(
                     boundaries.get(i).index(),
                     slices.subList(from, boundaries.get(i).slices()),

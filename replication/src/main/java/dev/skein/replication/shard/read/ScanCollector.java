@@ -68,8 +68,9 @@ final class ScanCollector {
         GapCause erased = ErasedBody.causeOf(message.body());
         long expiresMillis = erased == null ? expiry(slice, offset) : 0;
         if (nowMillis < expiresMillis) {
-            events.add(new ScanEvent.Message(channel, message.encode(expiresMillis), position()));
-            bytes += channel.length() + message.body().size();
+            TailMessage encoded = message.encode(expiresMillis);
+            events.add(new ScanEvent.Message(channel, encoded, position()));
+            bytes += channel.length() + encoded.encoded().size();
         } else {
             hide(channel, message.serial(), erased == null ? GapCause.GAP_CAUSE_EXPIRED : erased);
         }

@@ -4,6 +4,7 @@ import dev.skein.core.ChannelPattern;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.replication.ScanPage;
 import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.Slice;
 import dev.skein.replication.shard.row.Keys;
@@ -48,6 +49,7 @@ final class ScanReader {
     private final ChannelPattern pattern;
     private final ScanCollector page;
     private final IndexedRuns index;
+    private final boolean allIntact;
 
     private long runsSeen;
     private long otherRuns;
@@ -65,6 +67,14 @@ final class ScanReader {
         this.pattern = pattern;
         this.page = page;
         this.index = new IndexedRuns(view);
+        this.allIntact = progress.erases() && !ChannelLimits.thinsLog(progress) && !hasErasures(view);
+    }
+
+    /** Whether the log may still hold bodies that a former limit by count or bytes has trimmed. */
+    private static boolean hasErasures(StoreReader view) {
+        try (Cursor tasks = view.ascending(Keys.start(Keys.ERASURES), Keys.end(Keys.ERASURES))) {
+            return tasks.next();
+        }
     }
 
     /** @throws EntryMissingException if the log lacks a message that the view shows */
@@ -111,7 +121,7 @@ final class ScanReader {
             return false;
         }
         skipTo(at, plain.firstShardSerial(), row.timeMillis());
-        return plain.read(pattern, index, page);
+        return plain.read(pattern, index, allIntact, page);
     }
 
     private boolean readIndexed(long at, List<IndexedRun> runs) {
@@ -201,7 +211,7 @@ final class ScanReader {
                 if (seen == HEADS_MAX) {
                     return Long.MAX_VALUE;
                 }
-                ChannelHead head = ChannelHead.read(channel, heads.value());
+                ChannelHead head = ChannelHead.readWithoutRuns(channel, heads.value());
                 newest = Math.max(newest, head.firstSerial > 1 ? Math.max(1, head.trimmedTime) : 0);
             }
         }
