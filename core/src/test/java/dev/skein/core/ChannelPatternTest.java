@@ -12,6 +12,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChannelPatternTest {
 
     @Test
+    void aPatternOfOneNamespaceTellsItsPartsAndWhatItIncludes() {
+        ChannelPattern rooms = ChannelPattern.parseInNamespace("chat:room.*");
+
+        assertEquals("chat", rooms.namespace());
+        assertEquals("chat:room.", rooms.prefix());
+        assertTrue(rooms.covers(ChannelPattern.parse("chat:room.a*")));
+        assertFalse(rooms.covers(ChannelPattern.parse("chat:room*")));
+        assertFalse(ChannelPattern.parse("chat:room.").covers(rooms));
+        assertThrows(IllegalArgumentException.class, () -> ChannelPattern.parseInNamespace("*"));
+    }
+
+    @Test
     void anExactPatternCoversOneChannelOnly() {
         ChannelPattern room = ChannelPattern.parse("chat:room");
 

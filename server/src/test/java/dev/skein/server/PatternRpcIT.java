@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.Capability;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
+import dev.skein.proto.admin.v1.DeleteNamespaceRequest;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.RevokeKeyRequest;
 import dev.skein.proto.client.v1.MessagingGrpc;
@@ -23,6 +25,7 @@ import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.client.v1.SubscribePatternRequest;
 import dev.skein.proto.client.v1.SubscribePatternResponse;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.loopback.ScriptedClient;
 import dev.skein.wire.Errors;
 import dev.skein.wire.PatternToken;
@@ -46,30 +49,53 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A generated blocking stub follows patterns on three real nodes that control access. */
+/** A generated blocking stub follows patterns on three storage nodes and a gateway-only node that control access. */
 @Timeout(90)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PatternRpcIT {
 
     private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
     private static final int SHARDS = 3;
+    private static final int GATEWAY = 3;
 
     @TempDir
     private static Path directory;
 
-    private static List<SkeinServer> servers = List.of();
+    private static final List<SkeinServer> servers = new ArrayList<>();
+
+    private static int producers;
 
     private final Map<String, ManagedChannel> channels = new HashMap<>();
 
     @BeforeAll
     static void start() throws IOException {
         Path root = Files.writeString(directory.resolve("root"), ROOT);
-        servers = new TestNodes(directory, "[{name: default, shards: " + SHARDS + "}]", "us", "eu", "ap")
-                .withNodeOptions("  access:\n    rootKey: " + root + "\n")
-                .startAll();
+        String access = "  access: {rootKey: " + root + "}\n";
+        String namespaces = "[{name: default, shards: " + SHARDS + "}, {name: doomed, shards: 1}]";
+        servers.addAll(new TestNodes(directory, namespaces, "us", "eu", "ap")
+                .withNodeOptions(access)
+                .startAll());
+        List<Integer> ports = FreePorts.take(2);
+        String gateway =
+                """
+                cluster: {name: test, seeds: ["%s"]}
+                node:
+                  id: gateway
+                  role: gateway
+                  region: ap
+                  peer: "127.0.0.1:%d"
+                  client: "127.0.0.1:%d"
+                  transport: plaintext
+                """
+                        .formatted(servers.get(0).peerAddress(), ports.get(0), ports.get(1));
+        servers.add(SkeinServer.start(SkeinConfig.parse(gateway + access, "gateway.yaml")));
     }
 
     @AfterEach
@@ -96,7 +122,7 @@ class PatternRpcIT {
 
         publish("room.3", "c");
         publish("room.new", "d");
-        Stream second = started(1, ROOT, pattern("default:room.*").setResumeToken(first.token));
+        Stream second = started(GATEWAY, ROOT, pattern("default:room.*").setResumeToken(first.token));
         assertEquals(Map.of("default:room.3", List.of("c"), "default:room.new", List.of("d")), second.take(2));
     }
 
@@ -106,18 +132,21 @@ class PatternRpcIT {
         eventually("log time has moved on", () -> publish("log.a", "filler") > first);
         long since = publish("log.a", "new");
         publish("log.ab", "longer name");
-        Map<String, List<String>> all = started(2, ROOT, pattern("default:log.*").setEarliest(true)).untilCaughtUp();
+        Map<String, List<String>> all =
+                started(2, ROOT, pattern("default:log.*").setEarliest(true)).untilCaughtUp();
         assertEquals("old", all.get("default:log.a").get(0));
         assertEquals(List.of("longer name"), all.get("default:log.ab"));
 
-        Map<String, List<String>> late = started(2, ROOT, pattern("default:log.a").setSinceMs(since)).untilCaughtUp();
+        Map<String, List<String>> late = started(
+                        GATEWAY, ROOT, pattern("default:log.a").setSinceMs(since))
+                .untilCaughtUp();
         late.values().forEach(texts -> texts.removeIf("filler"::equals));
         assertEquals(Map.of("default:log.a", List.of("new")), late);
     }
 
     @Test
     void aClientThatReadsLateMissesNothing() {
-        Stream stream = started(1, ROOT, pattern("default:large.*"));
+        Stream stream = started(GATEWAY, ROOT, pattern("default:large.*"));
         String large = "x".repeat(200_000);
         for (int i = 0; i < 40; i++) {
             publish("large." + i % 4, large, "small");
@@ -148,14 +177,19 @@ class PatternRpcIT {
 
         ByteString bytes = started(0, ROOT, pattern("default:t*")).token;
         PatternToken token = PatternToken.decode(bytes).orElseThrow();
-        assertEquals(Reason.REASON_INVALID_TOKEN, end(0, ROOT, pattern("default:u*").setResumeToken(bytes)));
+        assertEquals(
+                Reason.REASON_INVALID_TOKEN, end(0, ROOT, pattern("default:u*").setResumeToken(bytes)));
         assertEquals(Reason.REASON_INVALID_TOKEN, resume(bytes.substring(0, bytes.size() - 1)));
         assertEquals(
                 Reason.REASON_FOREIGN_TOKEN,
                 resume(new PatternToken("other", token.pattern(), token.positions()).encode()));
         assertEquals(
                 Reason.REASON_WRONG_EPOCH,
-                resume(new PatternToken(token.clusterId(), token.pattern(), token.positions().subList(0, 1)).encode()));
+                resume(new PatternToken(
+                                token.clusterId(),
+                                token.pattern(),
+                                token.positions().subList(0, 1))
+                        .encode()));
         assertEquals(Reason.REASON_WRONG_EPOCH, resume(changed(token, position -> position.setEpoch(1))));
         assertEquals(Reason.REASON_INVALID_TOKEN, resume(changed(token, position -> position.setIndex(-1))));
         assertEquals(
@@ -180,10 +214,46 @@ class PatternRpcIT {
         assertEquals(Reason.REASON_PERMISSION_DENIED, end(0, key, pattern("default:*")));
 
         Stream stream = started(0, key, pattern("default:mine.a*"));
-        admin.revokeKey(RevokeKeyRequest.newBuilder()
-                .setId(created.getKey().getId())
-                .build());
+        admin.revokeKey(
+                RevokeKeyRequest.newBuilder().setId(created.getKey().getId()).build());
         assertEquals(Reason.REASON_UNAUTHENTICATED, stream.end());
+    }
+
+    @Test
+    void endsWhenItsNamespaceIsDeleted() {
+        Stream stream = started(GATEWAY, ROOT, pattern("doomed:*"));
+        var unused = AdminGrpc.newBlockingStub(channel(0, ROOT))
+                .deleteNamespace(
+                        DeleteNamespaceRequest.newBuilder().setName("doomed").build());
+        assertEquals(Reason.REASON_UNKNOWN_NAMESPACE, stream.end());
+    }
+
+    @Test
+    void isRefusedBelowItsFeatureLevel(@TempDir Path other) {
+        List<SkeinServer> held = new TestNodes(other, "[{name: default, shards: 1}]", "us")
+                .withUniqueNames()
+                .withNodeOptions("  featureLevelMax: 5\n")
+                .startAll();
+        servers.addAll(held);
+        try {
+            eventually(
+                    "it is refused",
+                    () -> end(GATEWAY + 1, ROOT, pattern("default:*")) == Reason.REASON_FEATURE_LEVEL_TOO_LOW);
+        } finally {
+            servers.removeAll(held);
+            TestNodes.stopAll(held);
+        }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aGatewayContinuesFromAnotherRegionWhenItsOwnReplicaIsLost() {
+        Stream stream = started(GATEWAY, ROOT, pattern("default:failover*"));
+        publish("failover", "before");
+        stream.take(1);
+        servers.remove(2).closeAtOnce();
+        publish("failover", "after");
+        assertEquals(Map.of("default:failover", List.of("before", "after")), stream.take(2));
     }
 
     private static ByteString changed(PatternToken token, UnaryOperator<PatternPosition.Builder> change) {
@@ -208,7 +278,11 @@ class PatternRpcIT {
 
     /** Returns the log time. */
     private long publish(String channel, String... texts) {
-        Section.Builder section = Section.newBuilder().addChannels(ScriptedClient.channel(channel, texts));
+        // With a producer, the node sends the section again if the leader changes.
+        Section.Builder section = Section.newBuilder()
+                .setProducer(ByteString.copyFromUtf8("%016d".formatted(++producers)))
+                .setFirstSequence(1)
+                .addChannels(ScriptedClient.channel(channel, texts));
         return MessagingGrpc.newBlockingStub(channel(0, ROOT))
                 .publish(PublishRequest.newBuilder()
                         .setPublish(Publish.newBuilder().setSection(section).setTimeoutMs(30_000))
@@ -223,7 +297,7 @@ class PatternRpcIT {
         eventually("the subscription starts", () -> {
             Stream stream = new Stream(node, key, request);
             try {
-                assertEquals(SHARDS, stream.next().getStarted().getShards());
+                assertTrue(stream.next().hasStarted());
                 return opened.add(stream);
             } catch (StatusRuntimeException notYet) {
                 return false;
@@ -239,11 +313,11 @@ class PatternRpcIT {
     private ManagedChannel channel(int node, String key) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "apikey " + key);
-        return channels.computeIfAbsent(
-                node + key, name -> NettyChannelBuilder.forTarget(servers.get(node).clientAddress())
-                        .usePlaintext()
-                        .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
-                        .build());
+        return channels.computeIfAbsent(node + key, name -> NettyChannelBuilder.forTarget(
+                        servers.get(node).clientAddress())
+                .usePlaintext()
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .build());
     }
 
     private final class Stream {
@@ -274,7 +348,8 @@ class PatternRpcIT {
         }
 
         Map<String, List<String>> take(int messages) {
-            return until(response -> received.values().stream().mapToInt(List::size).sum() >= messages);
+            return until(
+                    response -> received.values().stream().mapToInt(List::size).sum() >= messages);
         }
 
         Map<String, List<String>> untilCaughtUp() {
