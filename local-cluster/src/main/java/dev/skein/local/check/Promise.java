@@ -36,7 +36,11 @@ public enum Promise {
     POSITIONS_HOLD("G12", "C23", "a position resumes exactly, or is reported as lost only if it is"),
     OLD_VOTERS_FENCED("G12", "C24", "a lost node that returns stops, and acknowledges nothing"),
     CHANGE_FAILS_NOTHING("G8", "C25", "no publish fails while nodes, regions or gateways change"),
-    CHANGE_MEETS_TARGETS("G8", "C26", "a change ends in time, with few moves and an even result");
+    CHANGE_MEETS_TARGETS("G8", "C26", "a change ends in time, with few moves and an even result"),
+    GROUP_HANDLES_ALL("G13", "C27", "a group's workers handle every message, each channel in order"),
+    CONFIRMED_NEVER_RETURNS("G13", "C28", "a message whose acknowledgement was confirmed never comes again"),
+    PATTERN_RESUMES_EXACTLY("G5", "C29", "a pattern subscription gets each message once and in order, from its tokens"),
+    WEBHOOK_GETS_ALL("G13", "C30", "a webhook gets every message, each channel in order");
 
     private final String guarantee;
     private final String rule;
@@ -48,12 +52,12 @@ public enum Promise {
         this.text = text;
     }
 
-    /** G1 to G12. */
+    /** G1 to G13. */
     public String guarantee() {
         return guarantee;
     }
 
-    /** The checker's number, C1 to C26; T for damaged files. */
+    /** The checker's number, C1 to C30; T for damaged files. */
     public String rule() {
         return rule;
     }

@@ -34,6 +34,7 @@ import dev.skein.proto.admin.v1.NodeStatus;
 import dev.skein.proto.admin.v1.StatusResponse;
 import dev.skein.systemtests.faults.change.Changes;
 import dev.skein.systemtests.faults.change.PublisherChanges;
+import dev.skein.systemtests.faults.consume.Consuming;
 import dev.skein.systemtests.faults.deletion.Deleting;
 import dev.skein.systemtests.faults.environment.Ground;
 import dev.skein.systemtests.faults.environment.IsolationRecord;
@@ -65,6 +66,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -158,6 +160,9 @@ final class Conductor {
         if (plan.hasDeletions()) {
             namespaces.add(Deleting.namespace(plan.regions().get(0)));
         }
+        if (plan.hasConsumers()) {
+            namespaces.add(Consuming.namespace(plan.regions().get(0)));
+        }
         return ClusterPlan.of(plan.regions(), plan.zones(), plan.wan(), plan.shards())
                 .withName("faults")
                 .withMeasuredTiming(plan.isChange() && plan.released().isEmpty())
@@ -165,9 +170,9 @@ final class Conductor {
     }
 
     private LocalCluster startCluster(Rig rig) throws ClusterStartException {
-        NodeLaunch launch = NodeLaunch.small()
-                .withNodeSettings(plan.isChange() ? Map.of() : BUSY)
-                .withMoreJvmFlags(flags());
+        Map<String, Object> settings = new HashMap<>(plan.isChange() ? Map.of() : BUSY);
+        settings.putAll(plan.hasConsumers() ? Consuming.NODE_SETTINGS : Map.of());
+        NodeLaunch launch = NodeLaunch.small().withNodeSettings(settings).withMoreJvmFlags(flags());
         try {
             ClusterPlan lodged = rig.applied(wanted().withLaunch(launch.withClassPaths(classPaths())));
             LocalCluster running = LocalCluster.start(lodged, plan.data(), progress);
@@ -220,6 +225,8 @@ final class Conductor {
                 UpgradeClients released = new UpgradeClients(plan, cluster, history, tally, progress);
                 Deleting deleting = new Deleting(
                         cluster, fleet, operator, plan.hasDeletions() ? plan.regions() : List.of(), plan.seed());
+                Consuming consuming =
+                        plan.hasConsumers() ? new Consuming(plan, cluster, fleet, operator, progress) : null;
                 Members members = new Members(fleet, plan.regions(), plan.seed());
                 NodeQuestions questions = new NodeQuestions(cluster, history, askedAbout(), new Random(plan.seed()));
                 NodeWatch watch = new NodeWatch(cluster, history);
@@ -247,6 +254,9 @@ final class Conductor {
             expiring.start();
             released.start(channels);
             deleting.start();
+            if (consuming != null) {
+                consuming.start();
+            }
             members.start();
             questions.start(thinning);
             watch.start(thinning);
@@ -257,7 +267,11 @@ final class Conductor {
             rounds(ground, deleting, start + plan.duration().toNanos());
             // Probes go on for a while, so that the last round's recovery can be seen.
             Thread.sleep(Math.min(plan.bounds().recovery(), CALM_MILLIS * 2));
-            List<Verdict> deletions = deleting.finish(plan.patience(), progress);
+            List<Verdict> extraVerdicts = new ArrayList<>(deleting.finish(plan.patience(), progress));
+            if (consuming != null) {
+                extraVerdicts.addAll(consuming.finish());
+                problems.addAll(consuming.problems());
+            }
             problems.addAll(deleting.problems());
             workload.close();
             expiring.close();
@@ -298,7 +312,7 @@ final class Conductor {
                     homes.shards(),
                     disquiet,
                     roll,
-                    deletions,
+                    extraVerdicts,
                     changes,
                     targets,
                     nodes,

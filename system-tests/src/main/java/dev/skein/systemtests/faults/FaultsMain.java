@@ -83,6 +83,12 @@ public final class FaultsMain implements Callable<Integer> {
     @Option(names = "--rate", paramLabel = "N", description = "Chat messages per second (${DEFAULT-VALUE}).")
     private int rate = 80;
 
+    @Option(
+            names = "--input",
+            paramLabel = "FILE",
+            description = "Recorded chat for the scenario consume, .tsv or .tsv.gz (default: generated).")
+    private @Nullable Path input;
+
     @Option(names = "--disks", description = "Each node has a disk of its own, as for power cuts; needs root.")
     private boolean disks;
 
@@ -276,7 +282,8 @@ public final class FaultsMain implements Callable<Integer> {
                 disks ? Set.of(Need.DISKS) : Set.of(),
                 messages,
                 released(possible),
-                slack);
+                slack,
+                Optional.ofNullable(input));
     }
 
     private Optional<ReleasedBuild> released(List<Scenario> possible) throws IOException, InterruptedException {

@@ -88,7 +88,8 @@ record MutantRun(Mutant mutant, List<Promise> broken, long millis, String failur
                 Set.of(),
                 MESSAGES,
                 Optional.empty(),
-                1);
+                1,
+                Optional.empty());
     }
 
     private static long since(long startNanos) {

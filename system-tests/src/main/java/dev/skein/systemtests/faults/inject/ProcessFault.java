@@ -38,6 +38,7 @@ final class ProcessFault implements Fault {
     private List<String> chosen() throws IOException {
         return switch (kind) {
             case KILL_REGION, PAUSE_REGION -> ground.nodes(Ground.pick(ground.regions(), random));
+            case KILL_HOME_REGION -> ground.nodes(ground.regions().get(0));
             case KILL_ALL, PAUSE_ALL -> ground.nodes();
             case KILL_TWO_NODES -> ofDifferentRegions();
             case KILL_LEADER, PAUSE_LEADER -> List.of(ground.leader(random));

@@ -8,6 +8,7 @@ public enum FaultKind {
     KILL_NODE(Family.PROCESS, true, "one node's process ends with SIGKILL and is started again"),
     KILL_LEADER(Family.PROCESS, true, "the same, for a leader"),
     KILL_REGION(Family.PROCESS, true, "all processes of a region end at once"),
+    KILL_HOME_REGION(Family.PROCESS, true, "all processes of the first region end at once"),
     KILL_TWO_NODES(Family.PROCESS, true, "two nodes of different regions end at once, which five voters survive"),
     KILL_ALL(Family.PROCESS, false, "all processes end at once"),
     RESTART_NODE(Family.PROCESS, true, "a node is asked to stop and started again"),

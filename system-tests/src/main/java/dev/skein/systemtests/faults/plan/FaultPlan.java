@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * @param messages held before a blackout
  * @param released the build that the cluster starts on; present exactly for scenarios that upgrade
  * @param slack multiplies the time limits of changes
+ * @param input recorded chat for the consumers; empty: generated chat
  */
 public record FaultPlan(
         List<Scenario> scenarios,
@@ -53,7 +54,8 @@ public record FaultPlan(
         Set<Need> needs,
         int messages,
         Optional<ReleasedBuild> released,
-        double slack) {
+        double slack,
+        Optional<Path> input) {
 
     private static final int MINUTES_MAX = 24 * 60;
 
@@ -72,6 +74,12 @@ public record FaultPlan(
         if (scenarios.stream().anyMatch(Scenario::isChange)) {
             ChangeScenarios.checkOrder(scenarios);
         }
+        Checks.check(
+                input.isEmpty() || scenarios.contains(Scenario.CONSUME),
+                "input",
+                input.map(Path::toString).orElse(""),
+                "only with --scenario consume");
+        input.ifPresent(file -> Checks.check(Files.isReadable(file), "input", file, "a readable file"));
         Checks.check(slack >= 1 && slack <= 100, "slack", slack, "1 to 100");
         Checks.check(rounds >= 0 && rounds <= 10_000, "rounds", rounds, "0 to 10000");
         Checks.check(rate >= 1 && rate <= 10_000, "rate", rate, "1 to 10000 messages a second");
@@ -111,6 +119,10 @@ public record FaultPlan(
 
     public boolean isRecovery() {
         return scenarios.contains(Scenario.RECOVERY);
+    }
+
+    public boolean hasConsumers() {
+        return scenarios.contains(Scenario.CONSUME);
     }
 
     public boolean hasDeletions() {

@@ -94,6 +94,14 @@ public record Scenario(
             ACK_LOSS,
             SNAPSHOTS);
 
+    /** Adds consumers to the whole run, also to the rounds of other scenarios. */
+    static final Scenario CONSUME = scenario(
+            "consume",
+            "five workers, a pattern subscription and a webhook read chat while workers and the home region are killed",
+            FaultKind.KILL_HOME_REGION,
+            KILL_LEADER,
+            TRANSFER_STORM);
+
     private static final List<Scenario> ALL = List.of(
             scenario("kill-node", "kill -9 of one node, a leader or any", KILL_LEADER, KILL_NODE),
             scenario("kill-region", "kill -9 of a region", KILL_REGION),
@@ -202,6 +210,7 @@ public record Scenario(
                     FaultKind.LONG_KILL,
                     FaultKind.LONG_CUT),
             DELETION,
+            CONSUME,
             random());
 
     /** Runs alone, in the order of {@link UpgradeSchedule}. */
@@ -236,6 +245,7 @@ public record Scenario(
                         && kind.family() != FaultKind.Family.CHANGE
                         && kind != ROLLING_RESTART
                         && kind != KILL_TWO_NODES
+                        && kind != FaultKind.KILL_HOME_REGION
                         && kind != SLOW_CONSUMERS)
                 .toList();
         return new Scenario(

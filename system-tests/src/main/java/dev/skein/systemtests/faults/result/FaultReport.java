@@ -61,7 +61,7 @@ public final class FaultReport {
         if (!slow.isEmpty()) {
             verdicts.add(Isolated.check(run.history(), run.slowReasons(), slow, ISOLATION_FLOOR_MILLIS));
         }
-        verdicts.addAll(run.deletions());
+        verdicts.addAll(run.extraVerdicts());
         if (!run.changes().isEmpty()) {
             verdicts.add(ChangesHold.noPublishFails(run.history(), run.changes()));
             verdicts.add(ChangesHold.targetsMet(run.targets()));
@@ -164,6 +164,7 @@ public final class FaultReport {
                 + " --zones " + plan.zones() + " --shards " + plan.shards() + " --rate " + plan.rate()
                 + (plan.needs().contains(Need.DISKS) ? " --disks" : "")
                 + (plan.hasBlackouts() ? " --messages " + plan.messages() : "")
+                + plan.input().map(file -> " --input " + file).orElse("")
                 + (plan.slack() == 1 ? "" : " --slack " + plan.slack())
                 + (plan.mutation().isEmpty() ? "" : " --mutation " + plan.mutation());
     }

@@ -28,7 +28,7 @@ import java.util.Map;
  * @param groups shards that should be quiet in the end
  * @param disquiet why they are not
  * @param members who was in a channel in the end
- * @param deletions the verdicts on deletions; empty if the run had none
+ * @param extraVerdicts those on deletions and consumers; empty if the run had none
  * @param changes the rounds that changed the cluster
  * @param targets what they measured
  * @param nodes in the end
@@ -50,7 +50,7 @@ public record FaultRun(
         int groups,
         List<String> disquiet,
         MembersKnown.Roll members,
-        List<Verdict> deletions,
+        List<Verdict> extraVerdicts,
         List<Trouble> changes,
         List<Target> targets,
         List<NodeInTheEnd> nodes,
