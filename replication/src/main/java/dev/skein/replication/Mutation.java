@@ -61,7 +61,9 @@ public enum Mutation {
     /** A forced recovery keeps the shard's epoch, so that lost serials are given out again unnoticed. */
     RECOVERY_KEEPS_EPOCH,
     /** A node that was declared lost takes part again when it returns. */
-    OLD_VOTERS_UNFENCED;
+    OLD_VOTERS_UNFENCED,
+    /** A leader confirms acknowledgements, but keeps the progress of the group only in memory. */
+    PROGRESS_NOT_STORED;
 
     private static final Logger LOG = LoggerFactory.getLogger(Mutation.class);
     private static final @Nullable Mutation ON = switchedOn();

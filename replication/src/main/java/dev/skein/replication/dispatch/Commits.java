@@ -3,6 +3,7 @@ package dev.skein.replication.dispatch;
 import dev.skein.proto.replication.v1.ChannelProgress;
 import dev.skein.proto.replication.v1.ConsumerAdvance;
 import dev.skein.proto.replication.v1.ConsumerProgress;
+import dev.skein.replication.Mutation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,6 +131,9 @@ final class Commits {
     private void propose(ConsumerAdvance.Builder command, Runnable whenApplied) {
         command.setGeneration(generation).setExpectedVersion(version);
         version = nextVersion++;
+        if (Mutation.PROGRESS_NOT_STORED.isOn()) {
+            command.clearPuts().clearRemoves().clearFloor();
+        }
         proposals.propose(command.setVersion(version).build(), whenApplied);
         command.clear();
     }

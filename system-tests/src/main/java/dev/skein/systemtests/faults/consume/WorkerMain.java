@@ -40,7 +40,8 @@ public final class WorkerMain {
         try (OutputStream journal = new FileOutputStream(args[0]);
                 SkeinClient client = SkeinClient.builder()
                         .region(args[1])
-                        .httpConnectProxy(new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(args[2])))
+                        .httpConnectProxy(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(args[2])))
                         .endpoints(List.of(args).subList(3, args.length))
                         .build()) {
             client.consume(Consuming.GROUP, ConsumeOptions.concurrency(CONCURRENCY), new WorkerMain(journal)::handle);

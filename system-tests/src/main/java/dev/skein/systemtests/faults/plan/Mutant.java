@@ -57,7 +57,8 @@ public record Mutant(
             inServers("M-t", Mutation.DELETED_STAYS_CACHED, "snapshots,deletion", 1, Promise.DELETED_IS_GONE),
             inServers("M-u", Mutation.ERASURE_SKIPPED, "snapshots,deletion", 1, Promise.ERASED),
             inServers("M-v", Mutation.RECOVERY_KEEPS_EPOCH, "recovery", 1, Promise.POSITIONS_HOLD),
-            inServers("M-w", Mutation.OLD_VOTERS_UNFENCED, "recovery", 1, Promise.OLD_VOTERS_FENCED));
+            inServers("M-w", Mutation.OLD_VOTERS_UNFENCED, "recovery", 1, Promise.OLD_VOTERS_FENCED),
+            inServers("M-x", Mutation.PROGRESS_NOT_STORED, "consume", 1, Promise.CONFIRMED_NEVER_RETURNS));
 
     private static Mutant inServers(String letter, Mutation mutation, String scenarios, int rounds, Promise checker) {
         return new Mutant(letter, mutation.word(), Optional.of(mutation), scenarios, rounds, checker);

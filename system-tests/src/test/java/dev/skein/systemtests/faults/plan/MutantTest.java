@@ -20,7 +20,7 @@ class MutantTest {
 
     @Test
     void theWholeListOfTheProgrammeIsThereInItsOrder() {
-        List<String> letters = IntStream.rangeClosed('a', 'w')
+        List<String> letters = IntStream.rangeClosed('a', 'x')
                 .mapToObj(letter -> "M-" + (char) letter)
                 .toList();
 
