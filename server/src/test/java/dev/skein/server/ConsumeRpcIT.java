@@ -1,0 +1,387 @@
+package dev.skein.server;
+
+import static dev.skein.core.testing.Eventually.eventually;
+import static dev.skein.core.testing.Eventually.eventuallyPasses;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.codahale.metrics.Gauge;
+import com.google.protobuf.ByteString;
+import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.ApiKey;
+import dev.skein.proto.admin.v1.AuditGrpc;
+import dev.skein.proto.admin.v1.Capability;
+import dev.skein.proto.admin.v1.ConsumerGroup;
+import dev.skein.proto.admin.v1.CreateGroupRequest;
+import dev.skein.proto.admin.v1.CreateKeyRequest;
+import dev.skein.proto.admin.v1.CreateKeyResponse;
+import dev.skein.proto.admin.v1.DeleteGroupRequest;
+import dev.skein.proto.admin.v1.DescribeGroupRequest;
+import dev.skein.proto.admin.v1.DrainRequest;
+import dev.skein.proto.admin.v1.GroupDescription;
+import dev.skein.proto.admin.v1.GroupLag;
+import dev.skein.proto.admin.v1.GroupSpec;
+import dev.skein.proto.admin.v1.GroupStart;
+import dev.skein.proto.admin.v1.GroupWorker;
+import dev.skein.proto.admin.v1.GroupsGrpc;
+import dev.skein.proto.admin.v1.ListGroupsRequest;
+import dev.skein.proto.admin.v1.PauseGroupRequest;
+import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.admin.v1.ReadAuditRequest;
+import dev.skein.proto.admin.v1.ResetGroupRequest;
+import dev.skein.proto.admin.v1.ResumeGroupRequest;
+import dev.skein.proto.admin.v1.RevokeKeyRequest;
+import dev.skein.proto.admin.v1.UpdateWebhookRequest;
+import dev.skein.proto.admin.v1.WebhookSpec;
+import dev.skein.proto.client.v1.ChannelMessages;
+import dev.skein.proto.client.v1.ConsumeRequest;
+import dev.skein.proto.client.v1.ConsumeResponse;
+import dev.skein.proto.client.v1.Delivery;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.MessagingGrpc;
+import dev.skein.proto.client.v1.Publish;
+import dev.skein.proto.client.v1.PublishRequest;
+import dev.skein.proto.client.v1.Rejection;
+import dev.skein.proto.client.v1.Section;
+import dev.skein.proto.client.v1.Settle;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.config.SkeinConfig;
+import dev.skein.wire.Errors;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import dev.skein.core.testing.FreePorts;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The Groups and Consume RPCs on plain stubs, against three storage nodes and a gateway-only node with access control.
+ * Workers use the gateway, so every shard's leader is remote. Each test has channels of its own.
+ */
+@Timeout(120)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsumeRpcIT {
+    private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
+    private static final String HOOK = "http://127.0.0.1:1/";
+    private static final GroupStart EARLIEST = GroupStart.newBuilder().setEarliest(true).build();
+    private static final List<SkeinServer> NODES = new ArrayList<>();
+    private static final List<ManagedChannel> CHANNELS = new ArrayList<>();
+
+    @TempDir
+    private static Path directory;
+
+    private static SkeinServer gateway;
+    private static ManagedChannel root;
+    private static GroupsGrpc.GroupsBlockingStub groups;
+
+    @BeforeAll
+    static void start() throws IOException {
+        String access = "  access: {rootKey: " + Files.writeString(directory.resolve("root"), ROOT) + "}\n";
+        NODES.addAll(new TestNodes(directory, "[{name: chat, shards: 4}]", "us", "eu", "ap")
+                .withNodeOptions(access + "  webhooks: {allow: [\"" + HOOK + "\"]}\n")
+                .startAll());
+        List<Integer> ports = FreePorts.take(2);
+        String file =
+                """
+                cluster: {name: test, seeds: ["%s"]}
+                node:
+                  id: gw
+                  role: gateway
+                  region: us
+                  peer: "127.0.0.1:%d"
+                  client: "127.0.0.1:%d"
+                  transport: plaintext
+                """
+                        .formatted(NODES.get(0).peerAddress(), ports.get(0), ports.get(1));
+        gateway = SkeinServer.start(SkeinConfig.parse(file + access, "gateway.yaml"));
+        NODES.add(gateway);
+        root = connect(gateway, ROOT);
+        groups = GroupsGrpc.newBlockingStub(root);
+        eventuallyPasses(() -> create("warm", "chat:warm.*", spec -> spec));
+    }
+
+    @AfterAll
+    static void stop() {
+        CHANNELS.forEach(ManagedChannel::shutdownNow);
+        TestNodes.stopAll(NODES);
+    }
+
+    @Test
+    void aGroupStartsExactlyAfterItsCreationAndOneCreditReachesEveryShard() {
+        Set<String> expected = new HashSet<>();
+        for (int i = 0; i < 12; i++) {
+            publish("chat:one." + i, "before");
+        }
+        create("one", "chat:one.*", spec -> spec);
+        for (int i = 0; i < 12; i++) {
+            publish("chat:one." + i, "after");
+            expected.add("chat:one." + i + " after");
+        }
+        eventuallyPasses(() -> assertEquals(12, describe("one").getTotal().getMessages()));
+        eventuallyPasses(() -> assertEquals(12, gauge("group.lag_messages{group=one,namespace=chat}")));
+
+        ScriptedWorker worker = new ScriptedWorker(root).join("one", "w/1", 1);
+        while (!expected.isEmpty()) {
+            Delivery delivery = worker.next();
+            boolean confirmed = worker.acknowledge(delivery).getFailuresCount() == 0;
+            assertEquals("after", payload(delivery));
+            if (confirmed) {
+                assertTrue(expected.remove(delivery.getChannel() + " after"), delivery::toString);
+            }
+            worker.credit(1);
+        }
+
+        eventuallyPasses(() -> {
+            GroupDescription description = describe("one");
+            assertEquals(GroupLag.getDefaultInstance(), description.getTotal());
+            assertEquals(4, description.getShardsCount());
+            assertEquals(List.of(GroupWorker.newBuilder().setName("w/1").setNode("gw").build()), description.getWorkersList());
+        });
+    }
+
+    @Test
+    void aHalfCloseReleasesAndACancellationCountsAsAFailure() {
+        create("leave", "chat:leave", spec -> spec.setBackoffMinMs(1));
+        publish("chat:leave", "m");
+
+        ScriptedWorker polite = new ScriptedWorker(root).join("leave", "", 1);
+        assertEquals(1, polite.next().getDeliveryCount());
+        polite.halfClose();
+        assertEquals(Reason.REASON_UNSPECIFIED, polite.endReason());
+        ScriptedWorker crashing = new ScriptedWorker(root).join("leave", "", 1);
+        assertEquals(1, crashing.next().getDeliveryCount());
+        crashing.cancel();
+
+        assertEquals(2, new ScriptedWorker(root).join("leave", "", 1).next().getDeliveryCount());
+    }
+
+    @Test
+    void aWorkerStaysThroughPauseAndResetAndEndsWhenTheGroupIsDeleted() {
+        publish("chat:life", "old");
+        create("life", "chat:life", spec -> spec);
+        publish("chat:life", "new");
+        ScriptedWorker worker = new ScriptedWorker(root).join("life", "", 1);
+        Delivery held = worker.next();
+
+        assertTrue(groups.pauseGroup(PauseGroupRequest.newBuilder().setName("life").build()).getPaused());
+        assertTrue(groups.resetGroup(ResetGroupRequest.newBuilder().setName("life").setStart(EARLIEST).build()).getPaused());
+        worker.await(frame -> frame.getRevoked().getIdsList().contains(held.getId()));
+        assertEquals(Reason.REASON_LEASE_EXPIRED, worker.acknowledge(held).getFailures(0).getError().getReason());
+        assertFalse(groups.resumeGroup(ResumeGroupRequest.newBuilder().setName("life").build()).getPaused());
+        assertEquals("old", payload(worker.credit(1).next()));
+
+        var unused = groups.deleteGroup(DeleteGroupRequest.newBuilder().setName("life").build());
+        assertEquals(Reason.REASON_NOT_FOUND, worker.endReason());
+        refused(Reason.REASON_NOT_FOUND, () -> describe("life"));
+        eventually("its gauges are removed", () -> NODES.stream()
+                .noneMatch(node -> node.metrics().getNames().toString().contains("group=life")));
+    }
+
+    @Test
+    void largeMessagesAreSplitIntoFramesThatGrpcAccepts() {
+        create("large", "chat:large", spec -> spec.setUnordered(true));
+        for (int i = 0; i < 24; i++) {
+            publish("chat:large", "x".repeat(250 << 10));
+        }
+
+        ScriptedWorker worker = new ScriptedWorker(root).join("large", "", -1);
+        Set<Long> serials = new HashSet<>();
+        while (serials.size() < 24) {
+            Delivery delivery = worker.next();
+            worker.acknowledge(delivery);
+            serials.add(delivery.getMessage().getSerial());
+        }
+    }
+
+    @Test
+    void aWorkerNeedsTheWholePatternAndEndsWhenItsKeyIsRevoked() {
+        create("narrow", "chat:room.a*", spec -> spec);
+        create("wide", "chat:room*", spec -> spec);
+        var admin = AdminGrpc.newBlockingStub(root);
+        CreateKeyResponse key = admin.createKey(CreateKeyRequest.newBuilder()
+                .setKey(ApiKey.newBuilder()
+                        .addCapabilities(Capability.newBuilder().setChannels("chat:room.*").addPermissions(Permission.PERMISSION_SUBSCRIBE))
+                        .addCapabilities(Capability.newBuilder().setChannels("chat:room").addPermissions(Permission.PERMISSION_SUBSCRIBE)))
+                .build());
+        ManagedChannel limited = connect(gateway, key.getKey().getId() + "." + key.getSecret());
+
+        eventuallyPasses(() -> assertEquals(
+                Reason.REASON_PERMISSION_DENIED, new ScriptedWorker(limited).join("wide", "", 1).endReason()));
+        refused(Reason.REASON_PERMISSION_DENIED, () -> GroupsGrpc.newBlockingStub(limited)
+                .deleteGroup(DeleteGroupRequest.newBuilder().setName("narrow").build()));
+        ScriptedWorker worker = new ScriptedWorker(limited).join("narrow", "", 1);
+        worker.await(ConsumeResponse::hasJoined);
+        var unused = admin.revokeKey(RevokeKeyRequest.newBuilder().setId(key.getKey().getId()).build());
+
+        assertEquals(Reason.REASON_UNAUTHENTICATED, worker.endReason());
+    }
+
+    /** The group is paused and has no messages, so nothing is sent to its URL. */
+    @Test
+    void onlyTheCreationShowsAWebhooksSecretAndNoWorkerCanJoin() {
+        GroupSpec.Builder spec = GroupSpec.newBuilder()
+                .setName("hook")
+                .setChannels("chat:hook")
+                .setWebhook(WebhookSpec.newBuilder().setUrl(HOOK + "a"));
+        String secret = groups.createGroup(CreateGroupRequest.newBuilder().setSpec(spec).setPaused(true).build())
+                .getSpec()
+                .getWebhook()
+                .getSecret();
+        ConsumerGroup updated = groups.updateWebhook(UpdateWebhookRequest.newBuilder()
+                .setName("hook")
+                .setWebhook(WebhookSpec.newBuilder().setUrl(HOOK + "b"))
+                .build());
+
+        assertTrue(secret.startsWith("whsec_"));
+        assertEquals(HOOK + "b", updated.getSpec().getWebhook().getUrl());
+        assertEquals(Reason.REASON_INVALID_ARGUMENT, new ScriptedWorker(root).join("hook", "", 1).endReason());
+        eventuallyPasses(() -> {
+            String shown = List.of(
+                            updated,
+                            describe("hook"),
+                            groups.listGroups(ListGroupsRequest.getDefaultInstance()),
+                            groups.listGroups(ListGroupsRequest.newBuilder().setWithLag(true).build()),
+                            AuditGrpc.newBlockingStub(root).readAudit(ReadAuditRequest.getDefaultInstance()))
+                    .toString();
+            assertTrue(shown.contains("group.create") && shown.contains("group.update"));
+            assertFalse(shown.contains("whsec_"));
+        });
+    }
+
+    @Test
+    void badRequestsAreRefusedWithTheirReason() {
+        refused(Reason.REASON_ALREADY_EXISTS, () -> create("warm", "chat:*", spec -> spec));
+        refused(Reason.REASON_UNKNOWN_NAMESPACE, () -> create("x", "nowhere:*", spec -> spec));
+        refused(Reason.REASON_UNKNOWN_NAMESPACE, () -> create("x", "chat:*", spec -> spec.setDeadLetterChannel("no:x")));
+        refused(Reason.REASON_INVALID_ARGUMENT, () -> create("x", "*", spec -> spec));
+        ResetGroupRequest.Builder reset = ResetGroupRequest.newBuilder().setName("warm");
+        refused(Reason.REASON_INVALID_ARGUMENT, () -> groups.resetGroup(reset.build()));
+        refused(Reason.REASON_INVALID_ARGUMENT, () -> groups.resetGroup(reset.setStart(GroupStart.newBuilder().setSinceMs(-1)).build()));
+
+        ScriptedWorker unknown = new ScriptedWorker(root).join("unknown", "", 1).credit(1);
+        assertEquals(Reason.REASON_PROTOCOL_VIOLATION, new ScriptedWorker(root).credit(1).endReason());
+        assertEquals(Reason.REASON_PROTOCOL_VIOLATION, new ScriptedWorker(root).join("warm", "", 1).join("warm", "", 1).endReason());
+        assertEquals(Reason.REASON_INVALID_ARGUMENT, new ScriptedWorker(root).join("warm", "a\nb", 1).endReason());
+        Settle.Builder tooLate = Settle.newBuilder().addReject(Rejection.newBuilder().setDelayMs(-1));
+        assertEquals(
+                Reason.REASON_INVALID_ARGUMENT,
+                new ScriptedWorker(root).join("warm", "", 1).send(ConsumeRequest.newBuilder().setSettle(tooLate)).endReason());
+        assertEquals(Reason.REASON_NOT_FOUND, unknown.endReason());
+    }
+
+    @Test
+    void aSilentWorkerIsEndedAfterItsLease() {
+        create("silent", "chat:silent", spec -> spec.setLeaseMs(1_000));
+
+        assertEquals(Reason.REASON_HEARTBEAT_TIMEOUT, new ScriptedWorker(root).join("silent", "", 1).endReason());
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void aWorkerFollowsTheNextLeaderAndAConfirmedMessageDoesNotComeAgain() {
+        create("failover", "chat:failover", spec -> spec.setLeaseMs(120_000));
+        publish("chat:failover", "confirmed");
+        ScriptedWorker worker = new ScriptedWorker(root).join("failover", "", 1);
+        while (worker.acknowledge(worker.next()).getFailuresCount() > 0) {
+            worker.credit(1);
+        }
+        publish("chat:failover", "held");
+        Delivery held = worker.credit(1).next();
+        eventually("the shard has a leader", () -> describe("failover").getShardsUnavailable() == 0);
+        String leader = describe("failover").getShards(0).getLeader();
+
+        SkeinServer lost = NODES.stream().filter(node -> node.id().value().equals(leader)).findFirst().orElseThrow();
+        NODES.remove(lost);
+        lost.closeAtOnce();
+
+        worker.await(frame -> frame.getRevoked().getIdsList().contains(held.getId()));
+        assertEquals("held", payload(worker.credit(1).next()));
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aDrainingNodeTellsItsWorkersAndStillConfirmsWhatTheyHold() {
+        eventuallyPasses(() -> publish("chat:warm.drain", "m"));
+        ScriptedWorker worker = new ScriptedWorker(root).join("warm", "", 1);
+        Delivery held = worker.next();
+
+        eventuallyPasses(() -> {
+            var unused = AdminGrpc.newBlockingStub(connect(NODES.get(0), ROOT))
+                    .drain(DrainRequest.newBuilder().setNode("gw").build());
+        });
+
+        assertEquals(Reason.REASON_DRAINING, worker.await(ConsumeResponse::hasGoAway).getGoAway().getReason().getReason());
+        worker.acknowledge(held);
+        assertEquals(Reason.REASON_DRAINING, new ScriptedWorker(root).join("warm", "", 1).endReason());
+    }
+
+    private static void create(String name, String channels, UnaryOperator<GroupSpec.Builder> settings) {
+        var unused = groups.createGroup(CreateGroupRequest.newBuilder()
+                .setSpec(settings.apply(GroupSpec.newBuilder().setName(name).setChannels(channels)))
+                .build());
+    }
+
+    private static GroupDescription describe(String name) {
+        return groups.describeGroup(DescribeGroupRequest.newBuilder().setName(name).build());
+    }
+
+    private static void publish(String channel, String payload) {
+        ChannelMessages.Builder messages = ChannelMessages.newBuilder()
+                .setChannel(channel)
+                .addMessages(MessageBody.newBuilder()
+                        .setMessageId(UUID.randomUUID().toString())
+                        .setPayload(ByteString.copyFromUtf8(payload)));
+        PublishRequest request = PublishRequest.newBuilder()
+                .setPublish(Publish.newBuilder().setSection(Section.newBuilder().addChannels(messages)))
+                .build();
+        eventuallyPasses(() -> assertEquals(1, MessagingGrpc.newBlockingStub(root).publish(request).getReceiptsCount()));
+    }
+
+    private static String payload(Delivery delivery) {
+        return delivery.getMessage().getBody().getPayload().toStringUtf8();
+    }
+
+    /** The sum over all nodes. */
+    private static long gauge(String name) {
+        return NODES.stream()
+                .map(node -> (Gauge<?>) node.metrics().getMetrics().get(name))
+                .mapToLong(gauge -> gauge == null ? 0 : ((Number) gauge.getValue()).longValue())
+                .sum();
+    }
+
+    private static ManagedChannel connect(SkeinServer node, String key) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "apikey " + key);
+        ManagedChannel channel = NettyChannelBuilder.forTarget(node.clientAddress())
+                .usePlaintext()
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .build();
+        CHANNELS.add(channel);
+        return channel;
+    }
+
+    private static void refused(Reason reason, Executable call) {
+        StatusRuntimeException refused = assertThrows(StatusRuntimeException.class, call);
+        assertEquals(reason, Errors.fromThrowable(refused).getReason(), refused::getMessage);
+    }
+}
