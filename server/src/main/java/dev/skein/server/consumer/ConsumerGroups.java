@@ -25,7 +25,6 @@ import dev.skein.server.consumer.link.LocalShards;
 import dev.skein.server.locate.LeaderDirectory;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.MessagingServices;
-import dev.skein.wire.Errors;
 import io.grpc.BindableService;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -67,8 +66,7 @@ public final class ConsumerGroups {
         replication = node.replication();
         local = new LocalShards(replication);
         links = new LeaderLinks(self, local, messaging.peers(), messaging.loops(), node.time());
-        inspector = new ShardInspector(
-                messaging.publishing().leaders(), links, messaging.loops().of(0), node.time());
+        inspector = new ShardInspector(messaging.publishing().leaders(), links, messaging.loops().of(0), node.time());
         metrics = new GroupMetrics(node.metrics(), this::describeLedShards);
         node.metrics().gauge("group.workers", () -> workers::size);
         replication.onControl(state -> {
@@ -130,8 +128,7 @@ public final class ConsumerGroups {
     /** The same for a group that the caller has found and checked. */
     public Worker join(ConsumerGroup group, JoinGroup request, Loop loop, Worker.Listener listener) {
         String name = request.getWorker();
-        if (request.getWorkerBytes().size() > WORKER_NAME_BYTES_MAX
-                || name.codePoints().anyMatch(Printable::isUnsafe)) {
+        if (request.getWorkerBytes().size() > WORKER_NAME_BYTES_MAX || name.codePoints().anyMatch(Printable::isUnsafe)) {
             String expected = "at most " + WORKER_NAME_BYTES_MAX + " bytes without control characters";
             throw new ReplicationException(
                     Reason.REASON_INVALID_ARGUMENT, Checks.text("worker", Printable.excerpt(name), expected));
@@ -153,8 +150,7 @@ public final class ConsumerGroups {
     public CompletableFuture<List<GroupDescription>> list() {
         return failing(() -> describe(state().getGroupsList(), inspector::inspect))
                 .thenApply(all -> all.stream()
-                        .map(each ->
-                                each.toBuilder().clearShards().clearWorkers().build())
+                        .map(each -> each.toBuilder().clearShards().clearWorkers().build())
                         .toList());
     }
 
@@ -199,7 +195,7 @@ public final class ConsumerGroups {
         if (GroupRules.find(replication.control(), name)
                 .filter(present -> present.getId() == worker.group().getId())
                 .isEmpty()) {
-            worker.end(Errors.of(Reason.REASON_NOT_FOUND, "consumer group " + name + " was deleted"));
+            worker.end(worker.deleted());
         }
     }
 
@@ -223,8 +219,7 @@ public final class ConsumerGroups {
     private CompletableFuture<List<GroupDescription>> describeLedShards() {
         return describe(replication.control().getGroupsList(), (shard, groups) -> local.inspect(
                         ShardInspector.request(shard, groups))
-                .completeOnTimeout(
-                        InspectShardResponse.getDefaultInstance(), METRICS_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(InspectShardResponse.getDefaultInstance(), METRICS_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .thenApply(response -> new Report(shard, groups, self.value(), response)));
     }
 
@@ -232,8 +227,7 @@ public final class ConsumerGroups {
         if (report.response().hasError()) {
             throw new ReplicationException(
                     Reason.REASON_NO_LEADER,
-                    "the latest message is unknown: "
-                            + report.response().getError().getText());
+                    "the latest message is unknown: " + report.response().getError().getText());
         }
         return report.response().getEndIndex();
     }

@@ -1,5 +1,8 @@
 package dev.skein.server.consumer;
 
+import dev.skein.core.ChannelPattern;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -17,12 +20,10 @@ import dev.skein.replication.control.GroupSpecs;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.publish.Refusals;
 import dev.skein.wire.Errors;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ public final class Worker {
 
     private final ConsumerGroups node;
     private final ConsumerGroup group;
+    private final ChannelPattern channels;
     private final String name;
     private final Loop loop;
     private final Listener listener;
@@ -79,14 +81,14 @@ public final class Worker {
     Worker(ConsumerGroups node, ConsumerGroup group, List<ShardId> shards, String name, Loop loop, Listener listener) {
         this.node = node;
         this.group = group;
+        this.channels = ShardDefinitions.channels(group);
         this.name = name;
         this.loop = loop;
         this.listener = listener;
         shards.forEach(shard -> slots.add(new Slot(slots.size(), shard)));
         this.credit = new CreditPool(shards.size(), new CreditSender());
         this.leases = new LeaseTable(
-                settled -> outbox.add(() -> listener.settled(settled)),
-                revoked -> outbox.add(() -> listener.revoked(revoked)));
+                settled -> outbox.add(() -> listener.settled(settled)), revoked -> outbox.add(() -> listener.revoked(revoked)));
     }
 
     /** The group as it was when the worker joined. */
@@ -147,6 +149,11 @@ public final class Worker {
 
     void start() {
         onLoop(() -> slots.forEach(Slot::attach));
+    }
+
+    /** The error that ends the worker when its group no longer exists. */
+    Error deleted() {
+        return Errors.of(Reason.REASON_NOT_FOUND, "consumer group " + group.getSpec().getName() + " was deleted");
     }
 
     /** Ends the worker from any thread. */
@@ -304,6 +311,11 @@ public final class Worker {
         }
 
         private void deliver(List<Lease> granted) {
+            if (!granted.stream().allMatch(lease -> lease.channel().isEmpty() || channels.covers(lease.channel()))) {
+                // The leader runs a later group of this name, which the worker may have no permission for.
+                fail(deleted());
+                return;
+            }
             List<DeliveryBatch> batches = DeliveryBatch.of(shard.number(), leases.add(current(), granted), granted);
             for (DeliveryBatch batch : batches) {
                 credit.used(number, batch.count());

@@ -43,6 +43,11 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
     /** How long after its slot a worker may finish its messages before a redirected stream ends. */
     private static final long MOVE_MILLIS = 5_000;
 
+    /** A group that was just created at another node may not be known here yet, so a join looks for it repeatedly. */
+    private static final int JOIN_ATTEMPTS = 20;
+
+    private static final long JOIN_PAUSE_MILLIS = 50;
+
     private final ConsumerGroups groups;
     private @Nullable Worker worker;
     private long silenceNanosMax;
@@ -71,7 +76,8 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
 
     @Override
     void begin() {
-        transport.request(FRAMES_AHEAD);
+        // Further frames wait in the transport until the worker has joined.
+        transport.request(1);
     }
 
     void received(ConsumeRequest frame) {
@@ -81,13 +87,13 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
         lastHeardNanos = parts.time().nanoTime();
         if (worker != null) {
             handle(worker, frame);
+            framesHandled++;
+            requestFrames();
         } else if (frame.hasJoin()) {
-            join(frame.getJoin());
+            join(frame.getJoin(), JOIN_ATTEMPTS);
         } else {
             violation("first frame", frame.getFrameCase(), "JOIN");
         }
-        framesHandled++;
-        requestFrames();
     }
 
     /** The client has half-closed the stream. */
@@ -136,9 +142,7 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
             abandon(silent(now - lastHeardNanos));
         } else if (now - lastReadyNanos > parts.limits().stallNanosMax()) {
             abandon(parts.limits().slowConsumer(now - lastReadyNanos));
-        } else if (worker != null
-                && ready
-                && now - lastSentNanos >= parts.limits().heartbeatNanos()) {
+        } else if (worker != null && ready && now - lastSentNanos >= parts.limits().heartbeatNanos()) {
             respond(ConsumeResponse.newBuilder().setPong(Pong.getDefaultInstance()));
         }
     }
@@ -147,7 +151,8 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
     @Override
     public void goAway(Redirect redirect) {
         Error reason = SessionRegistry.withEndpoints(redirect.reason(), redirect.endpoints());
-        if (worker == null) {
+        Worker moving = worker;
+        if (moving == null) {
             fail(reason);
             return;
         }
@@ -158,7 +163,10 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
                         .setSlotMs((int) redirect.slotMillis())
                         .setDeadlineMs((int) deadlineMillis)
                         .addAllEndpoints(redirect.endpoints())));
-        loop.schedule(redirect.slotMillis(), () -> redirected = true);
+        loop.schedule(redirect.slotMillis(), () -> {
+redirected = true;
+moving.withdrawCredit();
+});
         loop.schedule(deadlineMillis, () -> fail(reason));
     }
 
@@ -208,7 +216,10 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
         }
     }
 
-    private void join(JoinGroup request) {
+    private void join(JoinGroup request, int attemptsLeft) {
+        if (ended) {
+            return;
+        }
         try {
             ConsumerGroup group = groups.find(request.getGroup());
             Error refusal = refusal(group);
@@ -220,8 +231,13 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
             long leaseNanos = TimeUnit.MILLISECONDS.toNanos(group.getSpec().getLeaseMs());
             silenceNanosMax = Math.max(leaseNanos, parts.limits().silenceNanosMax());
             respond(ConsumeResponse.newBuilder().setJoined(joined(group)));
+            transport.request(FRAMES_AHEAD);
         } catch (ReplicationException refused) {
-            fail(refused.error());
+            if (refused.error().getReason() == Reason.REASON_NOT_FOUND && attemptsLeft > 1) {
+                loop.schedule(JOIN_PAUSE_MILLIS, () -> join(request, attemptsLeft - 1));
+            } else {
+                fail(refused.error());
+            }
         }
     }
 
@@ -256,18 +272,14 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
     private void handle(Worker joined, ConsumeRequest frame) {
         switch (frame.getFrameCase()) {
             case CREDIT -> {
-                if (frame.getCredit().getWithdraw()) {
-                    joined.withdrawCredit();
-                }
-                joined.credit(Integer.toUnsignedLong(frame.getCredit().getDeliveries()));
-            }
+if (frame.getCredit().getWithdraw()) { joined.withdrawCredit(); }
+joined.credit(Integer.toUnsignedLong(frame.getCredit().getDeliveries()));
+}
             case SETTLE -> {
                 unansweredSettles++;
                 joined.settle(frame.getSettle());
             }
-            case PING ->
-                respond(ConsumeResponse.newBuilder()
-                        .setPong(Pong.newBuilder().setNonce(frame.getPing().getNonce())));
+            case PING -> respond(ConsumeResponse.newBuilder().setPong(Pong.newBuilder().setNonce(frame.getPing().getNonce())));
             case REFRESH -> refresh(joined, frame.getRefresh());
             case JOIN -> violation("frame", "JOIN", "JOIN only once");
             case FRAME_NOT_SET -> violation("frame", "none", "exactly one");
