@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Gauge;
 import com.google.protobuf.ByteString;
+import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.AuditGrpc;
@@ -62,7 +63,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import dev.skein.core.testing.FreePorts;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,7 +83,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsumeRpcIT {
     private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
     private static final String HOOK = "http://127.0.0.1:1/";
-    private static final GroupStart EARLIEST = GroupStart.newBuilder().setEarliest(true).build();
+    private static final GroupStart EARLIEST =
+            GroupStart.newBuilder().setEarliest(true).build();
     private static final List<SkeinServer> NODES = new ArrayList<>();
     private static final List<ManagedChannel> CHANNELS = new ArrayList<>();
 
@@ -155,7 +156,12 @@ class ConsumeRpcIT {
             GroupDescription description = describe("one");
             assertEquals(GroupLag.getDefaultInstance(), description.getTotal());
             assertEquals(4, description.getShardsCount());
-            assertEquals(List.of(GroupWorker.newBuilder().setName("w/1").setNode("gw").build()), description.getWorkersList());
+            assertEquals(
+                    List.of(GroupWorker.newBuilder()
+                            .setName("w/1")
+                            .setNode("gw")
+                            .build()),
+                    description.getWorkersList());
         });
     }
 
@@ -183,14 +189,25 @@ class ConsumeRpcIT {
         ScriptedWorker worker = new ScriptedWorker(root).join("life", "", 1);
         Delivery held = worker.next();
 
-        assertTrue(groups.pauseGroup(PauseGroupRequest.newBuilder().setName("life").build()).getPaused());
-        assertTrue(groups.resetGroup(ResetGroupRequest.newBuilder().setName("life").setStart(EARLIEST).build()).getPaused());
+        assertTrue(
+                groups.pauseGroup(PauseGroupRequest.newBuilder().setName("life").build())
+                        .getPaused());
+        assertTrue(groups.resetGroup(ResetGroupRequest.newBuilder()
+                        .setName("life")
+                        .setStart(EARLIEST)
+                        .build())
+                .getPaused());
         worker.await(frame -> frame.getRevoked().getIdsList().contains(held.getId()));
-        assertEquals(Reason.REASON_LEASE_EXPIRED, worker.acknowledge(held).getFailures(0).getError().getReason());
-        assertFalse(groups.resumeGroup(ResumeGroupRequest.newBuilder().setName("life").build()).getPaused());
+        assertEquals(
+                Reason.REASON_LEASE_EXPIRED,
+                worker.acknowledge(held).getFailures(0).getError().getReason());
+        assertFalse(groups.resumeGroup(
+                        ResumeGroupRequest.newBuilder().setName("life").build())
+                .getPaused());
         assertEquals("old", payload(worker.credit(1).next()));
 
-        var unused = groups.deleteGroup(DeleteGroupRequest.newBuilder().setName("life").build());
+        var unused = groups.deleteGroup(
+                DeleteGroupRequest.newBuilder().setName("life").build());
         assertEquals(Reason.REASON_NOT_FOUND, worker.endReason());
         refused(Reason.REASON_NOT_FOUND, () -> describe("life"));
         eventually("its gauges are removed", () -> NODES.stream()
@@ -220,18 +237,24 @@ class ConsumeRpcIT {
         var admin = AdminGrpc.newBlockingStub(root);
         CreateKeyResponse key = admin.createKey(CreateKeyRequest.newBuilder()
                 .setKey(ApiKey.newBuilder()
-                        .addCapabilities(Capability.newBuilder().setChannels("chat:room.*").addPermissions(Permission.PERMISSION_SUBSCRIBE))
-                        .addCapabilities(Capability.newBuilder().setChannels("chat:room").addPermissions(Permission.PERMISSION_SUBSCRIBE)))
+                        .addCapabilities(Capability.newBuilder()
+                                .setChannels("chat:room.*")
+                                .addPermissions(Permission.PERMISSION_SUBSCRIBE))
+                        .addCapabilities(Capability.newBuilder()
+                                .setChannels("chat:room")
+                                .addPermissions(Permission.PERMISSION_SUBSCRIBE)))
                 .build());
         ManagedChannel limited = connect(gateway, key.getKey().getId() + "." + key.getSecret());
 
         eventuallyPasses(() -> assertEquals(
-                Reason.REASON_PERMISSION_DENIED, new ScriptedWorker(limited).join("wide", "", 1).endReason()));
+                Reason.REASON_PERMISSION_DENIED,
+                new ScriptedWorker(limited).join("wide", "", 1).endReason()));
         refused(Reason.REASON_PERMISSION_DENIED, () -> GroupsGrpc.newBlockingStub(limited)
                 .deleteGroup(DeleteGroupRequest.newBuilder().setName("narrow").build()));
         ScriptedWorker worker = new ScriptedWorker(limited).join("narrow", "", 1);
         worker.await(ConsumeResponse::hasJoined);
-        var unused = admin.revokeKey(RevokeKeyRequest.newBuilder().setId(key.getKey().getId()).build());
+        var unused = admin.revokeKey(
+                RevokeKeyRequest.newBuilder().setId(key.getKey().getId()).build());
 
         assertEquals(Reason.REASON_UNAUTHENTICATED, worker.endReason());
     }
@@ -243,7 +266,10 @@ class ConsumeRpcIT {
                 .setName("hook")
                 .setChannels("chat:hook")
                 .setWebhook(WebhookSpec.newBuilder().setUrl(HOOK + "a"));
-        String secret = groups.createGroup(CreateGroupRequest.newBuilder().setSpec(spec).setPaused(true).build())
+        String secret = groups.createGroup(CreateGroupRequest.newBuilder()
+                        .setSpec(spec)
+                        .setPaused(true)
+                        .build())
                 .getSpec()
                 .getWebhook()
                 .getSecret();
@@ -254,13 +280,17 @@ class ConsumeRpcIT {
 
         assertTrue(secret.startsWith("whsec_"));
         assertEquals(HOOK + "b", updated.getSpec().getWebhook().getUrl());
-        assertEquals(Reason.REASON_INVALID_ARGUMENT, new ScriptedWorker(root).join("hook", "", 1).endReason());
+        assertEquals(
+                Reason.REASON_INVALID_ARGUMENT,
+                new ScriptedWorker(root).join("hook", "", 1).endReason());
         eventuallyPasses(() -> {
             String shown = List.of(
                             updated,
                             describe("hook"),
                             groups.listGroups(ListGroupsRequest.getDefaultInstance()),
-                            groups.listGroups(ListGroupsRequest.newBuilder().setWithLag(true).build()),
+                            groups.listGroups(ListGroupsRequest.newBuilder()
+                                    .setWithLag(true)
+                                    .build()),
                             AuditGrpc.newBlockingStub(root).readAudit(ReadAuditRequest.getDefaultInstance()))
                     .toString();
             assertTrue(shown.contains("group.create") && shown.contains("group.update"));
@@ -272,20 +302,35 @@ class ConsumeRpcIT {
     void badRequestsAreRefusedWithTheirReason() {
         refused(Reason.REASON_ALREADY_EXISTS, () -> create("warm", "chat:*", spec -> spec));
         refused(Reason.REASON_UNKNOWN_NAMESPACE, () -> create("x", "nowhere:*", spec -> spec));
-        refused(Reason.REASON_UNKNOWN_NAMESPACE, () -> create("x", "chat:*", spec -> spec.setDeadLetterChannel("no:x")));
+        refused(
+                Reason.REASON_UNKNOWN_NAMESPACE,
+                () -> create("x", "chat:*", spec -> spec.setDeadLetterChannel("no:x")));
         refused(Reason.REASON_INVALID_ARGUMENT, () -> create("x", "*", spec -> spec));
         ResetGroupRequest.Builder reset = ResetGroupRequest.newBuilder().setName("warm");
         refused(Reason.REASON_INVALID_ARGUMENT, () -> groups.resetGroup(reset.build()));
-        refused(Reason.REASON_INVALID_ARGUMENT, () -> groups.resetGroup(reset.setStart(GroupStart.newBuilder().setSinceMs(-1)).build()));
+        refused(
+                Reason.REASON_INVALID_ARGUMENT,
+                () -> groups.resetGroup(
+                        reset.setStart(GroupStart.newBuilder().setSinceMs(-1)).build()));
 
         ScriptedWorker unknown = new ScriptedWorker(root).join("unknown", "", 1).credit(1);
-        assertEquals(Reason.REASON_PROTOCOL_VIOLATION, new ScriptedWorker(root).credit(1).endReason());
-        assertEquals(Reason.REASON_PROTOCOL_VIOLATION, new ScriptedWorker(root).join("warm", "", 1).join("warm", "", 1).endReason());
-        assertEquals(Reason.REASON_INVALID_ARGUMENT, new ScriptedWorker(root).join("warm", "a\nb", 1).endReason());
-        Settle.Builder tooLate = Settle.newBuilder().addReject(Rejection.newBuilder().setDelayMs(-1));
+        assertEquals(
+                Reason.REASON_PROTOCOL_VIOLATION,
+                new ScriptedWorker(root).credit(1).endReason());
+        assertEquals(
+                Reason.REASON_PROTOCOL_VIOLATION,
+                new ScriptedWorker(root).join("warm", "", 1).join("warm", "", 1).endReason());
         assertEquals(
                 Reason.REASON_INVALID_ARGUMENT,
-                new ScriptedWorker(root).join("warm", "", 1).send(ConsumeRequest.newBuilder().setSettle(tooLate)).endReason());
+                new ScriptedWorker(root).join("warm", "a\nb", 1).endReason());
+        Settle.Builder tooLate =
+                Settle.newBuilder().addReject(Rejection.newBuilder().setDelayMs(-1));
+        assertEquals(
+                Reason.REASON_INVALID_ARGUMENT,
+                new ScriptedWorker(root)
+                        .join("warm", "", 1)
+                        .send(ConsumeRequest.newBuilder().setSettle(tooLate))
+                        .endReason());
         assertEquals(Reason.REASON_NOT_FOUND, unknown.endReason());
     }
 
@@ -293,7 +338,9 @@ class ConsumeRpcIT {
     void aSilentWorkerIsEndedAfterItsLease() {
         create("silent", "chat:silent", spec -> spec.setLeaseMs(1_000));
 
-        assertEquals(Reason.REASON_HEARTBEAT_TIMEOUT, new ScriptedWorker(root).join("silent", "", 1).endReason());
+        assertEquals(
+                Reason.REASON_HEARTBEAT_TIMEOUT,
+                new ScriptedWorker(root).join("silent", "", 1).endReason());
     }
 
     @Test
@@ -310,7 +357,10 @@ class ConsumeRpcIT {
         eventually("the shard has a leader", () -> describe("failover").getShardsUnavailable() == 0);
         String leader = describe("failover").getShards(0).getLeader();
 
-        SkeinServer lost = NODES.stream().filter(node -> node.id().value().equals(leader)).findFirst().orElseThrow();
+        SkeinServer lost = NODES.stream()
+                .filter(node -> node.id().value().equals(leader))
+                .findFirst()
+                .orElseThrow();
         NODES.remove(lost);
         lost.closeAtOnce();
 
@@ -330,9 +380,13 @@ class ConsumeRpcIT {
                     .drain(DrainRequest.newBuilder().setNode("gw").build());
         });
 
-        assertEquals(Reason.REASON_DRAINING, worker.await(ConsumeResponse::hasGoAway).getGoAway().getReason().getReason());
+        assertEquals(
+                Reason.REASON_DRAINING,
+                worker.await(ConsumeResponse::hasGoAway).getGoAway().getReason().getReason());
         worker.acknowledge(held);
-        assertEquals(Reason.REASON_DRAINING, new ScriptedWorker(root).join("warm", "", 1).endReason());
+        assertEquals(
+                Reason.REASON_DRAINING,
+                new ScriptedWorker(root).join("warm", "", 1).endReason());
     }
 
     private static void create(String name, String channels, UnaryOperator<GroupSpec.Builder> settings) {
@@ -342,7 +396,8 @@ class ConsumeRpcIT {
     }
 
     private static GroupDescription describe(String name) {
-        return groups.describeGroup(DescribeGroupRequest.newBuilder().setName(name).build());
+        return groups.describeGroup(
+                DescribeGroupRequest.newBuilder().setName(name).build());
     }
 
     private static void publish(String channel, String payload) {
@@ -354,7 +409,8 @@ class ConsumeRpcIT {
         PublishRequest request = PublishRequest.newBuilder()
                 .setPublish(Publish.newBuilder().setSection(Section.newBuilder().addChannels(messages)))
                 .build();
-        eventuallyPasses(() -> assertEquals(1, MessagingGrpc.newBlockingStub(root).publish(request).getReceiptsCount()));
+        eventuallyPasses(() -> assertEquals(
+                1, MessagingGrpc.newBlockingStub(root).publish(request).getReceiptsCount()));
     }
 
     private static String payload(Delivery delivery) {

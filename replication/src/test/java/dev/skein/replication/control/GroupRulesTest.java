@@ -27,13 +27,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class GroupRulesTest {
-    private static final GroupStart EARLIEST = GroupStart.newBuilder().setEarliest(true).build();
+    private static final GroupStart EARLIEST =
+            GroupStart.newBuilder().setEarliest(true).build();
 
     private final ControlMachine machine = new ControlMachine(
             ControlState.newBuilder()
                     .setFeatureLevel(FeatureLevel.CONSUMER_GROUPS)
-                    .addNamespaces(Namespace.newBuilder().setSpec(NamespaceSpec.newBuilder().setName("chat")))
-                    .addNamespaces(Namespace.newBuilder().setSpec(NamespaceSpec.newBuilder().setName("jobs")))
+                    .addNamespaces(Namespace.newBuilder()
+                            .setSpec(NamespaceSpec.newBuilder().setName("chat")))
+                    .addNamespaces(Namespace.newBuilder()
+                            .setSpec(NamespaceSpec.newBuilder().setName("jobs")))
                     .build(),
             List.of("us"));
     private long timeMillis = 1_000;
@@ -74,7 +77,9 @@ class GroupRulesTest {
 
         assertEquals(
                 List.of("a", "c", "d"),
-                machine.state().getGroupsList().stream().map(each -> each.getSpec().getName()).toList());
+                machine.state().getGroupsList().stream()
+                        .map(each -> each.getSpec().getName())
+                        .toList());
         assertTrue(machine.state().getGroupsVersion() > version);
         assertEquals(Reason.REASON_UNKNOWN_NAMESPACE, apply(create("b", "chat:room")));
     }
@@ -92,9 +97,13 @@ class GroupRulesTest {
 
     @Test
     void belowItsFeatureLevelNothingIsProposedOrStored() {
-        machine.load(machine.state().toBuilder().setFeatureLevel(FeatureLevel.ELASTIC).build());
+        machine.load(machine.state().toBuilder()
+                .setFeatureLevel(FeatureLevel.ELASTIC)
+                .build());
 
-        assertThrows(ReplicationException.class, () -> FeatureGate.require(machine.state(), create("a", "chat:*").build()));
+        assertThrows(
+                ReplicationException.class,
+                () -> FeatureGate.require(machine.state(), create("a", "chat:*").build()));
         apply(deleteNamespace("chat"));
         apply(ControlCommand.newBuilder().setControlRecovered(ControlRecovered.getDefaultInstance()));
 
@@ -137,7 +146,8 @@ class GroupRulesTest {
         GroupSpec.Builder wanted = spec("name: 'a' channels: 'chat:*'").toBuilder();
         TextFormat.merge(change, wanted);
 
-        String text = assertThrows(IllegalArgumentException.class, () -> GroupSpecs.complete(wanted.build())).getMessage();
+        String text = assertThrows(IllegalArgumentException.class, () -> GroupSpecs.complete(wanted.build()))
+                .getMessage();
 
         assertTrue(text.startsWith(problem), text);
         assertFalse(text.contains("\n"));
@@ -149,11 +159,13 @@ class GroupRulesTest {
 
     private static ControlCommand.Builder create(String name, String channels) {
         return ControlCommand.newBuilder()
-                .setCreateGroup(CreateGroupRequest.newBuilder().setSpec(GroupSpec.newBuilder().setName(name).setChannels(channels)));
+                .setCreateGroup(CreateGroupRequest.newBuilder()
+                        .setSpec(GroupSpec.newBuilder().setName(name).setChannels(channels)));
     }
 
     private static ControlCommand.Builder deleteNamespace(String name) {
-        return ControlCommand.newBuilder().setDeleteNamespace(DeleteNamespace.newBuilder().setName(name));
+        return ControlCommand.newBuilder()
+                .setDeleteNamespace(DeleteNamespace.newBuilder().setName(name));
     }
 
     private ConsumerGroup group(String name) {
@@ -162,7 +174,8 @@ class GroupRulesTest {
 
     /** Returns why the command was refused, or null. */
     private Reason apply(ControlCommand.Builder command) {
-        Error refusal = machine.apply(machine.state().getVersion() + 1, command.setTimeMs(timeMillis).build());
+        Error refusal = machine.apply(
+                machine.state().getVersion() + 1, command.setTimeMs(timeMillis).build());
         return refusal == null ? null : refusal.getReason();
     }
 }

@@ -46,8 +46,11 @@ public final class ConsumerGroups {
     /** Bytes of a worker's name. Reached: INVALID_ARGUMENT. */
     static final int WORKER_NAME_BYTES_MAX = 64;
 
-    /** How long reading the metrics waits for a shard. */
-    private static final long METRICS_WAIT_MILLIS = 1_000;
+    /** How long reading the metrics waits for a shard, which may count a backlog for a second. */
+    private static final long METRICS_WAIT_MILLIS = 2_000;
+
+    /** How long a committed change waits for the shards' leaders. One that is late follows when it can. */
+    private static final long CHANGE_WAIT_MILLIS = 1_500;
 
     private final NodeId self;
     private final Replication replication;
@@ -66,7 +69,8 @@ public final class ConsumerGroups {
         replication = node.replication();
         local = new LocalShards(replication);
         links = new LeaderLinks(self, local, messaging.peers(), messaging.loops(), node.time());
-        inspector = new ShardInspector(messaging.publishing().leaders(), links, messaging.loops().of(0), node.time());
+        inspector = new ShardInspector(
+                messaging.publishing().leaders(), links, messaging.loops().of(0), node.time());
         metrics = new GroupMetrics(node.metrics(), this::describeLedShards);
         node.metrics().gauge("group.workers", () -> workers::size);
         replication.onControl(state -> {
@@ -128,7 +132,8 @@ public final class ConsumerGroups {
     /** The same for a group that the caller has found and checked. */
     public Worker join(ConsumerGroup group, JoinGroup request, Loop loop, Worker.Listener listener) {
         String name = request.getWorker();
-        if (request.getWorkerBytes().size() > WORKER_NAME_BYTES_MAX || name.codePoints().anyMatch(Printable::isUnsafe)) {
+        if (request.getWorkerBytes().size() > WORKER_NAME_BYTES_MAX
+                || name.codePoints().anyMatch(Printable::isUnsafe)) {
             String expected = "at most " + WORKER_NAME_BYTES_MAX + " bytes without control characters";
             throw new ReplicationException(
                     Reason.REASON_INVALID_ARGUMENT, Checks.text("worker", Printable.excerpt(name), expected));
@@ -150,7 +155,8 @@ public final class ConsumerGroups {
     public CompletableFuture<List<GroupDescription>> list() {
         return failing(() -> describe(state().getGroupsList(), inspector::inspect))
                 .thenApply(all -> all.stream()
-                        .map(each -> each.toBuilder().clearShards().clearWorkers().build())
+                        .map(each ->
+                                each.toBuilder().clearShards().clearWorkers().build())
                         .toList());
     }
 
@@ -168,6 +174,13 @@ public final class ConsumerGroups {
                         .map(shard -> inspector.inspect(shard, List.of()))
                         .toList())
                 .thenApply(reports -> reports.stream().map(ConsumerGroups::end).toList());
+    }
+
+    /** Completes when the leaders of a group's shards follow its present definition, or after a short time. */
+    public CompletableFuture<?> awaitLeaders(ConsumerGroup group) {
+        long version = replication.control().getVersion();
+        return describe(List.of(group), (shard, groups) -> inspector.inspect(shard, groups, version))
+                .completeOnTimeout(List.of(), CHANGE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     LeaderDirectory leaders() {
@@ -219,7 +232,8 @@ public final class ConsumerGroups {
     private CompletableFuture<List<GroupDescription>> describeLedShards() {
         return describe(replication.control().getGroupsList(), (shard, groups) -> local.inspect(
                         ShardInspector.request(shard, groups))
-                .completeOnTimeout(InspectShardResponse.getDefaultInstance(), METRICS_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(
+                        InspectShardResponse.getDefaultInstance(), METRICS_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .thenApply(response -> new Report(shard, groups, self.value(), response)));
     }
 
@@ -227,7 +241,8 @@ public final class ConsumerGroups {
         if (report.response().hasError()) {
             throw new ReplicationException(
                     Reason.REASON_NO_LEADER,
-                    "the latest message is unknown: " + report.response().getError().getText());
+                    "the latest message is unknown: "
+                            + report.response().getError().getText());
         }
         return report.response().getEndIndex();
     }

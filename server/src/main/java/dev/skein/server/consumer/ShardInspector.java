@@ -55,7 +55,12 @@ final class ShardInspector {
 
     /** Asks for the status of groups, or without groups for the end of the log. Never fails. */
     CompletableFuture<Report> inspect(ShardId shard, List<ConsumerGroup> groups) {
-        Attempts attempts = new Attempts(shard, groups);
+        return inspect(shard, groups, 0);
+    }
+
+    /** The same, once the leader has a version of the control state. */
+    CompletableFuture<Report> inspect(ShardId shard, List<ConsumerGroup> groups, long controlVersion) {
+        Attempts attempts = new Attempts(shard, groups, controlVersion);
         loop.execute(attempts::next);
         return attempts.result;
     }
@@ -73,11 +78,15 @@ final class ShardInspector {
     private final class Attempts {
         private final ShardId shard;
         private final List<ConsumerGroup> groups;
+        private final InspectShardRequest request;
         private final long deadlineNanos = time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
         private final CompletableFuture<Report> result = new CompletableFuture<>();
         private Report last;
 
-        Attempts(ShardId shard, List<ConsumerGroup> groups) {
+        Attempts(ShardId shard, List<ConsumerGroup> groups, long controlVersion) {
+            this.request = request(shard, groups).toBuilder()
+                    .setControlVersion(controlVersion)
+                    .build();
             this.shard = shard;
             this.groups = groups;
             this.last = new Report(shard, groups, "", noLeader("shard " + shard + " has no leader"));
@@ -94,7 +103,7 @@ final class ShardInspector {
                 loop.schedule(PAUSE_MILLIS, this::next);
                 return;
             }
-            links.inspect(target.get(), request(shard, groups), millisLeft)
+            links.inspect(target.get(), request, millisLeft)
                     .whenComplete((response, failure) -> loop.execute(() -> answered(target.get(), response)));
         }
 

@@ -1,8 +1,6 @@
 package dev.skein.server.consumer;
 
 import dev.skein.core.ChannelPattern;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -20,10 +18,12 @@ import dev.skein.replication.control.GroupSpecs;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.publish.Refusals;
 import dev.skein.wire.Errors;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +88,8 @@ public final class Worker {
         shards.forEach(shard -> slots.add(new Slot(slots.size(), shard)));
         this.credit = new CreditPool(shards.size(), new CreditSender());
         this.leases = new LeaseTable(
-                settled -> outbox.add(() -> listener.settled(settled)), revoked -> outbox.add(() -> listener.revoked(revoked)));
+                settled -> outbox.add(() -> listener.settled(settled)),
+                revoked -> outbox.add(() -> listener.revoked(revoked)));
     }
 
     /** The group as it was when the worker joined. */
@@ -153,7 +154,8 @@ public final class Worker {
 
     /** The error that ends the worker when its group no longer exists. */
     Error deleted() {
-        return Errors.of(Reason.REASON_NOT_FOUND, "consumer group " + group.getSpec().getName() + " was deleted");
+        return Errors.of(
+                Reason.REASON_NOT_FOUND, "consumer group " + group.getSpec().getName() + " was deleted");
     }
 
     /** Ends the worker from any thread. */

@@ -189,7 +189,9 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
     private CompletableFuture<ConsumerGroup> change(
             String name, Function<ConsumerGroup, ControlCommand.Builder> command) {
         return control.propose(command.apply(groups.find(name)))
-                .thenApply(committed -> GroupRules.redacted(groups.find(name)));
+                .thenApply(committed -> groups.find(name))
+                .thenCompose(
+                        changed -> groups.awaitLeaders(changed).thenApply(followed -> GroupRules.redacted(changed)));
     }
 
     private CompletableFuture<List<GroupDescription>> definitions() {

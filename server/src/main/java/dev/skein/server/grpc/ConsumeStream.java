@@ -142,7 +142,9 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
             abandon(silent(now - lastHeardNanos));
         } else if (now - lastReadyNanos > parts.limits().stallNanosMax()) {
             abandon(parts.limits().slowConsumer(now - lastReadyNanos));
-        } else if (worker != null && ready && now - lastSentNanos >= parts.limits().heartbeatNanos()) {
+        } else if (worker != null
+                && ready
+                && now - lastSentNanos >= parts.limits().heartbeatNanos()) {
             respond(ConsumeResponse.newBuilder().setPong(Pong.getDefaultInstance()));
         }
     }
@@ -164,9 +166,9 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
                         .setDeadlineMs((int) deadlineMillis)
                         .addAllEndpoints(redirect.endpoints())));
         loop.schedule(redirect.slotMillis(), () -> {
-redirected = true;
-moving.withdrawCredit();
-});
+            redirected = true;
+            moving.withdrawCredit();
+        });
         loop.schedule(deadlineMillis, () -> fail(reason));
     }
 
@@ -272,14 +274,18 @@ moving.withdrawCredit();
     private void handle(Worker joined, ConsumeRequest frame) {
         switch (frame.getFrameCase()) {
             case CREDIT -> {
-if (frame.getCredit().getWithdraw()) { joined.withdrawCredit(); }
-joined.credit(Integer.toUnsignedLong(frame.getCredit().getDeliveries()));
-}
+                if (frame.getCredit().getWithdraw()) {
+                    joined.withdrawCredit();
+                }
+                joined.credit(Integer.toUnsignedLong(frame.getCredit().getDeliveries()));
+            }
             case SETTLE -> {
                 unansweredSettles++;
                 joined.settle(frame.getSettle());
             }
-            case PING -> respond(ConsumeResponse.newBuilder().setPong(Pong.newBuilder().setNonce(frame.getPing().getNonce())));
+            case PING ->
+                respond(ConsumeResponse.newBuilder()
+                        .setPong(Pong.newBuilder().setNonce(frame.getPing().getNonce())));
             case REFRESH -> refresh(joined, frame.getRefresh());
             case JOIN -> violation("frame", "JOIN", "JOIN only once");
             case FRAME_NOT_SET -> violation("frame", "none", "exactly one");

@@ -20,7 +20,11 @@ import org.junit.jupiter.api.Test;
 class DeliveryBatchTest {
     @Test
     void aFrameHasConsecutiveIdsAndOnlyTheFirstMessageOfALeaseIsARedelivery() {
-        HistoryGap gap = HistoryGap.newBuilder().setFirstSerial(3).setLastSerial(8).setCause(GapCause.GAP_CAUSE_RETENTION).build();
+        HistoryGap gap = HistoryGap.newBuilder()
+                .setFirstSerial(3)
+                .setLastSerial(8)
+                .setCause(GapCause.GAP_CAUSE_RETENTION)
+                .build();
         List<Lease> leases = List.of(
                 lease(9, 3, message(1, 10), message(2, 200)), new Lease(2, "", 9, 1, List.of(), Optional.of(gap)));
 
@@ -29,9 +33,17 @@ class DeliveryBatchTest {
                 .addDeliveries(delivery(127, 3).setChannel("chat:é").setMessage(message(1, 10)))
                 .addDeliveries(delivery(128, 1).setChannel("chat:é").setMessage(message(2, 200)))
                 .addDeliveries(delivery(129, 1)
-                        .setGap(GroupGap.newBuilder().setFirstSerial(3).setLastSerial(8).setCause(gap.getCause()).setShard(5)))
+                        .setGap(GroupGap.newBuilder()
+                                .setFirstSerial(3)
+                                .setLastSerial(8)
+                                .setCause(gap.getCause())
+                                .setShard(5)))
                 .build();
-        assertEquals(List.of(expected), DeliveryBatch.of(5, 127, leases).stream().map(DeliveryBatch::toProto).toList());
+        assertEquals(
+                List.of(expected),
+                DeliveryBatch.of(5, 127, leases).stream()
+                        .map(DeliveryBatch::toProto)
+                        .toList());
     }
 
     @Test
@@ -41,7 +53,9 @@ class DeliveryBatchTest {
 
         assertEquals(
                 List.of(2, 1, 1),
-                DeliveryBatch.of(0, 1, leases).stream().map(batch -> batch.toProto().getDeliveriesCount()).toList());
+                DeliveryBatch.of(0, 1, leases).stream()
+                        .map(batch -> batch.toProto().getDeliveriesCount())
+                        .toList());
     }
 
     private static Delivery.Builder delivery(long id, int count) {

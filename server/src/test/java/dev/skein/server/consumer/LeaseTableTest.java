@@ -24,9 +24,10 @@ class LeaseTableTest {
 
     private final List<String> events = new ArrayList<>();
     private final LeaseTable table = new LeaseTable(
-            settled -> events.add("settled" + settled.getFailuresList().stream()
-                    .map(failure -> Errors.shortName(failure.getError().getReason()) + failure.getIdsList())
-                    .toList()),
+            settled -> events.add("settled"
+                    + settled.getFailuresList().stream()
+                            .map(failure -> Errors.shortName(failure.getError().getReason()) + failure.getIdsList())
+                            .toList()),
             revoked -> events.add("revoked" + revoked.getIdsList()));
     private final LeaseTable.Attachment a = new LeaseTable.Attachment(new Leader("a"));
     private final LeaseTable.Attachment b = new LeaseTable.Attachment(new Leader("b"));
@@ -70,7 +71,9 @@ class LeaseTableTest {
 
     @Test
     void aRejectionVoidsTheLaterMessagesOfItsLease() {
-        table.settle(acknowledge(1).addReject(Rejection.newBuilder().setId(2).setDelayMs(0)).build());
+        table.settle(acknowledge(1)
+                .addReject(Rejection.newBuilder().setId(2).setDelayMs(0))
+                .build());
         table.settle(acknowledge(3).build());
 
         expect("a ack 7:10", "a reject 7 after 0", "revoked[3, 4]", "settled[LEASE_EXPIRED[3]]");
@@ -79,7 +82,8 @@ class LeaseTableTest {
 
     @Test
     void aRejectionWaitsForTheEarlierMessagesSoThatTheRightOneIsCharged() {
-        table.settle(Settle.newBuilder().addReject(Rejection.newBuilder().setId(3)).build());
+        table.settle(
+                Settle.newBuilder().addReject(Rejection.newBuilder().setId(3)).build());
         expect("revoked[4]", "settled[]");
 
         table.settle(acknowledge(2).build());
@@ -88,7 +92,10 @@ class LeaseTableTest {
 
     @Test
     void releasingPrefetchedMessagesKeepsTheOneThatIsBeingHandled() {
-        table.settle(Settle.newBuilder().addAllRelease(List.of(2L, 3L, 4L)).addExtend(1).build());
+        table.settle(Settle.newBuilder()
+                .addAllRelease(List.of(2L, 3L, 4L))
+                .addExtend(1)
+                .build());
         expect("a extend 7", "revoked[3, 4]", "settled[]");
 
         table.settle(acknowledge(1).build());
@@ -99,7 +106,8 @@ class LeaseTableTest {
     @Test
     void idsThatWereNeverDeliveredOrHaveExpiredReachNoLeader() {
         table.expired(b, List.of(7L, 8L));
-        table.settle(acknowledge(0, -1, 5, 7).addExtend(6).addRelease(Long.MAX_VALUE).build());
+        table.settle(
+                acknowledge(0, -1, 5, 7).addExtend(6).addRelease(Long.MAX_VALUE).build());
 
         expect("revoked[5, 6]", "settled[LEASE_EXPIRED[0, -1, 5, 7, " + Long.MAX_VALUE + ", 6]]");
     }

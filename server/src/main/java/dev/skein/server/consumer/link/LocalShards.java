@@ -23,14 +23,20 @@ import java.util.concurrent.CompletableFuture;
 /** The consumer groups of the shards that this node leads. Thread-safe; never blocks. */
 public final class LocalShards {
     private final Replication replication;
+    private volatile long controlVersion;
 
     public LocalShards(Replication replication) {
         this.replication = replication;
+        replication.onControl(state -> controlVersion = state.getVersion());
     }
 
     /** Answers for a shard. A refusal is the response's error. */
     public CompletableFuture<InspectShardResponse> inspect(InspectShardRequest request) {
         ShardId shard = new ShardId(request.getNamespace(), request.getShard());
+        if (controlVersion < request.getControlVersion()) {
+            return CompletableFuture.completedFuture(
+                    refused(Errors.of(Reason.REASON_STARTING, "the node has not received the change yet")));
+        }
         return leading(shard)
                 .map(replica -> request.getGroupsCount() == 0 ? end(replica) : statuses(replica, request))
                 .orElseGet(() -> CompletableFuture.completedFuture(refused(notLeader(shard))))
