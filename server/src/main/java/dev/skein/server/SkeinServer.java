@@ -17,6 +17,7 @@ import dev.skein.server.console.Console;
 import dev.skein.server.console.Vitals;
 import dev.skein.server.console.api.ConsoleApi;
 import dev.skein.server.discovery.ClusterDiscovery;
+import dev.skein.server.dispatch.NodeDispatch;
 import dev.skein.server.health.ClockWatch;
 import dev.skein.server.health.Draining;
 import dev.skein.server.health.IsolationWatch;
@@ -131,6 +132,11 @@ public final class SkeinServer implements AutoCloseable {
                     context.channels()));
             AuditLog audit = cleanup.add(new AuditLog(context, replication, peers));
             messaging = cleanup.add(new RunningMessaging(context, replication, router, access.control(), audit));
+            if (!config.node().isGateway()) {
+                NodeDispatch dispatch = cleanup.add(new NodeDispatch(id(), replication, messaging.deadLetters()));
+                replication.onControl(state -> dispatch.refresh());
+                house.every(NodeDispatch.REFRESH_MILLIS, dispatch::refresh);
+            }
             facts.countSessionsWith(messaging.sessions()::count);
 
             draining = new Draining(

@@ -110,7 +110,7 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** Daemon threads of one name, numbered. */
-    static ThreadFactory named(String name) {
+    public static ThreadFactory named(String name) {
         AtomicInteger number = new AtomicInteger();
         return task -> {
             Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
