@@ -135,7 +135,7 @@ public final class BenchMain implements Callable<Integer> {
             description = "Connections that fanout's subscriptions share (${DEFAULT-VALUE}).")
     private int connections = 10;
 
-    @Option(names = "--messages", paramLabel = "N", description = "Messages that catchup reads (2000000).")
+    @Option(names = "--messages", paramLabel = "N", description = "Messages that catchup and consume read (2000000).")
     private @Nullable Integer messages;
 
     @Option(names = "--failures", paramLabel = "N", description = "Failures in one run of failover (${DEFAULT-VALUE}).")

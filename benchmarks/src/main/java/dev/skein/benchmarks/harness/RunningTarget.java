@@ -61,6 +61,15 @@ public interface RunningTarget extends AutoCloseable {
         throw new UnsupportedOperationException("no sections");
     }
 
+    /**
+     * A new consumer group over all channels.
+     *
+     * @throws UnsupportedOperationException when the system has no such thing
+     */
+    default ConsumerGroup createGroup(String name) throws IOException {
+        throw new UnsupportedOperationException("no consumer groups");
+    }
+
     /** The process that leads the channel's shard now. */
     ServerProcess leaderOf(String channel) throws IOException;
 

@@ -49,6 +49,15 @@ public interface TargetClient extends AutoCloseable {
     /** Subscribes to channels; returns when messages published from now on will be delivered. */
     AutoCloseable subscribe(List<String> channels, From from, Receiver receiver) throws IOException;
 
+    /**
+     * Reads all channels from their beginning, through a pattern.
+     *
+     * @throws UnsupportedOperationException when the system has no such thing
+     */
+    default AutoCloseable subscribeToAll(Receiver receiver) throws IOException {
+        throw new UnsupportedOperationException("no patterns");
+    }
+
     @Override
     void close();
 }

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 
 /** NATS' own Java client: asynchronous JetStream publishes, ordered push consumers. */
 final class NatsTargetClient implements TargetClient {
@@ -54,6 +55,21 @@ final class NatsTargetClient implements TargetClient {
 
     @Override
     public AutoCloseable subscribe(List<String> channels, From from, Receiver receiver) throws IOException {
+        return consume(
+                channels.stream().map(channel -> subject(channel, shards)).toList(), from, receiver);
+    }
+
+    @Override
+    public AutoCloseable subscribeToAll(Receiver receiver) throws IOException {
+        return consume(
+                IntStream.range(0, shards)
+                        .mapToObj(shard -> "bench." + shard + ".>")
+                        .toList(),
+                From.BEGINNING,
+                receiver);
+    }
+
+    private AutoCloseable consume(List<String> subjects, From from, Receiver receiver) throws IOException {
         ConsumerConfiguration consumer = ConsumerConfiguration.builder()
                 .deliverPolicy(from == From.BEGINNING ? DeliverPolicy.All : DeliverPolicy.New)
                 .build();
@@ -63,9 +79,9 @@ final class NatsTargetClient implements TargetClient {
                 .build();
         Dispatcher dispatcher = connection.createDispatcher();
         try {
-            for (String channel : channels) {
+            for (String subject : subjects) {
                 streams.subscribe(
-                        subject(channel, shards),
+                        subject,
                         dispatcher,
                         message -> receiver.received(ByteBuffer.wrap(message.getData())),
                         false,
@@ -83,6 +99,10 @@ final class NatsTargetClient implements TargetClient {
 
     @Override
     public void close() {
+        close(connection);
+    }
+
+    static void close(Connection connection) {
         try {
             connection.close();
         } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package dev.skein.benchmarks.peers;
 
+import dev.skein.benchmarks.harness.ConsumerGroup;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.TargetClient;
@@ -19,6 +20,7 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Started NATS servers. */
@@ -80,6 +82,28 @@ final class RunningNats implements RunningTarget {
             return new NatsTargetClient(connection(), plan.shards());
         } catch (InterruptedException e) {
             throw interrupted(e);
+        }
+    }
+
+    @Override
+    public ConsumerGroup createGroup(String name) throws IOException {
+        List<Connection> connections = new ArrayList<>();
+        boolean created = false;
+        try {
+            for (int i = 0; i < ConsumerGroup.WORKERS; i++) {
+                connections.add(connection());
+            }
+            NatsConsumerGroup group =
+                    new NatsConsumerGroup(name, plan.shards(), connections, management(connections.get(0)));
+            group.create(REPLICAS);
+            created = true;
+            return group;
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        } finally {
+            if (!created) {
+                connections.forEach(NatsTargetClient::close);
+            }
         }
     }
 

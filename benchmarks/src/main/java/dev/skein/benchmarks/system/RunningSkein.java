@@ -1,5 +1,6 @@
 package dev.skein.benchmarks.system;
 
+import dev.skein.benchmarks.harness.ConsumerGroup;
 import dev.skein.benchmarks.harness.RunningTarget.Aim;
 import dev.skein.benchmarks.harness.SectionClient;
 import dev.skein.benchmarks.harness.ServerProcess;
@@ -78,6 +79,11 @@ final class RunningSkein implements RunningGateways {
     @Override
     public SectionClient connectSections(int connections, SectionClient.Answers answers) {
         return new SectionStreams(endpoints, SkeinTarget.NAMESPACE + ":", connections, answers);
+    }
+
+    @Override
+    public ConsumerGroup createGroup(String name) {
+        return new SkeinConsumerGroup(name, builder());
     }
 
     /** A client of this node only. */

@@ -4,6 +4,7 @@ import dev.skein.benchmarks.harness.TargetClient;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.PatternSubscription;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.client.SubscribeOptions;
@@ -70,6 +71,16 @@ final class SkeinTargetClient implements TargetClient {
             awaitStart(subscription);
         }
         return () -> subscriptions.forEach(Subscription::close);
+    }
+
+    @Override
+    public AutoCloseable subscribeToAll(Receiver receiver) {
+        PatternSubscription subscription = client.subscribePattern(
+                name("*"),
+                SubscribeOptions.fromEarliest().withBufferedMessages(BUFFERED_MESSAGES),
+                message -> receiver.received(message.payload().asReadOnlyBuffer()));
+        BlockingClient.await(subscription.started());
+        return subscription;
     }
 
     private static void awaitStart(Subscription subscription) throws IOException {
