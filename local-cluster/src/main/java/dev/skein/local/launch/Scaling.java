@@ -156,6 +156,17 @@ public final class Scaling {
             Files.deleteIfExists(directory.config(id));
             progress.say("  " + id + " removed");
         }
+        refreshSeeds();
+    }
+
+    /** A node that loses its disk finds the cluster only through its seeds, so one of them must still exist. */
+    private void refreshSeeds() throws IOException {
+        ClusterState state = cluster.state();
+        for (NodeRecord node : state.nodes()) {
+            if (!state.isUnmovedFounder(node)) {
+                Layout.write(state, node, directory);
+            }
+        }
     }
 
     private void unregister(String id) throws IOException {
