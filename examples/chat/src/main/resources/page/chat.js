@@ -4,12 +4,12 @@ const SHOWN_MAX = 200;
 const byId = id => document.getElementById(id);
 const showStatus = text => { byId('status').textContent = text; };
 
-let token = '';
+let room;
 
 async function post(path, body) {
   const response = await fetch(path, {
     method: 'POST',
-    headers: { 'Content-Type': 'application/json', Authorization: `Bearer ${token}` },
+    headers: { 'Content-Type': 'application/json' },
     body: JSON.stringify(body),
   });
   const result = await response.json();
@@ -42,7 +42,7 @@ function showMessage({ offset, data }) {
   list.scrollTop = list.scrollHeight;
 }
 
-async function showMembers(room) {
+async function showMembers() {
   const { clients } = await room.presence();
   // A node without --token-secret ignores tokens, and knows no names.
   const names = new Set(Object.values(clients).map(client => client.user || 'anonymous'));
@@ -54,22 +54,21 @@ async function join(name) {
     throw new Error('Cannot load the SDK from the gateway. Is skein dev running, and was it built with npm?');
   }
   const login = await post('/login', { name });
-  token = login.token;
   const client = new Centrifuge(login.websocket, {
-    token,
-    getToken: async () => (token = (await post('/login', { name })).token),
+    token: login.token,
+    getToken: async () => (await post('/login', { name })).token,
   });
-  const room = client.newSubscription(login.channel, { recoverable: true, joinLeave: true });
+  room = client.newSubscription(login.channel, { recoverable: true, joinLeave: true });
   const report = error => showStatus(error.message);
   client.on('connecting', () => showStatus('Connecting…'));
   client.on('disconnected', ({ reason }) => showStatus(`Disconnected: ${reason}`));
   room.on('unsubscribed', ({ reason }) => showStatus(`Unsubscribed: ${reason}`));
   room.on('publication', showMessage);
-  room.on('join', () => showMembers(room).catch(report));
-  room.on('leave', () => showMembers(room).catch(report));
+  room.on('join', () => showMembers().catch(report));
+  room.on('leave', () => showMembers().catch(report));
   room.on('subscribed', ({ recovered }) => {
     showStatus('Connected');
-    showMembers(room).catch(report);
+    showMembers().catch(report);
     // After a short disconnection, the SDK has already fetched the missed messages.
     if (!recovered) {
       room.history({ limit: 50, reverse: true }).then(page => page.publications.forEach(showMessage), report);
@@ -85,7 +84,9 @@ async function join(name) {
 async function send(text) {
   byId('text').value = '';
   try {
-    await post('/messages', { text });
+    // The backend's publish hook adds the sender, or refuses the message.
+    await room.publish({ text });
+    showStatus('Connected');
   } catch (error) {
     byId('text').value ||= text;
     throw error;

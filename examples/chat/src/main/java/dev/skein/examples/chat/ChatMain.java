@@ -5,9 +5,9 @@ import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,6 +28,9 @@ public final class ChatMain implements Callable<Integer> {
     @Option(names = "--token-secret", description = "The secret of skein dev --token-secret; 32 characters or more.")
     private String tokenSecret = "example-secret-for-development-only";
 
+    @Option(names = "--archive", description = "The file that all messages are appended to.")
+    private Path archive = Path.of("chat-archive.jsonl");
+
     @Option(names = "--help", usageHelp = true, description = "Print this text.")
     boolean help;
 
@@ -36,24 +39,25 @@ public final class ChatMain implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         try {
             serve(new Tokens(tokenSecret));
             return 0;
         } catch (SkeinException | IOException | IllegalArgumentException failed) {
-            System.err.println("cannot start the chat: " + failed.getMessage());
+            System.err.println("cannot run the chat: " + failed.getMessage());
             return 1;
         }
     }
 
-    private void serve(Tokens tokens) throws IOException, InterruptedException {
+    private void serve(Tokens tokens) throws IOException {
         try (SkeinClient skein = SkeinClient.builder()
                         .endpoints(endpoints)
                         .credentials(() -> Credential.token(tokens.forBackend()))
                         .build();
-                ChatServer chat = new ChatServer(skein, tokens, gateway, port)) {
+                ChatServer chat = new ChatServer(skein, tokens, gateway, port);
+                Archiver archiver = new Archiver(skein, archive)) {
             System.out.println("The chat is at " + chat.address());
-            new CountDownLatch(1).await();
+            archiver.await();
         }
     }
 }

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.skein.client.BlockingClient;
-import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
@@ -25,17 +24,15 @@ import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Serves the page, {@code POST /login} and {@code POST /messages}. */
+/** Serves the page, {@code POST /login}, and the gateway's publish hook at {@code POST /hooks/publish}. */
 final class ChatServer implements AutoCloseable {
 
     static final String ROOM = "chat:lobby";
 
     private static final int BODY_BYTES_MAX = 16_384;
     private static final int NAME_LENGTH_MAX = 24;
-    private static final int TEXT_LENGTH_MAX = 1_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final SkeinClient skein;
     private final Tokens tokens;
     private final URI gateway;
     private final HttpServer http;
@@ -43,10 +40,9 @@ final class ChatServer implements AutoCloseable {
 
     @SuppressWarnings("AddressSelection") // a literal address
     ChatServer(SkeinClient skein, Tokens tokens, URI gateway, int port) throws IOException {
-        this.skein = skein;
         this.tokens = tokens;
         this.gateway = URI.create(gateway.getScheme() + "://" + gateway.getRawAuthority());
-        createNamespace();
+        createNamespace(skein);
         http = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
         http.createContext("/", this::handle);
         http.setExecutor(threads);
@@ -63,7 +59,7 @@ final class ChatServer implements AutoCloseable {
         threads.shutdownNow();
     }
 
-    private void createNamespace() {
+    private static void createNamespace(SkeinClient skein) {
         NamespaceSpec chat = NamespaceSpec.named("chat")
                 .withShards(2)
                 .withPayload(PayloadFormat.JSON)
@@ -85,13 +81,11 @@ final class ChatServer implements AutoCloseable {
                 case "GET /chat.js" -> sendFile(request, "chat.js", "text/javascript");
                 case "GET /chat.css" -> sendFile(request, "chat.css", "text/css");
                 case "POST /login" -> sendJson(request, 200, login(body(request)));
-                case "POST /messages" -> sendJson(request, 200, publish(user(request), body(request)));
+                case "POST /hooks/publish" -> sendJson(request, 200, Moderation.review(body(request)));
                 default -> throw new Refusal(404, "not found");
             }
         } catch (Refusal refusal) {
             sendJson(request, refusal.status, Map.of("error", String.valueOf(refusal.getMessage())));
-        } catch (SkeinException failed) {
-            sendJson(request, 503, Map.of("error", "Skein: " + failed.reason()));
         } finally {
             request.close();
         }
@@ -101,19 +95,6 @@ final class ChatServer implements AutoCloseable {
     private Map<String, Object> login(JsonNode body) {
         String token = tokens.forUser(text(body, "name", NAME_LENGTH_MAX));
         return Map.of("token", token, "channel", ROOM, "websocket", webSocketOrigin() + "/connection/websocket");
-    }
-
-    private Map<String, Object> publish(String user, JsonNode body) throws IOException {
-        byte[] message = JSON.writeValueAsBytes(Map.of("user", user, "text", text(body, "text", TEXT_LENGTH_MAX)));
-        long serial =
-                skein.blocking().publish(ROOM, OutgoingMessage.of(message)).serial();
-        return Map.of("serial", serial);
-    }
-
-    private String user(HttpExchange request) {
-        String header = Objects.requireNonNullElse(request.getRequestHeaders().getFirst("Authorization"), "");
-        return tokens.user(header.replaceFirst("^Bearer ", ""))
-                .orElseThrow(() -> new Refusal(401, "token: invalid or expired (expected: one from /login)"));
     }
 
     private static JsonNode body(HttpExchange request) throws IOException {

@@ -4,19 +4,16 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
-import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import java.nio.charset.StandardCharsets;
-import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
-/** Signs and verifies tokens with the secret that the backend shares with Skein. */
+/** Signs tokens with the secret that the backend shares with Skein. */
 final class Tokens {
 
     private static final Duration LIFETIME = Duration.ofMinutes(15);
@@ -31,28 +28,14 @@ final class Tokens {
         }
     }
 
-    /** A user may read the room but not publish to it, so nobody can write under another name. */
+    /** What a user publishes through the gateway passes {@link Moderation}. */
     String forUser(String name) {
-        return sign(name, List.of(capability(ChatServer.ROOM, "subscribe", "history", "presence")));
+        return sign(name, List.of(capability(ChatServer.ROOM, "subscribe", "publish", "history", "presence")));
     }
 
-    /** The backend creates the namespace and publishes. */
+    /** The backend creates the namespace and the group, and archives the rooms. */
     String forBackend() {
-        return sign("chat-backend", List.of(capability(ChatServer.ROOM, "publish"), capability("*", "admin")));
-    }
-
-    /** The user of a valid token that has not expired. */
-    Optional<String> user(String token) {
-        try {
-            SignedJWT jwt = SignedJWT.parse(token);
-            JWTClaimsSet claims = jwt.getJWTClaimsSet();
-            boolean valid = jwt.verify(new MACVerifier(secret))
-                    && claims.getExpirationTime() != null
-                    && claims.getExpirationTime().toInstant().isAfter(Instant.now());
-            return valid ? Optional.ofNullable(claims.getSubject()) : Optional.empty();
-        } catch (ParseException | JOSEException invalid) {
-            return Optional.empty();
-        }
+        return sign("chat-backend", List.of(capability(Archiver.CHANNELS, "subscribe"), capability("*", "admin")));
     }
 
     private static Map<String, Object> capability(String channels, String... permissions) {

@@ -1,6 +1,6 @@
 /**
- * A chat. The backend issues tokens and publishes messages under the sender's verified name. Browsers receive messages,
- * history and presence from Skein's gateway. The backend has no mutable state, and any HTTP thread may serve a request.
+ * A chat. Browsers publish and receive messages, history and presence at Skein's gateway. The backend issues their
+ * tokens, moderates their messages in a publish hook, and archives all rooms as a worker of a consumer group.
  * Start with {@link dev.skein.examples.chat.ChatServer}.
  */
 @NullMarked
