@@ -34,13 +34,9 @@ final class Endpoint {
         this.time = time;
     }
 
-    boolean isAllowed() {
-        return allowList.allows(destination);
-    }
-
     /** Completes within the timeout, and never exceptionally. */
     CompletableFuture<Outcome> send(Batch batch) {
-        if (!isAllowed()) {
+        if (!allowList.allows(destination)) {
             return CompletableFuture.completedFuture(
                     new Outcome(Outcome.Kind.UNAVAILABLE, "node.webhooks.allow does not match the URL", 0));
         }

@@ -78,6 +78,7 @@ final class WebhookWorker {
     private int unusedCredit;
     private long quietUntilNanos;
     private long nextWarningNanos;
+    private long nextPauseNanos;
     private boolean extending;
     private boolean stopping;
     private boolean stopped;
@@ -93,6 +94,7 @@ final class WebhookWorker {
         metrics = new WebhookMetrics(shared.metrics(), spec.getName());
         quietUntilNanos = shared.time().nanoTime();
         nextWarningNanos = quietUntilNanos;
+        nextPauseNanos = quietUntilNanos;
     }
 
     void start() {
@@ -114,10 +116,6 @@ final class WebhookWorker {
     void stop() {
         stopping = true;
         advance();
-    }
-
-    boolean isStopped() {
-        return stopped;
     }
 
     private void advance() {
@@ -221,7 +219,9 @@ final class WebhookWorker {
 
     /** A worker that is stopping may have a URL that the group no longer has. */
     private void pauseGroup() {
-        if (!stopping) {
+        // One proposal is enough for all requests that were in progress together.
+        if (!stopping && hasPassed(nextPauseNanos)) {
+            nextPauseNanos = quietUntilNanos;
             shared.pause().accept(group);
         }
     }
@@ -269,7 +269,7 @@ final class WebhookWorker {
     }
 
     private void extendLater() {
-        if (extending || backlog.size() == 0) {
+        if (extending || stopped || backlog.size() == 0) {
             return;
         }
         extending = true;
