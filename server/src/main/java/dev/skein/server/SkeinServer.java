@@ -42,6 +42,7 @@ import dev.skein.server.startup.StartException;
 import dev.skein.server.stateless.ControlFollower;
 import dev.skein.server.status.ClusterView;
 import dev.skein.server.tls.NodeTransport;
+import dev.skein.server.webhook.WebhookHost;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
@@ -86,6 +87,7 @@ public final class SkeinServer implements AutoCloseable {
     private final RoleServices role;
     private final RunningMessaging messaging;
     private final Draining draining;
+    private final WebhookHost webhooks;
     private final Shedder shedder;
     private final Optional<String> metricsAddress;
     private final Optional<String> edgeAddress;
@@ -167,6 +169,9 @@ public final class SkeinServer implements AutoCloseable {
             role = replication instanceof ControlFollower follower
                     ? new GatewayServices(shared, follower)
                     : new StorageServices(shared, (ReplicationNode) replication);
+            webhooks = cleanup.add(new WebhookHost(
+                    context, new WebhookHost.Parts(replication, messaging.groups(), control, audit, readiness)));
+            house.every(WebhookHost.CHECK_MILLIS, webhooks::check);
 
             Vitals vitals = new Vitals(SoftwareVersion.get(), metrics, time);
             facts.vitalsFrom(vitals);
@@ -335,7 +340,8 @@ public final class SkeinServer implements AutoCloseable {
         }
         long giveUpAt = System.nanoTime() + role.drainTimeout().toNanos();
         try {
-            while ((replication.leaderships() > 0 || hasSessionsToGo()) && System.nanoTime() - giveUpAt < 0) {
+            while ((replication.leaderships() > 0 || hasSessionsToGo() || !webhooks.isIdle())
+                    && System.nanoTime() - giveUpAt < 0) {
                 TimeUnit.MILLISECONDS.sleep(20);
             }
         } catch (InterruptedException stopNow) {
