@@ -144,7 +144,8 @@ class WebhookIT {
             new CountDownLatch(1).await();
         });
         publish("slow.a", texts("a", 1, 1));
-        GroupSpec.Builder spec = webhook("slow").setDeadLetterChannel("dead.slow").setAttemptsMax(1);
+        GroupSpec.Builder spec =
+                webhook("slow").setDeadLetterChannel("dead.slow").setAttemptsMax(1);
         spec.getWebhookBuilder().setTimeoutMs(100);
         create(spec);
 
@@ -244,7 +245,8 @@ class WebhookIT {
                         .count()));
         List<String> rooms = List.of("a", "b", "c", "d", "e", "f", "g", "h");
         rooms.forEach(room -> publish("region." + room, texts(room, 1, 5)));
-        eventually("a request is in progress", () -> !receiver.requests("/hooks/region").isEmpty());
+        eventually("a request is in progress", () -> !receiver.requests("/hooks/region")
+                .isEmpty());
 
         nodes.remove(0).closeAtOnce();
         lost.countDown();
@@ -325,7 +327,9 @@ class WebhookIT {
 
     private static List<StoredMessage> history(String name) {
         return patient(MessagingGrpc.newBlockingStub(channel))
-                .history(HistoryRequest.newBuilder().setChannel("default:" + name).build())
+                .history(HistoryRequest.newBuilder()
+                        .setChannel("default:" + name)
+                        .build())
                 .getMessagesList();
     }
 

@@ -39,7 +39,9 @@ final class WebhookReceiver implements AutoCloseable {
         }
 
         List<String> texts() {
-            return messages.stream().map(message -> message.path("text").asText()).toList();
+            return messages.stream()
+                    .map(message -> message.path("text").asText())
+                    .toList();
         }
 
         /** Asks the specification's own library. */
@@ -94,7 +96,8 @@ final class WebhookReceiver implements AutoCloseable {
             JSON.readTree(body).at("/data/messages").forEach(messages::add);
             Request request =
                     new Request(HttpHeaders.of(exchange.getRequestHeaders(), (name, value) -> true), body, messages);
-            requests.computeIfAbsent(path, first -> new CopyOnWriteArrayList<>()).add(request);
+            requests.computeIfAbsent(path, first -> new CopyOnWriteArrayList<>())
+                    .add(request);
             responders
                     .getOrDefault(path, (any, response) -> response.sendResponseHeaders(204, -1))
                     .respond(request, exchange);

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 /** Connects a {@link WebhookWorker} to its group, for one version of the group's definition. */
 final class GroupMembership implements WebhookWorker.Membership, Worker.Listener {
     private static final Logger log = LoggerFactory.getLogger(GroupMembership.class);
-    private static final JoinGroup JOIN = JoinGroup.newBuilder().setWorker("webhook").build();
+    private static final JoinGroup JOIN =
+            JoinGroup.newBuilder().setWorker("webhook").build();
 
     private final Worker member;
     private final WebhookWorker worker;

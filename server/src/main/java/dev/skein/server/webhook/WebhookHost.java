@@ -165,7 +165,10 @@ public final class WebhookHost implements AutoCloseable {
         Destination destination = Destination.parse(group.getSpec().getWebhook().getUrl());
         if (http == null || !allowList.allows(destination)) {
             disallowed.add(name);
-            log.warn("webhook {}: left to other nodes, because node.webhooks.allow does not match {}", name, destination);
+            log.warn(
+                    "webhook {}: left to other nodes, because node.webhooks.allow does not match {}",
+                    name,
+                    destination);
             return;
         }
         try {

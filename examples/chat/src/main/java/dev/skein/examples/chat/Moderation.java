@@ -32,7 +32,8 @@ final class Moderation {
             return refusal("Links are not allowed here.");
         }
         String masked = RUDE_WORD.matcher(text).replaceAll("****");
-        return Map.of("result", Map.of("data", Map.of("user", request.path("user").asText(), "text", masked)));
+        return Map.of(
+                "result", Map.of("data", Map.of("user", request.path("user").asText(), "text", masked)));
     }
 
     private static Map<String, Object> refusal(String message) {

@@ -61,7 +61,7 @@ class ChatIT {
                         "-jar",
                         "target/chat.jar",
                         "--port=" + page.getPort(),
-"--archive=" + archive,
+                        "--archive=" + archive,
                         "--endpoints=" + String.join(",", skein.endpoints()),
                         "--gateway=" + skein.gateway(),
                         "--token-secret=" + SECRET)
