@@ -6,7 +6,6 @@ import dev.skein.proto.client.v1.Revoked;
 import dev.skein.proto.client.v1.Settle;
 import dev.skein.proto.client.v1.Settled;
 import dev.skein.proto.error.v1.Error;
-import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.server.consumer.DeliveryBatch;
 import dev.skein.server.consumer.Worker;
 import org.slf4j.Logger;
@@ -18,14 +17,16 @@ final class GroupMembership implements WebhookWorker.Membership, Worker.Listener
     private static final JoinGroup JOIN =
             JoinGroup.newBuilder().setWorker("webhook").build();
 
+    private final WebhookHost.Parts parts;
     private final Worker member;
     private final WebhookWorker worker;
     private int unanswered;
     private boolean leaving;
     private boolean ended;
 
-    GroupMembership(ConsumerGroups groups, ConsumerGroup group, Endpoint endpoint, WebhookWorker.Shared shared) {
-        member = groups.join(group, JOIN, shared.loop(), this);
+    GroupMembership(WebhookHost.Parts parts, ConsumerGroup group, Endpoint endpoint, WebhookWorker.Shared shared) {
+        this.parts = parts;
+        member = parts.groups().join(group, JOIN, shared.loop(), this);
         worker = new WebhookWorker(group, endpoint, this, shared);
     }
 
@@ -69,6 +70,10 @@ final class GroupMembership implements WebhookWorker.Membership, Worker.Listener
 
     @Override
     public void deliveries(DeliveryBatch batch) {
+        // After a reset, deliveries may come before the host's next check. They must not get the old generation's ids.
+        if (!parts.isCurrent(group())) {
+            stop();
+        }
         worker.deliver(batch.toProto());
     }
 

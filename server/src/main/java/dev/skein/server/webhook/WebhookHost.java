@@ -51,7 +51,14 @@ public final class WebhookHost implements AutoCloseable {
      * @param readiness the node sends nothing while it is starting, draining, isolated or stalled
      */
     public record Parts(
-            Replication replication, ConsumerGroups groups, ControlPlane control, Audit audit, Readiness readiness) {}
+            Replication replication, ConsumerGroups groups, ControlPlane control, Audit audit, Readiness readiness) {
+
+        boolean isCurrent(ConsumerGroup group) {
+            return GroupRules.find(replication.control(), nameOf(group))
+                    .filter(group::equals)
+                    .isPresent();
+        }
+    }
 
     private final Parts parts;
     /** A gateway sends nothing: it does not get the secrets. */
@@ -173,7 +180,7 @@ public final class WebhookHost implements AutoCloseable {
         }
         try {
             Endpoint endpoint = new Endpoint(group.getSpec().getWebhook(), allowList, http::post, shared.time());
-            GroupMembership membership = new GroupMembership(parts.groups(), group, endpoint, shared);
+            GroupMembership membership = new GroupMembership(parts, group, endpoint, shared);
             running.put(name, membership);
             membership.start();
         } catch (ReplicationException refused) {
@@ -183,6 +190,9 @@ public final class WebhookHost implements AutoCloseable {
 
     /** If this fails, the next response with status 410 causes another attempt. */
     private void pause(ConsumerGroup group) {
+        if (!parts.isCurrent(group)) {
+            return;
+        }
         String name = nameOf(group);
         log.warn("webhook {}: pausing it after 410 Gone; continue with: skein groups resume {}", name, name);
         Audit.Action action = new Audit.Action("webhook", "", "group.pause", name, "name=" + name + " status=410");

@@ -217,10 +217,9 @@ final class WebhookWorker {
         }
     }
 
-    /** A worker that is stopping may have a URL that the group no longer has. */
     private void pauseGroup() {
         // One proposal is enough for all requests that were in progress together.
-        if (!stopping && hasPassed(nextPauseNanos)) {
+        if (hasPassed(nextPauseNanos)) {
             nextPauseNanos = quietUntilNanos;
             shared.pause().accept(group);
         }
