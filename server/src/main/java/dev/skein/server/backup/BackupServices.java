@@ -39,6 +39,7 @@ public final class BackupServices implements AutoCloseable {
     private final ShardImports imports;
     private final Restores restores;
     private final KeyCopies keys;
+    private final GroupCopies groups;
 
     public BackupServices(
             NodeContext context,
@@ -51,7 +52,8 @@ public final class BackupServices implements AutoCloseable {
         Replicas replicas = new Replicas(context.self().id(), replication, peers, neighbours);
         this.exports = new ShardExports(replicas);
         this.imports = new ShardImports(replicas);
-        this.restores = new Restores(context.config().cluster().regions(), replication, control);
+        this.groups = new GroupCopies(replication, control, context.config().node().webhooks().allow(), context.time());
+        this.restores = new Restores(context.config().cluster().regions(), replication, control, groups);
         this.keys = new KeyCopies(replication, control, context.time());
     }
 
@@ -75,10 +77,11 @@ public final class BackupServices implements AutoCloseable {
         });
     }
 
-    private BeginBackupResponse describe() {
+    private BeginBackupResponse describe(BeginBackupRequest request) {
         BeginBackupResponse.Builder response = BeginBackupResponse.newBuilder()
                 .setClusterId(context.clusterId())
-                .setTimeMs(context.time().wallMillis());
+                .setTimeMs(context.time().wallMillis())
+                .addAllGroups(groups.export(request.getNamespacesList()));
         replication.control().getNamespacesList().stream()
                 .filter(namespace -> !namespace.getRestoring())
                 .forEach(namespace ->
@@ -90,7 +93,7 @@ public final class BackupServices implements AutoCloseable {
 
         @Override
         public void beginBackup(BeginBackupRequest request, StreamObserver<BeginBackupResponse> caller) {
-            reply(caller, () -> CompletableFuture.completedFuture(describe()));
+            reply(caller, () -> CompletableFuture.completedFuture(describe(request)));
         }
 
         @Override

@@ -29,11 +29,13 @@ final class Restores {
     private final List<String> foundingRegions;
     private final Replication replication;
     private final ControlPlane control;
+    private final GroupCopies groups;
 
-    Restores(List<String> foundingRegions, Replication replication, ControlPlane control) {
+    Restores(List<String> foundingRegions, Replication replication, ControlPlane control, GroupCopies groups) {
         this.foundingRegions = List.copyOf(foundingRegions);
         this.replication = replication;
         this.control = control;
+        this.groups = groups;
     }
 
     CompletableFuture<BeginRestoreResponse> begin(BeginRestoreRequest request) {
@@ -61,8 +63,8 @@ final class Restores {
         ChannelName.checkNamespace(request.getNamespace());
         checkId(request.getRestoreId());
         var finish = FinishRestore.newBuilder().setName(request.getNamespace()).setRestoreId(request.getRestoreId());
-        return control.propose(ControlCommand.newBuilder().setFinishRestore(finish))
-                .thenApply(done -> FinishRestoreResponse.getDefaultInstance());
+        return groups.add(request).thenCompose(response -> control.propose(ControlCommand.newBuilder().setFinishRestore(finish))
+                .thenApply(done -> response));
     }
 
     /** If the nodes cannot meet the settings, tries the default number of voters, and then the goal ZONE. */

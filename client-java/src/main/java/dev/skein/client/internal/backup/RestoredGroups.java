@@ -7,6 +7,7 @@ import dev.skein.proto.admin.v1.GroupStart;
 import dev.skein.proto.backup.v1.FinishRestoreResponse;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ConsumerBacklog;
+import dev.skein.wire.ChannelHash;
 import java.time.Instant;
 import java.util.List;
 
@@ -30,7 +31,7 @@ final class RestoredGroups {
         spec.setChannels(rename(spec.getChannels(), group.getNamespace(), namespace));
         spec.setDeadLetterChannel(rename(spec.getDeadLetterChannel(), group.getNamespace(), namespace));
         long afterAll = shards.stream().mapToLong(ShardRecord::getTimeMs).max().orElse(0) + 1;
-        long since = shards.stream()
+        long since = shardsOf(group, shards).stream()
                 .mapToLong(shard -> oldestMillis(group, shard))
                 .reduce(Math.max(afterAll, startMillis(group)), Math::min);
         GroupStart.Builder start = GroupStart.newBuilder();
@@ -53,6 +54,12 @@ final class RestoredGroups {
                 : Instant.ofEpochMilli(request.getStart().getSinceMs()).toString();
         return "consumer group " + name + " continues from " + start
                 + (request.getSpec().hasWebhook() ? "; its webhook is paused, and needs its secret again" : "");
+    }
+
+    /** A group of one channel may exist in that channel's shard only. */
+    private static List<ShardRecord> shardsOf(ConsumerGroup group, List<ShardRecord> shards) {
+        String channels = group.getSpec().getChannels();
+        return channels.endsWith("*") ? shards : List.of(shards.get(ChannelHash.shardOf(channels, shards.size())));
     }
 
     /** A shard that had not started the group's generation yet has all its messages since that start to deliver. */

@@ -1,0 +1,168 @@
+package dev.skein.systemtests.backup;
+
+import static dev.skein.client.BlockingClient.await;
+import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
+import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Receipt;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.Worker;
+import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.backup.BackupOptions;
+import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.backup.RestoreReport;
+import dev.skein.client.groups.Group;
+import dev.skein.client.groups.GroupSpec;
+import dev.skein.client.groups.GroupStart;
+import dev.skein.client.groups.GroupStatus;
+import dev.skein.client.groups.Webhook;
+import dev.skein.client.internal.backup.format.BackupDirectory;
+import dev.skein.client.recovery.RecoveryRequest;
+import dev.skein.systemtests.cluster.RunningCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Consumer groups across a restore, the deletion of their namespace, and a forced recovery. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class GroupRecoveryIT {
+
+    /** Its webhook is paused or has no message, so nothing is sent there. */
+    private static final String URL = "http://127.0.0.1:10877/";
+
+    private static RunningCluster cluster;
+    private static SkeinClient client;
+
+    @TempDir
+    Path backup;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws IOException {
+        cluster = aCluster()
+                .withRegions("eu")
+                .withZones(3)
+                .withShards(1)
+                .withNodeSetting("webhooks", Map.of("allow", List.of(URL)))
+                .start(data);
+        client = SkeinClient.builder()
+                .endpoints(cluster.server(cluster.nodes().get(0)).clientAddress())
+                .followRoutes(false)
+                .requestTimeout(Duration.ofSeconds(60))
+                .publishTimeout(Duration.ofSeconds(60))
+                .build();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    @Test
+    void aRestoredGroupContinuesAtItsOldestUnconsumedMessage() {
+        await(client.admin().createNamespace(NamespaceSpec.named("chat").withShards(2)));
+        create(GroupSpec.of("behind", "chat:room.*").withDeadLetters("chat:dead", 3));
+        create(GroupSpec.of("current", "chat:room.*"));
+        create(GroupSpec.of("hook", "chat:silent").withWebhook(Webhook.to(URL)));
+        publish("chat:room.a", "a1");
+        Receipt consumed = publish("chat:room.b", "b1");
+        assertEquals(List.of("a1", "b1"), drain("behind"));
+        eventually(() -> assertTrue(System.currentTimeMillis() > consumed.time().toEpochMilli()));
+        publish("chat:room.a", "a2");
+        publish("chat:room.c", "c1");
+        assertEquals(List.of("a1", "a2", "b1", "c1"), drain("current"));
+        await(client.backups().create(backup, BackupOptions.defaults().withNamespace("chat")));
+        BackupDirectory.open(backup).lastIncrement().namespaces().get(0).getGroupsList().stream()
+                .map(group -> group.getSpec().getWebhook().getSecret())
+                .forEach(secret -> assertEquals("", secret));
+
+        List<String> notes = restoreAs("twin").notes();
+        assertEquals(3, notes.stream().filter(note -> note.contains("is left out")).count(), notes::toString);
+        assertEquals("chat:room.*", describe("behind").group().spec().channels());
+
+        deleteNamespace("chat");
+        assertEquals(List.of(), await(client.groups().list()));
+        restoreAs("copy");
+        publish("copy:room.b", "b2");
+
+        Group behind = describe("behind").group();
+        assertEquals(Optional.of("copy:dead"), behind.spec().deadLetterChannel());
+        assertEquals(List.of("a2", "b2", "c1"), drain("behind"));
+        assertEquals(List.of("b2"), drain("current"));
+        assertTrue(describe("hook").group().paused());
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aForcedRecoveryKeepsTheProgressThatASurvivorHas() {
+        create(GroupSpec.of("push", "default:*"));
+        Receipt before = publish("default:a", "a1");
+        assertEquals(List.of("a1"), drain("push"));
+        publish("default:a", "a2");
+        assertEquals("a1 a2", Histories.texts(client, "default:a"), "the survivor has all entries so far");
+
+        List<String> lost = cluster.nodes().subList(1, 3);
+        cluster.crash(lost);
+        eventually(
+                Duration.ofMinutes(2),
+                () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
+        assertNotEquals(before.position().epoch(), publish("default:b", "b1").position().epoch());
+
+        assertEquals(List.of("a2", "b1"), drain("push"));
+        await(client.groups().reset("push", GroupStart.earliest()));
+        assertEquals(List.of("a1", "a2", "b1"), drain("push"));
+    }
+
+    private RestoreReport restoreAs(String name) {
+        return await(client.backups()
+                .restore(backup, RestoreOptions.defaults().withNewName(name).withShards(1)));
+    }
+
+    private static void deleteNamespace(String name) {
+        await(client.admin().namespaces()).stream()
+                .filter(namespace -> namespace.spec().name().equals(name))
+                .forEach(namespace -> await(client.admin().deleteNamespace(name, namespace.epoch())));
+    }
+
+    private static void create(GroupSpec spec) {
+        await(client.groups().create(spec, GroupStart.earliest()));
+    }
+
+    private static GroupStatus describe(String group) {
+        return await(client.groups().describe(group));
+    }
+
+    private static Receipt publish(String channel, String text) {
+        return client.blocking().publish(channel, OutgoingMessage.of(text));
+    }
+
+    /** Consumes until the group has no lag, and returns the distinct texts in sorted order. */
+    private static List<String> drain(String group) {
+        Queue<String> texts = new ConcurrentLinkedQueue<>();
+        Worker worker =
+                client.consume(group, 1, delivery -> texts.add(delivery.message().text()));
+        try (worker) {
+            eventually(() -> {
+                GroupStatus.Lag lag = describe(group).lag();
+                assertTrue(!texts.isEmpty() && lag.messages() == 0 && !lag.estimated(), lag::toString);
+            });
+        }
+        return texts.stream().distinct().sorted().toList();
+    }
+}
