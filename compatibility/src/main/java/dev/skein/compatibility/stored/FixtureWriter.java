@@ -62,6 +62,7 @@ public final class FixtureWriter {
               dataDirectory: '$FIXTURE/$NODE'
               logSegmentBytes: 4MiB
               access: {rootKey: '$FIXTURE/root.key'}
+              webhooks: {allow: ['$WEBHOOK']}
             """;
 
     private final Fixture fixture;
@@ -81,12 +82,13 @@ public final class FixtureWriter {
         Path work = Path.of(args[0]).toAbsolutePath();
         Path image = work.resolve("image.zip");
         Fixture fixture = new Fixture(Files.createDirectory(work.resolve("first")));
-        Files.writeString(fixture.configuration(), CONFIGURATION);
+        Files.writeString(fixture.configuration(), CONFIGURATION.replace("$WEBHOOK", FixtureGroups.WEBHOOK_URL));
         Files.writeString(fixture.rootKey(), "root.this-secret-opens-only-the-test-fixture");
         Files.writeString(fixture.clock(), Long.toString(START.toEpochMilli()));
         try (FixtureCluster cluster = FixtureCluster.start(fixture);
                 SkeinClient client = cluster.connect()) {
-            new FixtureWriter(fixture, cluster).write(new FixtureRemovals(cluster, client, fixture.backup()));
+            new FixtureWriter(fixture, cluster)
+                    .write(new FixtureRemovals(cluster, client, fixture.backup()), new FixtureGroups(cluster, client));
             // A node that stops removes its clients' members, so the fixture continues from a copy of running nodes.
             cluster.saveClock();
             fixture.pack(image);
@@ -101,7 +103,8 @@ public final class FixtureWriter {
         System.exit(0);
     }
 
-    private void write(FixtureRemovals removals) throws IOException, InterruptedException, StatusException {
+    private void write(FixtureRemovals removals, FixtureGroups groups)
+            throws IOException, InterruptedException, StatusException {
         cluster.awaitFeatureLevel();
         createNamespace();
         createJsonNamespace();
@@ -111,6 +114,7 @@ public final class FixtureWriter {
         leaveGapsInTheLog();
 
         removals.writeErased();
+        groups.writeToSnapshot();
         traffic.large("chat:files", 120);
         traffic.conversation();
         enter("ada", "chat:lobby", "chat:garden");
@@ -129,6 +133,7 @@ public final class FixtureWriter {
         revoke(revoked);
         removals.writeToLog();
         topology.writeToLog();
+        groups.writeToLog();
         node.admin()
                 .alterNamespace(AlterNamespaceRequest.newBuilder()
                         .setName("aged")

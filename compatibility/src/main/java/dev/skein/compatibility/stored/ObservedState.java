@@ -8,8 +8,14 @@ import dev.skein.proto.admin.v1.AuditRecord;
 import dev.skein.proto.admin.v1.BalancerGrpc;
 import dev.skein.proto.admin.v1.BalancerSettings;
 import dev.skein.proto.admin.v1.ChannelSummary;
+import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.GetBalancerRequest;
+import dev.skein.proto.admin.v1.GroupDescription;
+import dev.skein.proto.admin.v1.GroupLag;
+import dev.skein.proto.admin.v1.GroupSpec;
+import dev.skein.proto.admin.v1.GroupsGrpc;
 import dev.skein.proto.admin.v1.ListChannelsRequest;
+import dev.skein.proto.admin.v1.ListGroupsRequest;
 import dev.skein.proto.admin.v1.ListKeysRequest;
 import dev.skein.proto.admin.v1.ListKeysResponse;
 import dev.skein.proto.admin.v1.ListNamespacesRequest;
@@ -21,6 +27,7 @@ import dev.skein.proto.admin.v1.ReadAuditRequest;
 import dev.skein.proto.admin.v1.Region;
 import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.admin.v1.TopologyGrpc;
+import dev.skein.proto.admin.v1.WebhookSpec;
 import dev.skein.proto.client.v1.ChannelMember;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.HistoryRequest;
@@ -123,6 +130,9 @@ final class ObservedState {
         if (name.equals(FixtureRemovals.EDITED)) {
             audit(name);
         }
+        if (name.equals(FixtureGroups.WORK)) {
+            groups();
+        }
         for (String channel : channels(node, spec)) {
             history(channel);
             if (spec.getPresence().getEnabled()) {
@@ -140,6 +150,37 @@ final class ObservedState {
                 .getBalancer(GetBalancerRequest.getDefaultInstance())
                 .getSettings();
         add("balancer", settings.getPaused(), settings.getMovesMax(), settings.getDeadAfterMs());
+    }
+
+    private void groups() {
+        ListGroupsRequest request =
+                ListGroupsRequest.newBuilder().setWithLag(true).build();
+        for (GroupDescription each :
+                GroupsGrpc.newBlockingStub(node.channel()).listGroups(request).getGroupsList()) {
+            definition(each.getGroup());
+            GroupLag lag = each.getTotal();
+            if (each.getGroup().getNamespace().equals(FixtureGroups.WORK)) {
+                add(
+                        "lag",
+                        each.getGroup().getSpec().getName(),
+                        lag.getMessages(),
+                        lag.getRetrying(),
+                        lag.getDeadLetters());
+            }
+        }
+    }
+
+    private void definition(ConsumerGroup group) {
+        GroupSpec spec = group.getSpec();
+        String name = spec.getName();
+        add("group", name, group.getId(), group.getGeneration(), spec.getChannels(), spec.getUnordered());
+        add("group start", name, group.getStart().getFromCase(), group.getStartedMs(), group.getPaused());
+        add("group delays", name, spec.getLeaseMs(), spec.getBackoffMinMs(), spec.getBackoffMaxMs());
+        add("group attempts", name, spec.getAttemptsMax(), spec.getDeadLetterChannel());
+        if (spec.hasWebhook()) {
+            WebhookSpec hook = spec.getWebhook();
+            add("webhook", name, hook.getUrl(), hook.getBatchMessagesMax(), hook.getTimeoutMs(), hook.getConcurrency());
+        }
     }
 
     private void history(String channel) {

@@ -8,8 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.ConsumeOptions;
+import dev.skein.client.PatternGap;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.Worker;
 import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.groups.GroupStatus;
 import dev.skein.compatibility.stored.Fixture.Published;
 import dev.skein.core.FileTree;
 import dev.skein.proto.admin.v1.NamespaceStatus;
@@ -36,6 +40,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +74,9 @@ class StoredDataIT {
         try (FixtureCluster cluster = FixtureCluster.start(fixture)) {
             check("rebuild from new snapshots", fixture, cluster);
             checkSerialsAndSequencesContinue(fixture, cluster.first());
+            if (hasGroups(fixture)) {
+                checkLosses(cluster);
+            }
             if (Files.isDirectory(fixture.backup())) {
                 checkBackup(fixture, cluster);
             }
@@ -87,11 +95,37 @@ class StoredDataIT {
         }
     }
 
+    private static boolean hasGroups(Fixture fixture) throws IOException {
+        return Files.readAllLines(fixture.state()).stream().anyMatch(line -> line.startsWith("group "));
+    }
+
+    /** Reading a loss removes it, so it is not part of the observed state. */
+    private static void checkLosses(FixtureCluster cluster) throws IOException {
+        try (SkeinClient client = cluster.connect()) {
+            for (String tag : List.of(FixtureGroups.EARLY, FixtureGroups.LATE)) {
+                CompletableFuture<PatternGap> gap = new CompletableFuture<>();
+                ConsumeOptions options = ConsumeOptions.concurrency(1).withGapListener(gap::complete);
+                Worker worker = client.consume(tag + FixtureGroups.BEHIND, options, delivery -> {});
+                try (worker) {
+                    assertEquals(3, gap.orTimeout(1, TimeUnit.MINUTES).join().messages(), tag);
+                }
+            }
+        }
+    }
+
     private static void checkBackup(Fixture fixture, FixtureCluster cluster) throws IOException {
         try (SkeinClient client = cluster.connect()) {
+            if (hasGroups(fixture)) {
+                client.groups().delete(FixtureGroups.BACKED_UP).join();
+            }
             client.backups()
                     .restore(fixture.backup(), RestoreOptions.defaults().withNewName("copy"))
                     .join();
+            if (hasGroups(fixture)) {
+                GroupStatus restored =
+                        client.groups().describe(FixtureGroups.BACKED_UP).join();
+                assertEquals("copy:*", restored.group().spec().channels());
+            }
         }
         eventually(() -> {
             for (String channel : List.of(":first", ":second")) {

@@ -52,7 +52,8 @@ public final class BackupServices implements AutoCloseable {
         Replicas replicas = new Replicas(context.self().id(), replication, peers, neighbours);
         this.exports = new ShardExports(replicas);
         this.imports = new ShardImports(replicas);
-        this.groups = new GroupCopies(replication, control, context.config().node().webhooks().allow(), context.time());
+        this.groups = new GroupCopies(
+                replication, control, context.config().node().webhooks().allow(), context.time());
         this.restores = new Restores(context.config().cluster().regions(), replication, control, groups);
         this.keys = new KeyCopies(replication, control, context.time());
     }

@@ -2,13 +2,12 @@ package dev.skein.server.backup;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
-import dev.skein.proto.admin.v1.GroupSpec;
-import dev.skein.proto.admin.v1.GroupStart;
-import dev.skein.server.groups.GroupsService;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
+import dev.skein.proto.admin.v1.GroupSpec;
+import dev.skein.proto.admin.v1.GroupStart;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.FinishRestoreRequest;
 import dev.skein.proto.backup.v1.FinishRestoreResponse;
@@ -21,6 +20,7 @@ import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.GroupRules;
 import dev.skein.server.access.Caller;
 import dev.skein.server.admin.ControlPlane;
+import dev.skein.server.groups.GroupsService;
 import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +93,10 @@ final class GroupCopies {
         FeatureGate.require(replication.control(), FeatureLevel.CONSUMER_GROUPS, "consumer groups");
         GroupSpec spec = GroupsService.complete(group.getSpec(), webhookAllow);
         Checks.check(
-                spec.getChannels().startsWith(namespace + ":"), "channels", spec.getChannels(), "those of " + namespace);
+                spec.getChannels().startsWith(namespace + ":"),
+                "channels",
+                spec.getChannels(),
+                "those of " + namespace);
         checkDestinations(spec, namespace);
         GroupStart.Builder start = GroupStart.newBuilder();
         long since = group.getStart().getSinceMs();
@@ -107,8 +110,9 @@ final class GroupCopies {
     /** A group that sends messages out of the restored namespace needs ADMIN besides the permission of the call. */
     private void checkDestinations(GroupSpec spec, String namespace) {
         String deadLetters = spec.getDeadLetterChannel();
-        String target =
-                deadLetters.isEmpty() ? namespace : ChannelName.parse(deadLetters).namespace();
+        String target = deadLetters.isEmpty()
+                ? namespace
+                : ChannelName.parse(deadLetters).namespace();
         Caller caller = Caller.ofCall();
         Error denied = caller != null && (spec.hasWebhook() || !target.equals(namespace)) ? caller.mayOperate() : null;
         if (denied != null) {

@@ -63,7 +63,8 @@ final class Restores {
         ChannelName.checkNamespace(request.getNamespace());
         checkId(request.getRestoreId());
         var finish = FinishRestore.newBuilder().setName(request.getNamespace()).setRestoreId(request.getRestoreId());
-        return groups.add(request).thenCompose(response -> control.propose(ControlCommand.newBuilder().setFinishRestore(finish))
+        return groups.add(request).thenCompose(response -> control.propose(
+                        ControlCommand.newBuilder().setFinishRestore(finish))
                 .thenApply(done -> response));
     }
 

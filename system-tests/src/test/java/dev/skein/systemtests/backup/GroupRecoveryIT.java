@@ -93,7 +93,8 @@ class GroupRecoveryIT {
                 .forEach(secret -> assertEquals("", secret));
 
         List<String> notes = restoreAs("twin").notes();
-        assertEquals(3, notes.stream().filter(note -> note.contains("is left out")).count(), notes::toString);
+        assertEquals(
+                3, notes.stream().filter(note -> note.contains("is left out")).count(), notes::toString);
         assertEquals("chat:room.*", describe("behind").group().spec().channels());
 
         deleteNamespace("chat");
@@ -122,7 +123,8 @@ class GroupRecoveryIT {
         eventually(
                 Duration.ofMinutes(2),
                 () -> await(client.recovery().recover(RecoveryRequest.ofNodes(lost.toArray(String[]::new)))));
-        assertNotEquals(before.position().epoch(), publish("default:b", "b1").position().epoch());
+        assertNotEquals(
+                before.position().epoch(), publish("default:b", "b1").position().epoch());
 
         assertEquals(List.of("a2", "b1"), drain("push"));
         await(client.groups().reset("push", GroupStart.earliest()));
@@ -155,8 +157,8 @@ class GroupRecoveryIT {
     /** Consumes until the group has no lag, and returns the distinct texts in sorted order. */
     private static List<String> drain(String group) {
         Queue<String> texts = new ConcurrentLinkedQueue<>();
-        Worker worker =
-                client.consume(group, 1, delivery -> texts.add(delivery.message().text()));
+        Worker worker = client.consume(
+                group, 1, delivery -> texts.add(delivery.message().text()));
         try (worker) {
             eventually(() -> {
                 GroupStatus.Lag lag = describe(group).lag();

@@ -28,7 +28,8 @@ final class RestoredGroupsTest {
 
     @Test
     void aGroupStartsAtTheOldestBacklogOfItsShards() {
-        List<ShardRecord> shards = List.of(shard(200, backlog()), shard(900, backlog().setOldestMs(500)));
+        List<ShardRecord> shards =
+                List.of(shard(200, backlog()), shard(900, backlog().setOldestMs(500)));
         assertEquals(500, request(shards).getStart().getSinceMs());
     }
 
