@@ -1,0 +1,157 @@
+package dev.skein.server.gateway.hook;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.server.config.HookConfig.Event;
+import dev.skein.server.gateway.protocol.Farewell;
+import dev.skein.server.loopback.ManualLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HookTest {
+
+    private final ManualLoop clock = new ManualLoop();
+    private final FakeBackend backend = new FakeBackend(clock, "event: rpc, concurrency: 2, timeout: 1s");
+    private final Hook hook = backend.hooks.of(Event.RPC);
+
+    @Test
+    void callsBeyondTheConcurrencyWaitInOrderAndKeepTheirDeadline() {
+        Stream.of("a", "b", "c", "d").forEach(this::call);
+        assertEquals(List.of("a", "b"), sent());
+
+        clock.pause(300);
+        backend.respond("{}");
+
+        assertEquals(List.of("b", "c"), sent());
+        assertEquals(Duration.ofMillis(700), backend.open.get(1).request().timeout());
+    }
+
+    @Test
+    void aCallThatHasWaitedHalfItsTimeoutOrWasCancelledIsNotSent() {
+        Stream.of("a", "b").forEach(this::call);
+        CompletableFuture<HookOutcome> old = call("old");
+        clock.pause(501);
+        call("cancelled").cancel(false);
+        call("new");
+
+        backend.timeOut();
+
+        assertEquals(111, code(old));
+        assertEquals(List.of("b", "new"), sent());
+        assertEquals(2, backend.metrics.counter("edge.hook.pending{event=rpc}").getCount());
+    }
+
+    @Test
+    void aFullQueueRefusesAtOnceAndLosesNoPermit() {
+        for (int i = 0; i < 2 + HookLimits.WAITING_MAX; i++) {
+            assertFalse(call("x").isDone());
+        }
+        assertEquals(111, code(call("one too many")));
+
+        clock.pause(1_000);
+        backend.timeOut();
+        backend.timeOut();
+        Stream.of("a", "b", "c").forEach(this::call);
+
+        assertEquals(List.of("a", "b"), sent());
+        assertEquals(2, count("timeout"));
+        assertEquals(HookLimits.WAITING_MAX + 1, count("overloaded"));
+    }
+
+    @Test
+    void theQueueIsLimitedInBytes() {
+        Stream.of("a", "b").forEach(this::call);
+
+        assertFalse(hook.call(Map.of(), new byte[HookLimits.WAITING_BYTES_MAX]).isDone());
+        assertEquals(111, code(call("c")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {201, 204, 302, 403, 500})
+    void onlyStatus200Approves(int status) {
+        CompletableFuture<HookOutcome> outcome = call("a");
+
+        backend.respond(0, status, "{'result':{}}");
+
+        assertEquals(100, code(outcome));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "<html>",
+                "[]",
+                "{'result':{}} {}",
+                "{'result':true}",
+                "{'Error':{'code':403}}",
+                "{'error':'denied'}",
+                "{'error':{}}",
+                "{'disconnect':{'code':1000}}",
+                "{'result':{'user':42}}",
+                "{'result':{'expire_at':1800000000000}}",
+                "{'result':{'b64data':'?'}}",
+                "{'result':{'subs':{'a':{'b64info':'?'}}}}",
+                "{'result':{'version':1}}",
+                "{'result':{'tags':{'skein-edge-info':'x'}}}"
+            })
+    void anInvalidResponseIsATemporaryError(String body) {
+        assertEquals(100, code(answered(body)));
+        assertEquals(1, count("failed"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"{}", "\uFEFF{'result':{}}", "{'result':{'info':null,'new':1},'error':null,'disconnect':null}"})
+    void unknownFieldsAndNullsAreIgnored(String body) {
+        HookOutcome.Approved approved =
+                assertInstanceOf(HookOutcome.Approved.class, answered(body).join());
+
+        assertTrue(approved.result().getInfo().isEmpty());
+    }
+
+    @Test
+    void aDisconnectWinsAndItsReasonIsCutToFitACloseFrame() {
+        String body = "{'result':{},'error':{'code':400},'disconnect':{'code':4501,'reason':'" + "ü".repeat(70) + "'}}";
+
+        assertEquals(
+                new HookOutcome.Disconnected(new Farewell(4501, "ü".repeat(61))),
+                answered(body).join());
+    }
+
+    private CompletableFuture<HookOutcome> answered(String body) {
+        CompletableFuture<HookOutcome> outcome = call("a");
+        backend.respond(body);
+        return outcome;
+    }
+
+    private CompletableFuture<HookOutcome> call(String body) {
+        return hook.call(Map.of(), body.getBytes(UTF_8));
+    }
+
+    private List<String> sent() {
+        return backend.open.stream().map(FakeBackend.Exchange::body).toList();
+    }
+
+    private long count(String outcome) {
+        return backend.metrics
+                .meter("edge.hook.calls{event=rpc,outcome=" + outcome + "}")
+                .getCount();
+    }
+
+    private static int code(CompletableFuture<HookOutcome> outcome) {
+        HookOutcome.Refused refused = assertInstanceOf(HookOutcome.Refused.class, outcome.getNow(null));
+        assertTrue(refused.error().getTemporary());
+        return refused.error().getCode();
+    }
+}
