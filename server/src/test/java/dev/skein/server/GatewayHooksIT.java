@@ -52,7 +52,8 @@ class GatewayHooksIT {
                               - {event: subscribe, endpoint: "URL/silent", timeout: 50ms, channels: "chat:silent"}
                               - {event: publish, endpoint: "URL/silent", timeout: 50ms, channels: "chat:silent"}
                               - {event: subscribe, endpoint: "URL/subscribe", timeout: 30s, channels: "chat:*"}
-                              - {event: sub_refresh, endpoint: "URL/sub_refresh", timeout: 30s, channels: "chat:lease"}
+                              - {event: sub_refresh, endpoint: "URL/sub_refresh", timeout: 30s,
+                                 channels: "chat:lease.*"}
                               - {event: publish, endpoint: "URL/publish", timeout: 30s,
                                  channels: ["chat:*", "default:closed"]}
                               - {event: rpc, endpoint: "URL/rpc", timeout: 30s, methods: echo, httpHeaders: [Cookie],
@@ -90,12 +91,12 @@ class GatewayHooksIT {
             case "subscribe" ->
                 switch (channel) {
                     case "chat:staff" -> "{'error':{'code':403,'message':'staff only'}}";
-                    case "chat:brief", "chat:lease" -> "{'result':{'expire_at':" + in(2) + "}}";
+                    case "chat:brief", "chat:lease.kept", "chat:lease.lost" -> "{'result':{'expire_at':" + in(2) + "}}";
                     default -> "{'result':{'info':{'role':'guest'},'data':{'topic':'cats'}}}";
                 };
             case "sub_refresh" ->
-                backend.asked("sub_refresh", channel).size() == 1
-                        ? "{'result':{'expire_at':" + in(3) + "}}"
+                channel.equals("chat:lease.kept")
+                        ? "{'result':{'expire_at':" + in(3_600) + ",'info':{'role':'member'}}}"
                         : "{'result':{'expired':true}}";
             case "publish" ->
                 switch (asked.text("/data")) {
@@ -218,18 +219,37 @@ class GatewayHooksIT {
     @Test
     void aSubscriptionLastsAsLongAsTheBackendSays() {
         try (EdgeClient ann = ann()) {
-            List<String> channels = List.of("chat:brief", "chat:lease");
+            List<String> channels = List.of("chat:brief", "chat:lease.kept", "chat:lease.lost");
             for (String channel : channels) {
                 // On a stalled machine, the approval may have expired on arrival.
                 eventually(channel + " is subscribed", () -> ask(ann, "subscribe", "{'channel':'" + channel + "'}")
                         .has("subscribe"));
             }
 
-            for (int i = 0; i < channels.size(); i++) {
-                assertEquals(
-                        2501, ann.push("unsubscribe").at("/unsubscribe/code").asInt());
-            }
-            assertEquals(2, backend.asked("sub_refresh", "chat:lease").size());
+            List<JsonNode> ended = List.of(ann.push("unsubscribe"), ann.push("unsubscribe"));
+            assertEquals(
+                    List.of("chat:brief", "chat:lease.lost"),
+                    ended.stream()
+                            .map(push -> push.path("channel").asText())
+                            .sorted()
+                            .toList());
+            ended.forEach(
+                    push -> assertEquals(2501, push.at("/unsubscribe/code").asInt()));
+            eventually("the refreshed info is published", () -> {
+                ask(ann, "publish", "{'channel':'chat:lease.kept','data':1}");
+                return ann.publication().at("/info/chan_info/role").asText().equals("member");
+            });
+        }
+    }
+
+    @Test
+    void aTokensMetaReachesTheHooks() {
+        try (EdgeClient bob = new EdgeClient(edge())) {
+            ask(bob, "connect", "{'token':'" + token("{'sub':'bob','meta':{'plan':'free'}}") + "'}");
+
+            JsonNode reply = ask(bob, "rpc", "{'method':'echo'}");
+
+            assertEquals("free", reply.at("/rpc/data/request/meta/plan").asText(), reply::toString);
         }
     }
 

@@ -39,7 +39,8 @@ final class HookServer implements AutoCloseable {
 
     List<Asked> asked(String event, String channel) {
         return asked.stream()
-                .filter(each -> each.event.equals(event) && each.text("/channel").equals(channel))
+                .filter(each ->
+                        each.event.equals(event) && each.text("/channel").equals(channel))
                 .toList();
     }
 

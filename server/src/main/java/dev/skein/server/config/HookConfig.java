@@ -23,6 +23,7 @@ import java.util.Set;
  * @param allow the capabilities of the clients that a connect hook admits
  * @param concurrency requests in flight
  * @param trust the certificate authorities of the endpoint; empty: those that Java trusts
+ * @param statuses what the client is told when the response has one of these HTTP statuses
  */
 public record HookConfig(
         String name,
@@ -33,7 +34,8 @@ public record HookConfig(
         Duration timeout,
         int concurrency,
         Optional<Path> trust,
-        Format format) {
+        Format format,
+        Map<Integer, StatusRefusal> statuses) {
 
     private static final int ENTRIES_MAX = 32;
 
@@ -82,7 +84,7 @@ public record HookConfig(
      * @param emulatedHeaders the same of the headers in the client's connect command
      * @param staticHeaders headers with fixed values, by their names in lower case
      * @param binaryEncoding whether payloads are sent in base64
-     * @param includeConnectionMeta whether the connect hook's {@code meta} is sent
+     * @param includeConnectionMeta whether the connection's {@code meta} is sent
      */
     public record Format(
             List<String> httpHeaders,
@@ -90,6 +92,9 @@ public record HookConfig(
             Map<String, Secret.Inline> staticHeaders,
             boolean binaryEncoding,
             boolean includeConnectionMeta) {}
+
+    /** An error for the client, or a disconnect if the code is one of a disconnect. */
+    public record StatusRefusal(int code, String message, boolean temporary) {}
 
     /** Leaves out the endpoint, whose query may hold a secret. */
     @Override
@@ -138,7 +143,8 @@ public record HookConfig(
                         headers(section, Options.HOOK_EMULATED),
                         staticHeaders(section, index),
                         section.get(Options.HOOK_BINARY),
-                        section.get(Options.HOOK_META)));
+                        section.get(Options.HOOK_META)),
+                statuses(section));
     }
 
     private static boolean applies(Section section, Option<?> option, boolean applies, String where) {
@@ -202,6 +208,21 @@ public record HookConfig(
             }
         }
         return Map.copyOf(headers);
+    }
+
+    private static Map<Integer, StatusRefusal> statuses(Section hook) {
+        Map<Integer, StatusRefusal> statuses = new LinkedHashMap<>();
+        for (Section entry : AccessConfig.entries(hook, Options.HOOK_STATUSES)) {
+            int status = entry.integer(Options.HOOK_STATUS);
+            StatusRefusal refusal = new StatusRefusal(
+                    entry.integer(Options.HOOK_STATUS_CODE),
+                    entry.get(Options.HOOK_STATUS_MESSAGE),
+                    entry.get(Options.HOOK_STATUS_TEMPORARY));
+            if (statuses.put(status, refusal) != null) {
+                entry.refuse(Options.HOOK_STATUS, status, "a status that no other entry has");
+            }
+        }
+        return Map.copyOf(statuses);
     }
 
     static boolean isEndpoint(String text) {

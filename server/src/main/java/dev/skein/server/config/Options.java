@@ -360,7 +360,7 @@ final class Options {
     static final Option<Boolean> HOOK_BINARY = HOOKS.value("binaryEncoding", false, ValueType.FLAG)
             .help("Sends payloads in base64, as b64data. Otherwise a payload that is not JSON is refused.");
     static final Option<Boolean> HOOK_META = HOOKS.value("includeConnectionMeta", false, ValueType.FLAG)
-            .help("Sends the meta that the connect or refresh hook returned.");
+            .help("Sends the meta of the connect or refresh hook, or the token's meta claim.");
     static final Option<String> HOOK_STATIC_HEADERS = HOOKS.mapping("staticHeaders").list()
             .help("Headers with fixed values, by which the backend can authenticate the node.")
             .details("A client's header never replaces them.");
@@ -368,6 +368,17 @@ final class Options {
             .details("The header's name.");
     static final Option<String> HOOK_HEADER_VALUE = HOOK_STATIC_HEADERS.text("value", HEADER_VALUE).required()
             .comment("The value is not shown. Set this variable to it.").details("Its value, which is kept secret.");
+    static final Option<String> HOOK_STATUSES = HOOKS.mapping("statuses").list()
+            .help("HTTP statuses by which the backend refuses. Any other status than 200 is a temporary error.");
+    static final Option<Long> HOOK_STATUS = HOOK_STATUSES.number("status", 400, 300, 599).required()
+            .details("The response's status.");
+    static final Option<Long> HOOK_STATUS_CODE = HOOK_STATUSES.number("code", 400, 100, 4_999).required()
+            .details("The client's error code. A code from 3000 on disconnects it.");
+    static final Option<String> HOOK_STATUS_MESSAGE =
+            HOOK_STATUSES.value("message", "refused", name("[ -~]{1,123}", "1 to 123 printable ASCII characters"))
+            .details("The error's message, or the reason of the disconnect.");
+    static final Option<Boolean> HOOK_STATUS_TEMPORARY = HOOK_STATUSES.value("temporary", false, ValueType.FLAG)
+            .details("Whether the SDK tries again after the error.");
 
     static final Option<String> WEBHOOKS = NODE.mapping("webhooks").help("Where this node may send webhooks.");
     static final Option<String> WEBHOOK_ALLOW = WEBHOOKS.text("allow", URL_PREFIX).list().byDefault("`[]`")

@@ -100,7 +100,8 @@ final class ConfigText {
                      httpHeaders: [Cookie], staticHeaders: [{name: X-Key, value: hunter4}], trust: /etc/ca.pem}
                   - {event: publish, endpoint: "http://app.example/publish", channels: ["chat:*"], timeout: 2s,
                      concurrency: 8, binaryEncoding: true, includeConnectionMeta: true}
-                  - {event: rpc, endpoint: "http://app.example/rpc", methods: "orders.*"}
+                  - {event: rpc, endpoint: "http://app.example/rpc", methods: "orders.*",
+                     statuses: [{status: 429, code: 111, message: "slow down", temporary: true}]}
               webhooks: {allow: ["https://app.example/hooks/"], trust: /etc/ca.pem, concurrency: 16}
               dataDirectory: /var/lib/skein
               metrics: "127.0.0.1:7301"

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.skein.core.tls.CredentialsException;
+import dev.skein.server.access.keys.JwksServer;
 import dev.skein.server.outbound.BackendClient.Failure;
 import dev.skein.server.outbound.BackendClient.Request;
 import dev.skein.server.outbound.BackendClient.Response;
@@ -17,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class BackendClientIT {
@@ -109,6 +112,23 @@ class BackendClientIT {
             client.close();
 
             assertEquals(new Failure("the request was cancelled", false), result.join());
+        }
+    }
+
+    @Test
+    void onlyATrustedCertificateIsAccepted(@TempDir Path directory) throws Exception {
+        try (JwksServer https = new JwksServer(directory);
+                BackendClient trusting = new BackendClient("test-trusting", "trust", Optional.of(https.trust()))) {
+            https.serve("{}");
+            Request request = new Request(https.url(), Map.of(), new byte[0], LONG, BYTES_MAX);
+
+            assertEquals(
+                    200,
+                    assertInstanceOf(Response.class, trusting.post(request).join())
+                            .status());
+            Failure failure =
+                    assertInstanceOf(Failure.class, client.post(request).join());
+            assertTrue(failure.reason().startsWith("TLS failed"), failure::reason);
         }
     }
 

@@ -120,7 +120,7 @@ public final class Feed implements Outlet, Live {
                 expiresMs = until;
                 begin(rules, after);
             };
-            hooks.subscribe(hook, caller == null ? "" : caller.user(), channel, approved, this::refuse);
+            hooks.subscribe(hook, caller, channel, approved, this::refuse);
         }
     }
 

@@ -17,6 +17,7 @@ import dev.skein.wire.Errors;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the connect and subscribe hooks about a client without an SDK. No refresh hook is asked: a feed ends when its
@@ -46,7 +47,10 @@ final class FeedHooks {
     }
 
     /** Gives {@code approved} the time at which the approval expires. */
-    void subscribe(Hook hook, String user, String channel, LongConsumer approved, Consumer<Error> refused) {
+    void subscribe(Hook hook, @Nullable Caller caller, String channel, LongConsumer approved, Consumer<Error> refused) {
+        String user = caller == null ? "" : caller.user();
+        hooks.attach(
+                caller == null ? ByteString.EMPTY : caller.connectionClaims().meta());
         hooks.inChannel(hook, user, channel, ByteString.EMPTY, outcome -> {
             if (!(outcome instanceof HookOutcome.Approved approval)) {
                 refused.accept(error(outcome, Reason.REASON_PERMISSION_DENIED));

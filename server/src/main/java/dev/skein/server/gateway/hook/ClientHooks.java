@@ -90,6 +90,11 @@ public final class ClientHooks {
         emulatedHeaders = Map.copyOf(kept);
     }
 
+    /** Replaces the connection's meta, unless the new one is empty. */
+    public void attach(ByteString newer) {
+        meta = newer.isEmpty() ? meta : newer;
+    }
+
     public void connect(Hook hook, ConnectRequest connect, Consumer<HookOutcome> then) {
         HookRequest.Builder request = HookRequest.newBuilder()
                 .setData(connect.getData())
@@ -184,7 +189,9 @@ public final class ClientHooks {
         HookConfig.Format format = call.hook.config().format();
         HookRequest.Builder request = call.request;
         ByteString data = request.getData();
-        if (time.nanoTime() - call.sinceNanos > HookLimits.CLIENT_WAIT_NANOS_MAX) {
+        long patience = Math.max(
+                HookLimits.CLIENT_WAIT_NANOS_MAX, call.hook.config().timeout().toNanos());
+        if (time.nanoTime() - call.sinceNanos > patience) {
             String text = "timed out behind this client's earlier requests to the backend; try again";
             return CompletableFuture.completedFuture(new HookOutcome.Refused(Refusal.TOO_MANY_REQUESTS.error(text)));
         }
@@ -224,10 +231,8 @@ public final class ClientHooks {
         calls.remove(call);
         inFlight--;
         Event event = call.hook.config().event();
-        if ((event == Event.CONNECT || event == Event.REFRESH)
-                && outcome instanceof HookOutcome.Approved approved
-                && !approved.result().getMeta().isEmpty()) {
-            meta = approved.result().getMeta();
+        if ((event == Event.CONNECT || event == Event.REFRESH) && outcome instanceof HookOutcome.Approved approved) {
+            attach(approved.result().getMeta());
         }
         if (!call.cancelled) {
             call.then.accept(outcome);

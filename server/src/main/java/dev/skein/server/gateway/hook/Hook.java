@@ -165,8 +165,14 @@ public final class Hook {
     }
 
     private void responded(Call call, BackendClient.Response response) {
-        if (response.status() != 200) {
-            failed(call, Label.FAILED, "status: " + response.status() + " (expected: 200, also for a refusal)");
+        HookConfig.StatusRefusal refusal = config.statuses().get(response.status());
+        if (refusal != null) {
+            finish(call, Label.REFUSED, HookResponses.of(refusal));
+        } else if (response.status() != 200) {
+            failed(
+                    call,
+                    Label.FAILED,
+                    "status: " + response.status() + " (expected: 200, or one of the hook's statuses)");
         } else if (response.truncated()) {
             String limit = Sizes.format(HookLimits.RESPONSE_BYTES_MAX);
             failed(call, Label.FAILED, "response: too large (expected: at most " + limit + ")");

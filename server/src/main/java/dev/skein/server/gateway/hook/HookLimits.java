@@ -20,7 +20,7 @@ public final class HookLimits {
     /** Requests of one client in flight. Reached: its next requests wait. */
     public static final int CLIENT_IN_FLIGHT_MAX = 8;
 
-    /** How long a request waits behind others of its client. SDKs wait 5 s. Reached: error 111. */
+    /** How long a request waits behind others of its client, or the hook's timeout if longer. Reached: error 111. */
     public static final long CLIENT_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
 
     private HookLimits() {}

@@ -7,9 +7,11 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Limits;
 import dev.skein.proto.edge.v1.Disconnect;
+import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.HookResponse;
 import dev.skein.proto.edge.v1.HookResult;
 import dev.skein.server.access.jwt.TokenTimes;
+import dev.skein.server.config.HookConfig;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Farewell;
@@ -24,6 +26,7 @@ import java.util.Set;
 /** Reads and validates the body of a hook's response. */
 final class HookResponses {
 
+    private static final int DISCONNECT_CODE_MIN = 3_000;
     private static final Set<String> DECISIONS = Set.of("result", "error", "disconnect");
     private static final ByteString NULL = ByteString.copyFromUtf8("null");
 
@@ -54,6 +57,17 @@ final class HookResponses {
         return new HookOutcome.Approved(checked(response.getResult()), response.hasResult());
     }
 
+    /** The decision that a configured HTTP status stands for. */
+    static HookOutcome of(HookConfig.StatusRefusal refusal) {
+        return refusal.code() >= DISCONNECT_CODE_MIN
+                ? new HookOutcome.Disconnected(new Farewell(refusal.code(), refusal.message()))
+                : new HookOutcome.Refused(Error.newBuilder()
+                        .setCode(refusal.code())
+                        .setMessage(refusal.message())
+                        .setTemporary(refusal.temporary())
+                        .build());
+    }
+
     /** Centrifugo ignores the case of names. Ignoring {@code Error} as an unknown field would approve the event. */
     private static void checkSpelling(byte[] text) throws IOException {
         try (JsonParser parser = JsonText.parser(text)) {
@@ -70,7 +84,11 @@ final class HookResponses {
 
     private static Farewell farewell(Disconnect disconnect) {
         int code = disconnect.getCode();
-        check(code >= 3_000 && code <= 4_999, "disconnect.code", Integer.toUnsignedString(code), "3000 to 4999");
+        check(
+                code >= DISCONNECT_CODE_MIN && code <= 4_999,
+                "disconnect.code",
+                Integer.toUnsignedString(code),
+                "3000 to 4999");
         ByteString reason = disconnect.getReasonBytes();
         int end = Math.min(reason.size(), Farewell.REASON_BYTES_MAX);
         while (!reason.substring(0, end).isValidUtf8()) {

@@ -449,6 +449,7 @@ public final class EdgeSession implements Live {
         state = State.CONNECTING;
         connectingNanos = parts.time().nanoTime();
         ConnectionClaims claims = credential.claims();
+        attachMeta();
         info = ClientInfo.newBuilder()
                 .setUser(credential.user())
                 .setClient(id)
@@ -465,6 +466,13 @@ public final class EdgeSession implements Live {
                 refuseConnect(commandId, error);
             }
         });
+    }
+
+    private void attachMeta() {
+        ByteString meta = credential.claims().meta();
+        if (!meta.isEmpty()) {
+            hooks().attach(meta);
+        }
     }
 
     private void connected(int commandId, Map<String, SubscribeResult> subscriptions, ByteString data) {
@@ -514,6 +522,7 @@ public final class EdgeSession implements Live {
             close(Farewell.INSUFFICIENT_STATE);
             return;
         }
+        attachMeta();
         channels.endDenied();
         int ttl = credential.ttlSeconds();
         reply(Reply.newBuilder()

@@ -34,7 +34,9 @@ class ClientHooksTest {
 
         assertSame(hooks.of(Event.PUBLISH), hooks.ofChannel(Event.PUBLISH, "$raw"));
         assertSame(hooks.of(Event.PUBLISH), hooks.ofChannel(Event.PUBLISH, "$bin:a"));
-        assertEquals(List.of("*"), hooks.ofChannel(Event.PUBLISH, "binary:a").config().scope());
+        assertEquals(
+                List.of("*"),
+                hooks.ofChannel(Event.PUBLISH, "binary:a").config().scope());
         assertNull(hooks.ofChannel(Event.SUBSCRIBE, "bin:a"));
         assertSame(hooks.ofMethod("ping"), hooks.ofMethod("orders.list"));
         assertNull(hooks.ofMethod("pings"));

@@ -41,7 +41,9 @@ final class FakeBackend {
                    transport: plaintext, access: {}, edge: {listen: "127.0.0.1:0", hooks: [
                 """);
         for (String entry : entries) {
-            yaml.append("    {endpoint: \"http://127.0.0.1:1/\", ").append(entry).append("},\n");
+            yaml.append("    {endpoint: \"http://127.0.0.1:1/\", ")
+                    .append(entry)
+                    .append("},\n");
         }
         node = SkeinConfig.parse(yaml + "    ]}}", "test.yaml").node();
         hooks = new Hooks(

@@ -146,7 +146,8 @@ class HookRefreshTest {
 
         access.update(ControlState.newBuilder()
                 .setVersion(2)
-                .addTokenRevocations(TokenRevocation.newBuilder().setSubject("ann").setBeforeMs(loop.wallMillis() + 1))
+                .addTokenRevocations(
+                        TokenRevocation.newBuilder().setSubject("ann").setBeforeMs(loop.wallMillis() + 1))
                 .build());
         loop.advance(1_000);
 

@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HookTest {
 
     private final ManualLoop clock = new ManualLoop();
-    private final FakeBackend backend = new FakeBackend(clock, "event: rpc, concurrency: 2, timeout: 1s");
+    private final FakeBackend backend = new FakeBackend(
+            clock,
+            "event: rpc, concurrency: 2, timeout: 1s,"
+                    + " statuses: [{status: 401, code: 4501, message: login}, {status: 429, code: 429, temporary: true}]");
     private final Hook hook = backend.hooks.of(Event.RPC);
 
     @Test
@@ -118,6 +121,18 @@ class HookTest {
                 assertInstanceOf(HookOutcome.Approved.class, answered(body).join());
 
         assertTrue(approved.result().getInfo().isEmpty());
+    }
+
+    @Test
+    void aConfiguredStatusIsARefusal() {
+        CompletableFuture<HookOutcome> first = call("a");
+        CompletableFuture<HookOutcome> second = call("b");
+
+        backend.respond(0, 401, "<html>");
+        backend.respond(0, 429, "");
+
+        assertEquals(new HookOutcome.Disconnected(new Farewell(4501, "login")), first.join());
+        assertEquals(429, code(second));
     }
 
     @Test
