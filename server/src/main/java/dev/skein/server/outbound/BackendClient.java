@@ -155,13 +155,17 @@ public final class BackendClient implements AutoCloseable {
         return builder.build();
     }
 
-    private static Result result(
+    private Result result(
             Request request, @Nullable HttpResponse<Optional<byte[]>> response, @Nullable Throwable failure) {
         if (response != null) {
             Optional<byte[]> body = response.body();
             return new Response(response.statusCode(), response.headers(), body.orElse(new byte[0]), body.isEmpty());
         }
-        String reason = "the request was cancelled";
+        if (closed) {
+            // The JDK reports a cancellation in several ways, depending on how far the exchange has come.
+            return new Failure("the request was cancelled", false);
+        }
+        String reason = "the request failed";
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof TimeoutException || cause instanceof HttpTimeoutException) {
                 return new Failure("no response within " + Durations.format(request.timeout()), true);
