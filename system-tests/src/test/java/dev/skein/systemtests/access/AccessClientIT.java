@@ -11,6 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.skein.cli.SkeinCli;
+import dev.skein.client.ConsumeOptions;
+import dev.skein.client.Delivery;
+import dev.skein.client.Message;
 import dev.skein.client.Closed;
 import dev.skein.client.ConnectionEvent;
 import dev.skein.client.Credential;
@@ -98,15 +101,26 @@ class AccessClientIT {
     @Test
     void aSessionOutlivesItsTokensWhenTheSupplierHasNewOnes() {
         AtomicInteger asked = new AtomicInteger();
+        cli("groups", "create", "tokens", "--channels", "tokens");
         try (SkeinClient client = client(() -> {
             asked.incrementAndGet();
             return Credential.token(token(6));
         })) {
             publish(client, "tokens");
+            Queue<Delivery> deliveries = new ConcurrentLinkedQueue<>();
+            Queue<Message> followed = new ConcurrentLinkedQueue<>();
+            ConsumeOptions manual =
+                    ConsumeOptions.concurrency(1).withManualAcknowledgement().withCloseTimeout(Duration.ofMillis(1));
+            client.consume("tokens", manual, deliveries::add);
+            client.subscribePattern("tokens*", SubscribeOptions.fromEarliest(), followed::add);
+            eventually(() -> assertEquals(1, deliveries.size()));
             int atFirst = asked.get();
             eventually(() -> assertTrue(asked.get() >= atFirst + 2, asked::toString));
             publish(client, "tokens");
             assertEquals(1, client.stats().sessions());
+            // Only the stream that received a delivery can acknowledge it.
+            deliveries.element().acknowledge().join();
+            eventually(() -> assertEquals(2, followed.size()));
         }
     }
 

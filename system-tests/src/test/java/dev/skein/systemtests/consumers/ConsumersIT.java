@@ -170,7 +170,7 @@ class ConsumersIT {
     void aDeletedMessageIsAGapForAGroupAndForAPattern() {
         create(GroupSpec.of("holes", "holes.*"));
         publish(client, "holes.", 1, 3);
-        await(client.deletions().delete(Deletion.ofSerial("holes.0", 2)));
+        await(client.deletions().delete(Deletion.of("holes.0", 2)));
         List<Object> ofGroup = new CopyOnWriteArrayList<>();
         Events ofPattern = new Events();
 
