@@ -47,8 +47,7 @@ public final class SubscribeCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "CHANNEL",
-            description = "namespace:name, or a name in the namespace default. With * at its end, every channel that"
-                    + " begins so; --after, --last and serials other than 1 then do not apply.")
+            description = "namespace:name, or a name in the namespace default.")
     private String channel = "";
 
     @ArgGroup
@@ -60,8 +59,11 @@ public final class SubscribeCommand implements Callable<Integer> {
     @Option(names = "--until-caught-up", description = "Exit after the stored messages.")
     private boolean untilCaughtUp;
 
-    @Option(names = "--literal", description = "CHANNEL is one channel's name, even if it ends with *.")
-    private boolean literal;
+    @Option(
+            names = "--pattern",
+            description = "CHANNEL is a pattern: namespace:prefix* or namespace:*. It can start at --from-serial 1,"
+                    + " --since or --resume.")
+    private boolean pattern;
 
     /** How long an interrupted command may take to say where it was. */
     private static final Duration LAST_WORDS = Duration.ofSeconds(2);
@@ -129,7 +131,7 @@ public final class SubscribeCommand implements Callable<Integer> {
         try (Following following = new Following();
                 SkeinClient client = cluster.connect()) {
             following.watch(client);
-            if (channel.endsWith("*") && !literal) {
+            if (pattern) {
                 followPattern(client, SubscribeOptions.from(point), output, following);
             } else {
                 followChannel(client, SubscribeOptions.from(point), output, following);
@@ -139,6 +141,9 @@ public final class SubscribeCommand implements Callable<Integer> {
     }
 
     private void followChannel(SkeinClient client, SubscribeOptions options, Output output, Following following) {
+        if (channel.endsWith("*")) {
+            output.note("following the one channel named " + channel + "; add --pattern to follow all that match");
+        }
         Subscription subscription = client.subscribe(channel, options, event -> handle(output, event));
         subscribed.complete(subscription);
         following.onInterrupt(subscription::close, LAST_WORDS);

@@ -42,6 +42,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -80,11 +81,10 @@ class ConsumersIT {
         publish(client, "shared", 2, 5);
         Queue<Message> handled = new ConcurrentLinkedQueue<>();
 
-        while (handled.size() < 4_000) {
-            int before = handled.size();
+        for (int goal : List.of(100, 1_000, 2_000, 4_000)) {
             try (Worker first = client.consume("share", 4, delivery -> handled.add(delivery.message()));
                     Worker second = client.consume("share", 1, delivery -> handled.add(delivery.message()))) {
-                eventually(() -> assertTrue(handled.size() > before));
+                eventually(() -> assertTrue(handled.size() >= goal, () -> handled.size() + " of " + goal));
             }
         }
 
@@ -102,7 +102,8 @@ class ConsumersIT {
         try (Worker worker = client.consume("poison", 2, delivery -> {
             if (delivery.message().text().equals("m2")) {
                 attempts.add(delivery.deliveryCount());
-                eventually(() -> assertEquals(3, serials(handled).get("default:poison.1").size()));
+                eventually(() ->
+                        assertEquals(3, serials(handled).get("default:poison.1").size()));
                 throw new IOException("cannot store it");
             }
             handled.add(delivery.message());
@@ -155,7 +156,8 @@ class ConsumersIT {
         publish(client, "lower", 1, 3);
 
         try (Worker worker = client.consume("upper", 1, delivery -> {
-            delivery.publish("upper", OutgoingMessage.of(delivery.message().text())).join();
+            delivery.publish("upper", OutgoingMessage.of(delivery.message().text()))
+                    .join();
             if (delivery.deliveryCount() == 1) {
                 delivery.reject();
             }
@@ -167,25 +169,44 @@ class ConsumersIT {
     }
 
     @Test
-    void aDeletedMessageIsAGapForAGroupAndForAPattern() {
-        create(GroupSpec.of("holes", "holes.*"));
+    void whatRetentionRemovedIsAGapForAGroup() {
+        skein(0, "namespaces create brief --shards 1 --retention-messages 1");
+        create(GroupSpec.of("late", "brief:*"));
+        for (int i = 0; i < 3; i++) {
+            await(client.publish("brief:a", OutgoingMessage.of("m")));
+        }
+        eventually(
+                () -> assertEquals(3, await(client.describeChannel("brief:a")).firstSerial()));
+        List<Object> events = new CopyOnWriteArrayList<>();
+
+        ConsumeOptions options = ConsumeOptions.concurrency(1).withGapListener(gap -> {
+            Gap range = gap.range().orElseThrow();
+            LongStream.rangeClosed(range.firstSerial(), range.lastSerial())
+                    .forEach(serial -> events.add(serial + " " + gap.cause()));
+        });
+        try (Worker worker = client.consume(
+                "late", options, delivery -> events.add(delivery.message().serial()))) {
+            eventually(() -> assertEquals(List.of("1 RETENTION", "2 RETENTION", 3L), events));
+        }
+    }
+
+    @Test
+    void aDeletedMessageIsAGapForAPattern() {
         publish(client, "holes.", 1, 3);
         await(client.deletions().delete(Deletion.of("holes.0", 2)));
-        List<Object> ofGroup = new CopyOnWriteArrayList<>();
-        Events ofPattern = new Events();
+        Events events = new Events();
 
-        ConsumeOptions options = ConsumeOptions.concurrency(1).withGapListener(gap -> ofGroup.add(describe(gap)));
-        try (Worker worker = client.consume("holes", options, delivery -> ofGroup.add(delivery.message().serial()));
-                PatternSubscription subscription =
-                        client.subscribePattern("holes.*", SubscribeOptions.fromEarliest(), ofPattern)) {
-            eventually(() -> assertEquals(List.of(1L, "default:holes.0 2-2 DELETED", 3L), ofGroup));
-            eventually(() -> assertEquals(List.of(1L, "default:holes.0 2-2 DELETED", 3L, "caught up"), ofPattern.all));
+        try (PatternSubscription subscription =
+                client.subscribePattern("holes.*", SubscribeOptions.fromEarliest(), events)) {
+            eventually(() -> assertEquals(List.of(1L, "default:holes.0 2-2 DELETED", 3L, "caught up"), events.all));
         }
     }
 
     @Test
     void aWorkerEndsWithItsGroup() {
-        assertEquals(Reason.NOT_FOUND, failure(client.consume("doomed", 1, delivery -> {}).started()));
+        assertEquals(
+                Reason.NOT_FOUND,
+                failure(client.consume("doomed", 1, delivery -> {}).started()));
         create(GroupSpec.of("doomed", "doomed"));
         Worker worker = client.consume("doomed", 1, delivery -> {});
         await(worker.started());
@@ -211,7 +232,8 @@ class ConsumersIT {
         own.close();
 
         assertTrue(await(client.describeChannel("closed")).lastSerial() >= 1);
-        eventually(() -> assertTrue(await(client.groups().describe("closing")).lag().messages() <= 1));
+        eventually(() ->
+                assertTrue(await(client.groups().describe("closing")).lag().messages() <= 1));
     }
 
     @Test
@@ -235,7 +257,10 @@ class ConsumersIT {
         }
 
         assertEquals(expected("step.", 6, 4), serials(seen));
-        assertEquals(Reason.INVALID_TOKEN, failure(client.subscribePattern("other.*", options, message -> {}).started()));
+        assertEquals(
+                Reason.INVALID_TOKEN,
+                failure(client.subscribePattern("other.*", options, message -> {})
+                        .started()));
     }
 
     @Test
@@ -263,7 +288,8 @@ class ConsumersIT {
         publish(client, "cli.", 3, 10);
         skein(0, "groups create cli --channels default:cli.* --from earliest");
 
-        List<String> lines = new ArrayList<>(skein(0, "consume cli --json --count 7").out());
+        List<String> lines =
+                new ArrayList<>(skein(0, "consume cli --json --count 7").out());
         assertEquals(7, lines.size());
         Skein full = Skein.run(cluster.endpoints()[0], 1, "consume cli --json", 5);
         assertTrue(full.err().contains("cannot write to standard output"), full.err());
@@ -309,15 +335,21 @@ class ConsumersIT {
         publish(client, "follow.", 4, 2);
         await(client.publish("follow.*", OutgoingMessage.of("literal")));
 
-        Skein first = skein(0, "subscribe follow.* --from-serial 1 --count 3");
+        Skein first = skein(0, "subscribe --pattern follow.* --from-serial 1 --count 3");
         String token = first.err().strip().replace("resume token: ", "");
-        Skein rest = skein(0, "subscribe follow.* --until-caught-up --resume " + token);
+        Skein rest = skein(0, "subscribe --pattern follow.* --until-caught-up --resume " + token);
 
         assertEquals(3, first.out().size());
         assertEquals("-- caught up", rest.out().get(6));
-        assertEquals(10, Stream.concat(first.out().stream(), rest.out().stream()).distinct().count());
-        assertEquals(List.of("literal"), skein(0, "subscribe follow.* --literal --last 1 --count 1 --raw").out());
-        assertTrue(skein(2, "subscribe follow.* --last 1").err().contains("for a pattern"));
+        assertEquals(
+                10,
+                Stream.concat(first.out().stream(), rest.out().stream())
+                        .distinct()
+                        .count());
+        assertEquals(
+                List.of("literal"),
+                skein(0, "subscribe follow.* --last 1 --count 1 --raw").out());
+        assertTrue(skein(2, "subscribe --pattern follow.* --last 1").err().contains("for a pattern"));
     }
 
     private static void create(GroupSpec spec) {

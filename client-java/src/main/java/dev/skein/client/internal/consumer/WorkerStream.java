@@ -152,7 +152,9 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
         if (joined == null) {
             abort(new SkeinException(Reason.UNAVAILABLE, "the worker left before it had joined", false));
         } else {
-            send(joined, ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setWithdraw(true)));
+            send(
+                    joined,
+                    ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setWithdraw(true)));
             queue.drain(joined.leases);
             flush();
         }

@@ -80,7 +80,9 @@ final class ScriptedWorker {
 
     /** Time passes while the server sends heartbeats, and confirms whatever it receives. */
     void pass(Duration time) {
-        for (long end = nanos + time.toNanos(); nanos < end; nanos += Duration.ofMillis(50).toNanos()) {
+        for (long end = nanos + time.toNanos();
+                nanos < end;
+                nanos += Duration.ofMillis(50).toNanos()) {
             stream().receive(ConsumeResponse.newBuilder().setPong(Pong.getDefaultInstance()));
             stream().confirm();
         }
@@ -143,7 +145,8 @@ final class ScriptedWorker {
         void confirm() {
             for (int end = settles.size(); confirmed < end; ) {
                 long id = settles.get(confirmed++).getRequestId();
-                receive(ConsumeResponse.newBuilder().setSettled(Settled.newBuilder().setRequestId(id)));
+                receive(ConsumeResponse.newBuilder()
+                        .setSettled(Settled.newBuilder().setRequestId(id)));
             }
         }
 
@@ -153,7 +156,9 @@ final class ScriptedWorker {
         }
 
         <T> List<T> sent(Function<Settle, List<T>> field) {
-            return settles.stream().flatMap(settle -> field.apply(settle).stream()).toList();
+            return settles.stream()
+                    .flatMap(settle -> field.apply(settle).stream())
+                    .toList();
         }
 
         @Override
@@ -161,7 +166,9 @@ final class ScriptedWorker {
             if (frame.hasSettle() && !finished) {
                 settles.add(frame.getSettle());
             }
-            credit = frame.getCredit().getWithdraw() ? 0 : credit + frame.getCredit().getDeliveries();
+            credit = frame.getCredit().getWithdraw()
+                    ? 0
+                    : credit + frame.getCredit().getDeliveries();
         }
 
         @Override

@@ -210,7 +210,8 @@ class WorkerTest {
         assertEquals(test.outputs.subList(0, 2), test.outputs.subList(2, 4));
         assertEquals(4, test.outputs.stream().distinct().count());
         // Workers of different releases must agree on it.
-        assertEquals(Optional.of("7F1xVP7PzRDKkmiZP4sQNgbH"), test.outputs.get(0).messageId());
+        assertEquals(
+                Optional.of("7F1xVP7PzRDKkmiZP4sQNgbH"), test.outputs.get(0).messageId());
     }
 
     private static void publishTwice(Delivery delivery) {
@@ -219,7 +220,7 @@ class WorkerTest {
     }
 
     private static SkeinException failure(CompletableFuture<?> future) {
-        return (SkeinException)
-                assertThrows(CompletionException.class, () -> future.getNow(null)).getCause();
+        return (SkeinException) assertThrows(CompletionException.class, () -> future.getNow(null))
+                .getCause();
     }
 }
