@@ -8,6 +8,7 @@ import java.util.List;
  * @param lagMessages matching messages that are not acknowledged, including those in flight. Messages that were deleted
  *     or have expired may be counted until the group reaches them
  * @param lagMillis the age of the oldest of them; 0 without lag
+ * @param estimated a large backlog is still being counted, or is yet to be counted again after a removal
  * @param inFlight messages in leases
  * @param retrying messages that have failed and are not yet acknowledged or dead letters
  * @param rows the rows of replicated state besides the group's cursor
@@ -17,6 +18,7 @@ public record GroupStatus(
         long generation,
         long lagMessages,
         long lagMillis,
+        boolean estimated,
         long inFlight,
         long retrying,
         long rows,

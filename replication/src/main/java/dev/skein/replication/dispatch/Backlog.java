@@ -43,6 +43,10 @@ final class Backlog {
         }
     }
 
+    boolean isOutdated() {
+        return outdated;
+    }
+
     void messagesRemoved() {
         outdated = true;
     }

@@ -42,8 +42,8 @@ final class ChannelQueue {
 
     int held;
 
-    /** The highest shard serial that is done. The row stays until the floor has reached it. */
-    long doneShardSerial;
+    /** The highest shard serial that is done or has failed. The row stays until the floor has reached it. */
+    long settledShardSerial;
 
     /** The latest contiguous run of acknowledged serials. */
     long acknowledgedFrom;
@@ -83,7 +83,7 @@ final class ChannelQueue {
         channel.scannedThrough = UNKNOWN;
         channel.behind = true;
         channel.behindMillis = row.getTimeMs();
-        channel.doneShardSerial = row.getShardSerial();
+        channel.settledShardSerial = row.getShardSerial();
         channel.hasRow = true;
         channel.stored = true;
         if (row.getDoneAheadCount() + row.getRetriesCount() > 0) {
@@ -138,7 +138,6 @@ final class ChannelQueue {
     /** Records that a message was acknowledged or dead-lettered. */
     void done(Slot slot) {
         highestDone = Math.max(highestDone, slot.serial);
-        doneShardSerial = Math.max(doneShardSerial, slot.shardSerial);
         if (slot.serial != acknowledgedThrough + 1) {
             acknowledgedFrom = slot.serial;
         }
@@ -200,7 +199,7 @@ final class ChannelQueue {
         ChannelProgress.Builder row = ChannelProgress.newBuilder()
                 .setChannel(name)
                 .setDoneThrough(doneThrough)
-                .setShardSerial(doneShardSerial)
+                .setShardSerial(settledShardSerial)
                 .setTimeMs(oldestMillis());
         long touched = Math.max(highestDone, highestFailed);
         for (Slot slot = first; slot != null && slot.serial <= touched; slot = slot.next) {

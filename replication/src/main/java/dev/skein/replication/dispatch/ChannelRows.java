@@ -1,5 +1,6 @@
 package dev.skein.replication.dispatch;
 
+import dev.skein.proto.replication.v1.MessageRetry;
 import dev.skein.proto.replication.v1.ChannelProgress;
 import dev.skein.replication.ShardPosition;
 import java.util.ArrayDeque;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group's active channels, and which of them need a replicated row.
  *
- * <p>The floor follows the newest message that is done. A channel gets a row when the floor passes one of its open
+ * <p>The floor follows the newest message that is done or has failed. A channel gets a row when the floor passes one of its open
  * messages, when a message fails, or when it falls behind the scan. It keeps the row until it is idle. So workers that
  * finish messages in log order cause no rows, and the number of rows never depends on the number of channels.
  */
@@ -29,7 +30,7 @@ final class ChannelRows {
 
     private List<ChannelQueue> dirty = new ArrayList<>();
     private boolean changed;
-    private long doneShardSerial;
+    private long settledShardSerial;
 
     @Nullable
     ChannelQueue get(String name) {
@@ -50,7 +51,18 @@ final class ChannelRows {
 
     void done(Slot slot) {
         slot.channel.done(slot);
-        doneShardSerial = Math.max(doneShardSerial, slot.shardSerial);
+        settled(slot);
+    }
+
+    void failed(Slot slot, MessageRetry retry) {
+        slot.channel.failed(slot, retry);
+        settled(slot);
+        requireRow(slot.channel);
+    }
+
+    private void settled(Slot slot) {
+        slot.channel.settledShardSerial = Math.max(slot.channel.settledShardSerial, slot.shardSerial);
+        settledShardSerial = Math.max(settledShardSerial, slot.shardSerial);
     }
 
     /** The floor alone no longer describes the channel. */
@@ -85,7 +97,7 @@ final class ChannelRows {
     ShardPosition raiseFloor(ShardPosition scanned) {
         for (Slot slot = aboveFloor.peek(); slot != null; slot = aboveFloor.peek()) {
             if (slot.state != Slot.State.GONE && !slot.channel.hasRow) {
-                if (slot.shardSerial > doneShardSerial) {
+                if (slot.shardSerial > settledShardSerial) {
                     return new ShardPosition(scanned.epoch(), slot.index, slot.shardSerial - 1, slot.timeMillis);
                 }
                 requireRow(slot.channel);
@@ -104,7 +116,7 @@ final class ChannelRows {
                 changes.puts().add(channel.row());
                 channel.stored = true;
                 channel.dirty = false;
-            } else if (channel.doneShardSerial > changes.floor().shardSerial()) {
+            } else if (channel.settledShardSerial > changes.floor().shardSerial()) {
                 // The previous leader stored this row, but not the floor that belonged to it.
                 changes.puts().add(channel.row());
                 ahead.add(channel);

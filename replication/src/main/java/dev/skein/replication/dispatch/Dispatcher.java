@@ -70,6 +70,8 @@ final class Dispatcher {
     private final Leases leases;
     private final LagSurvey survey;
     private final List<CompletableFuture<GroupStatus>> surveys = new ArrayList<>();
+    private final List<Runnable> recalls = new ArrayList<>();
+    private int probeMessages = 1;
     private boolean paused;
     private boolean hadWorkers;
     private long surveyAskedNanos;
@@ -130,10 +132,9 @@ final class Dispatcher {
         workers.addCredit(worker, Math.max(0, messages));
     }
 
+    /** Takes effect after the next delivery, so that credit is first used for the messages that are waiting. */
     void recallCredit(Attachment worker, int messages) {
-        int returned = Math.max(0, Math.min(messages, worker.credit));
-        workers.addCredit(worker, -returned);
-        worker.listener.creditReturned(returned);
+        recalls.add(() -> workers.recallCredit(worker, messages));
     }
 
     Leases leases() {
@@ -179,9 +180,13 @@ final class Dispatcher {
         long next = leases.expire();
         timers.runDue();
         scan();
-        // After the scan, so that a gap precedes the messages that follow it.
-        losses.poll();
+        if ((!paused && workers.next() != null) || !surveys.isEmpty()) {
+            // After the scan, so that a gap precedes the messages that follow it.
+            losses.poll();
+        }
         boolean more = deliver();
+        recalls.forEach(Runnable::run);
+        recalls.clear();
         failures.publishDeadLetters();
         more |= wantsToScan() || makeRoom(now);
         more |= answerSurveys();
@@ -200,7 +205,9 @@ final class Dispatcher {
 
     private void scan() {
         for (int pages = 0; pages < PAGES_PER_TURN_MAX && wantsToScan(); pages++) {
-            window.scan(isActive() ? Integer.MAX_VALUE : 1);
+            window.scan(isActive() ? Window.PAGE_MESSAGES : probeMessages);
+            // Probes grow while they find only channels that are behind.
+            probeMessages = window.bufferedMessages() == 0 ? Math.min(2 * probeMessages, Window.PAGE_MESSAGES) : 1;
             stalledSinceNanos = NEVER;
         }
     }
@@ -288,6 +295,7 @@ final class Dispatcher {
                 spec.generation(),
                 lag.messages(),
                 lag.millis(),
+                lag.estimated(),
                 leases.inFlight(),
                 lag.retrying(),
                 header.getChannels() + header.getLostChannels(),

@@ -1,5 +1,6 @@
 package dev.skein.replication.dispatch;
 
+import dev.skein.replication.shard.consumer.ConsumerLimits;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import dev.skein.proto.client.v1.StoredMessage;
@@ -108,8 +109,8 @@ final class GroupLog {
         return machine.consumers().headers().getOrDefault(spec.name(), ConsumerProgress.getDefaultInstance());
     }
 
-    List<ChannelLoss> losses(int max) {
-        return machine.consumers().losses(spec.name(), max);
+    List<ChannelLoss> losses() {
+        return machine.consumers().losses(spec.name(), ConsumerLimits.LOST_CHANNELS_MAX);
     }
 
     /** Reads the shard serial without decoding the body. */

@@ -11,7 +11,7 @@ final class LagSurvey {
      *
      * @param millis the age of the oldest one
      */
-    record Lag(long messages, long millis, long retrying) {}
+    record Lag(long messages, long millis, boolean estimated, long retrying) {}
 
     private static final int READS_PER_STEP_MAX = 256;
 
@@ -32,7 +32,7 @@ final class LagSurvey {
     Optional<Lag> step(long askedNanos, long nowNanos, long nowMillis) {
         boolean counted = backlog.count(window.position(), nowNanos);
         boolean complete = locateRestoredChannels() && counted;
-        return complete || nowNanos - askedNanos >= WAIT_NANOS_MAX ? Optional.of(lag(nowMillis)) : Optional.empty();
+        return complete || nowNanos - askedNanos >= WAIT_NANOS_MAX ? Optional.of(lag(nowMillis, !complete || backlog.isOutdated())) : Optional.empty();
     }
 
     /** A row does not say how many of its channel's messages the floor has passed. */
@@ -49,7 +49,7 @@ final class LagSurvey {
         return true;
     }
 
-    private Lag lag(long nowMillis) {
+    private Lag lag(long nowMillis, boolean estimated) {
         long messages = 0;
         long retrying = 0;
         long oldestMillis = nowMillis;
@@ -62,6 +62,6 @@ final class LagSurvey {
         if (messages == 0 && backlog.messages() > 0) {
             oldestMillis = Math.min(nowMillis, backlog.oldestMillis(window.position()));
         }
-        return new Lag(messages + backlog.messages(), nowMillis - oldestMillis, retrying);
+        return new Lag(messages + backlog.messages(), nowMillis - oldestMillis, estimated, retrying);
     }
 }

@@ -20,17 +20,17 @@ final class LossReports {
 
     private static final Logger LOG = LoggerFactory.getLogger(LossReports.class);
 
-    /** Losses in memory. With more than these, a channel's gap may follow its later messages. */
-    private static final int REPORTS_MAX = 16_384;
-
     /** One channel's loss. */
     static final class Report {
-        final ChannelLoss loss;
+        /** Follows the stored loss while the report waits for a worker. */
+        ChannelLoss loss;
+
         int attempts;
 
         /** The channel's queue when the loss was read, if it had one. */
         private final @Nullable ChannelQueue channel;
 
+        private boolean queued;
         private boolean acknowledged;
 
         private Report(ChannelLoss loss, @Nullable ChannelQueue channel) {
@@ -61,6 +61,7 @@ final class LossReports {
     private final Commits commits;
     private final Map<String, Report> reports = new HashMap<>();
     private final ArrayDeque<Report> waiting = new ArrayDeque<>();
+    private long lost;
     private boolean clearingUnlisted;
 
     LossReports(GroupSpec spec, GroupLog log, Window window, Commits commits) {
@@ -70,11 +71,13 @@ final class LossReports {
         this.commits = commits;
     }
 
-    /** Reads new losses. Costs nothing if there are none. */
+    /** Reads new losses. Call it before leasing; it costs nothing if there are none. */
     void poll() {
         ConsumerProgress header = log.header();
-        if (header.getLostChannels() > reports.size() && reports.size() < REPORTS_MAX) {
-            log.losses(REPORTS_MAX).forEach(this::add);
+        boolean grown = header.getLost() != lost;
+        lost = header.getLost();
+        if (header.getLostChannels() > 0 && (grown || hasUnread(header))) {
+            log.losses().forEach(this::add);
         }
         if (header.getLostUnlisted() > 0 && !clearingUnlisted) {
             LOG.warn(
@@ -89,16 +92,23 @@ final class LossReports {
     }
 
     private void add(ChannelLoss loss) {
-        if (!reports.containsKey(loss.getChannel())) {
-            Report report = new Report(loss, window.rows.get(loss.getChannel()));
+        Report report = reports.get(loss.getChannel());
+        if (report == null) {
+            report = new Report(loss, window.rows.get(loss.getChannel()));
             reports.put(loss.getChannel(), report);
-            waiting.add(report);
-            window.removed(loss.getChannel(), loss.getFirstSerial(), loss.getLastSerial());
+            giveBack(report);
+        } else if (report.queued) {
+            report.loss = loss;
         }
+        window.removed(loss.getChannel(), loss.getFirstSerial(), loss.getLastSerial());
+    }
+
+    private boolean hasUnread(ConsumerProgress header) {
+        return header.getLostChannels() > reports.size();
     }
 
     boolean hasWaiting() {
-        return !waiting.isEmpty();
+        return !waiting.isEmpty() || hasUnread(log.header());
     }
 
     /** Whether the channel's messages must wait for its gap. */
@@ -116,16 +126,19 @@ final class LossReports {
             Slot first = spec.ordered() && channel != null ? channel.first : null;
             if (first != null && first.state == Slot.State.LEASED) {
                 waiting.add(report);
-            } else if (report.firstSerial() > report.loss.getLastSerial()) {
-                acknowledge(report);
-            } else {
+                continue;
+            }
+            report.queued = false;
+            if (report.firstSerial() <= report.loss.getLastSerial()) {
                 return report;
             }
+            acknowledge(report);
         }
         return null;
     }
 
     void giveBack(Report report) {
+        report.queued = true;
         waiting.add(report);
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Window {
 
-    private static final int PAGE_MESSAGES = 1_024;
+    static final int PAGE_MESSAGES = 1_024;
 
     /** A channel with this part of a full buffer is hot. Reading it by serial costs little more than the scan. */
     private static final int HOT_SHARE = 4;
@@ -84,7 +84,7 @@ final class Window {
     /** Reads the next page of the log, with at most that many messages. */
     void scan(int messagesMax) {
         int room = DispatchLimits.CHANNELS_MAX - rows.all().size();
-        ScanPage page = log.scan(position, Math.min(Math.min(messagesMax, PAGE_MESSAGES), room));
+        ScanPage page = log.scan(position, Math.min(messagesMax, room));
         for (ScanEvent event : page.events()) {
             backlog.scanned(event);
             if (event instanceof ScanEvent.Message message) {
@@ -267,8 +267,7 @@ final class Window {
 
     void fail(Slot slot, MessageRetry retry) {
         slot.state = Slot.State.FAILED;
-        slot.channel.failed(slot, retry);
-        rows.requireRow(slot.channel);
+        rows.failed(slot, retry);
     }
 
     /** Makes leased or failed slots of one channel, in serial order, the next ones to be leased. */

@@ -57,6 +57,14 @@ final class Workers {
         offer(worker);
     }
 
+    void recallCredit(Attachment worker, int messages) {
+        if (!worker.closing) {
+            int returned = Math.max(0, Math.min(messages, worker.credit));
+            addCredit(worker, -returned);
+            worker.listener.creditReturned(returned);
+        }
+    }
+
     /** Keeps messages from a worker that may be stuck, so that it cannot use up their attempts. The last one goes on. */
     boolean suspend(Attachment worker, long untilNanos) {
         if (all.stream().noneMatch(other -> other != worker && isResponsive(other))) {
