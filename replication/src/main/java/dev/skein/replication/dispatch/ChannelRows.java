@@ -1,7 +1,7 @@
 package dev.skein.replication.dispatch;
 
-import dev.skein.proto.replication.v1.MessageRetry;
 import dev.skein.proto.replication.v1.ChannelProgress;
+import dev.skein.proto.replication.v1.MessageRetry;
 import dev.skein.replication.ShardPosition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

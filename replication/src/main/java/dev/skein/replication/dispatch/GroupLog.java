@@ -1,6 +1,5 @@
 package dev.skein.replication.dispatch;
 
-import dev.skein.replication.shard.consumer.ConsumerLimits;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import dev.skein.proto.client.v1.StoredMessage;
@@ -15,6 +14,7 @@ import dev.skein.replication.ShardScanner;
 import dev.skein.replication.TailMessage;
 import dev.skein.replication.consumer.GroupSpec;
 import dev.skein.replication.shard.ShardMachine;
+import dev.skein.replication.shard.consumer.ConsumerLimits;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -32,7 +32,9 @@ final class LagSurvey {
     Optional<Lag> step(long askedNanos, long nowNanos, long nowMillis) {
         boolean counted = backlog.count(window.position(), nowNanos);
         boolean complete = locateRestoredChannels() && counted;
-        return complete || nowNanos - askedNanos >= WAIT_NANOS_MAX ? Optional.of(lag(nowMillis, !complete || backlog.isOutdated())) : Optional.empty();
+        return complete || nowNanos - askedNanos >= WAIT_NANOS_MAX
+                ? Optional.of(lag(nowMillis, !complete || backlog.isOutdated()))
+                : Optional.empty();
     }
 
     /** A row does not say how many of its channel's messages the floor has passed. */

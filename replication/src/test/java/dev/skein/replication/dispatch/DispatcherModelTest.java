@@ -1,31 +1,29 @@
 package dev.skein.replication.dispatch;
 
-import dev.skein.replication.consumer.Ack;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collection;
-import dev.skein.replication.consumer.DeadLetters;
-import java.time.Duration;
-import dev.skein.replication.consumer.GroupStatus;
-import java.util.HashMap;
-import java.util.HashSet;
-import dev.skein.replication.consumer.Lease;
-import java.util.List;
-import java.util.stream.LongStream;
-import java.util.Map;
-import java.util.Random;
-import dev.skein.proto.admin.v1.Retention;
-import java.util.Set;
-import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import static dev.skein.replication.dispatch.DispatchingShard.BACKOFF_MILLIS;
-import static dev.skein.replication.dispatch.DispatchingShard.LEASE_MILLIS;
-import static dev.skein.replication.dispatch.DispatchingShard.changed;
 import static dev.skein.replication.dispatch.DispatchingShard.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.proto.admin.v1.Retention;
+import dev.skein.replication.consumer.Ack;
+import dev.skein.replication.consumer.DeadLetters;
+import dev.skein.replication.consumer.GroupStatus;
+import dev.skein.replication.consumer.Lease;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random traffic, workers, failures and failovers, checked against what the workers were told. */
 class DispatcherModelTest {
@@ -176,10 +174,11 @@ class DispatcherModelTest {
                 dead.add(id);
             }
             for (TestWorker worker : workers) {
-                worker.confirmed.forEach(ack -> confirmed.addAll(sent.get(worker).get(ack)));
+                worker.confirmed.forEach(
+                        ack -> confirmed.addAll(sent.get(worker).get(ack)));
                 worker.confirmed.clear();
-                open.removeIf(lease ->
-                        lease.worker == worker && (worker.ended || worker.expired.contains(lease.lease.id())));
+                open.removeIf(
+                        lease -> lease.worker == worker && (worker.ended || worker.expired.contains(lease.lease.id())));
             }
             for (TestWorker worker : workers) {
                 while (!worker.leases.isEmpty()) {
@@ -224,19 +223,21 @@ class DispatcherModelTest {
 
         /** Acknowledgements without a confirmation, and dead letters, may or may not count. */
         private void checkLag() {
-            GroupStatus status = shard.askStatus().exceptionally(restarting -> null).join();
+            GroupStatus status =
+                    shard.askStatus().exceptionally(restarting -> null).join();
             if (status != null && !deletes) {
                 long published = all().count();
                 long most = published - confirmed.size();
-                long least = all().filter(id -> !acknowledged.contains(id) && !dead.contains(id)).count();
+                long least = all().filter(id -> !acknowledged.contains(id) && !dead.contains(id))
+                        .count();
                 long lag = status.lagMessages();
                 assertTrue(least <= lag && lag <= most, "lag " + lag + " is not within " + least + " and " + most);
             }
         }
 
         private Stream<Id> all() {
-            return lastSerials.entrySet().stream()
-                    .flatMap(last -> LongStream.rangeClosed(1, last.getValue()).mapToObj(serial -> new Id(last.getKey(), serial)));
+            return lastSerials.entrySet().stream().flatMap(last -> LongStream.rangeClosed(1, last.getValue())
+                    .mapToObj(serial -> new Id(last.getKey(), serial)));
         }
 
         private void finish() {
@@ -253,7 +254,9 @@ class DispatcherModelTest {
             GroupStatus status = shard.status();
             assertEquals(List.of(0L, 0L, 0L), List.of(status.lagMessages(), status.inFlight(), status.rows()));
             if (!deletes) {
-                assertEquals(all().count(), status.totals().acknowledged() + status.totals().deadLetters());
+                assertEquals(
+                        all().count(),
+                        status.totals().acknowledged() + status.totals().deadLetters());
                 assertEquals(dead.size(), status.totals().deadLetters());
             }
             shard.failOver();

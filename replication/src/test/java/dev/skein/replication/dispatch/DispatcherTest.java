@@ -1,23 +1,23 @@
 package dev.skein.replication.dispatch;
 
-import dev.skein.replication.consumer.Ack;
-import java.time.Duration;
-import dev.skein.replication.consumer.GroupSpec;
-import dev.skein.replication.consumer.GroupStatus;
-import java.util.stream.IntStream;
-import dev.skein.replication.consumer.Lease;
-import java.util.List;
-import java.util.Map;
-import dev.skein.proto.error.v1.Reason;
-import dev.skein.proto.admin.v1.Retention;
-import org.junit.jupiter.api.Test;
 import static dev.skein.replication.dispatch.DispatchingShard.BACKOFF_MILLIS;
 import static dev.skein.replication.dispatch.DispatchingShard.LEASE_MILLIS;
 import static dev.skein.replication.dispatch.DispatchingShard.changed;
 import static dev.skein.replication.dispatch.DispatchingShard.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.proto.admin.v1.Retention;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.consumer.Ack;
+import dev.skein.replication.consumer.GroupSpec;
+import dev.skein.replication.consumer.GroupStatus;
+import dev.skein.replication.consumer.Lease;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class DispatcherTest {
 
@@ -296,7 +296,11 @@ class DispatcherTest {
     void aGroupOverManyChannelsKeepsRowsOnlyForWhatIsInFlight() {
         shard.define(group(true, 0));
         for (int from = 0; from < 100_000; from += 1_000) {
-            shard.publish(1, IntStream.range(from, from + 1_000).mapToObj(i -> "room." + i).toArray(String[]::new));
+            shard.publish(
+                    1,
+                    IntStream.range(from, from + 1_000)
+                            .mapToObj(i -> "room." + i)
+                            .toArray(String[]::new));
         }
         TestWorker slow = shard.worker(3);
         slow.leases.forEach(lease -> slow.link.extend(lease.id(), Duration.ofHours(1)));

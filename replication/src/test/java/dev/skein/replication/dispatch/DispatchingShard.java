@@ -1,37 +1,38 @@
 package dev.skein.replication.dispatch;
 
-import dev.skein.replication.shard.ApplyBatch;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.skein.core.ChannelPattern;
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import dev.skein.core.FeatureLevel;
+import dev.skein.core.testing.VirtualTime;
+import dev.skein.proto.admin.v1.Retention;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ConsumerCommand;
+import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.consumer.DeadLetters;
 import dev.skein.replication.consumer.DispatchContext;
-import java.time.Duration;
-import dev.skein.proto.error.v1.Error;
-import dev.skein.wire.Errors;
-import dev.skein.core.FeatureLevel;
 import dev.skein.replication.consumer.GroupSpec;
 import dev.skein.replication.consumer.GroupStatus;
+import dev.skein.replication.shard.ApplyBatch;
+import dev.skein.replication.shard.TestShard;
+import dev.skein.replication.store.InMemoryShardStore;
+import dev.skein.wire.Errors;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import dev.skein.proto.replication.v1.PublishSection;
-import dev.skein.proto.error.v1.Reason;
-import dev.skein.proto.replication.v1.Removal;
-import dev.skein.proto.admin.v1.Retention;
-import dev.skein.proto.replication.v1.ShardEntry;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import dev.skein.core.testing.VirtualTime;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
-import dev.skein.replication.shard.TestShard;
-import dev.skein.replication.store.InMemoryShardStore;
 /** A real shard machine and its dispatchers on a virtual clock, over a log whose commits the test controls. */
 final class DispatchingShard implements Leadership {
 
@@ -103,7 +104,8 @@ final class DispatchingShard implements Leadership {
     void publish(int messages, String... channels) {
         PublishSection.Builder section = PublishSection.newBuilder();
         for (String channel : channels) {
-            section.addChannels(TestShard.part("default:" + channel, Collections.nCopies(messages, "text").toArray(String[]::new)));
+            section.addChannels(TestShard.part(
+                    "default:" + channel, Collections.nCopies(messages, "text").toArray(String[]::new)));
         }
         apply(ShardEntry.newBuilder().addSections(section));
     }
@@ -166,9 +168,11 @@ final class DispatchingShard implements Leadership {
     boolean commitNext() {
         var next = proposed.poll();
         if (next != null) {
-            Optional<Error> refusal =
-                    apply(ShardEntry.newBuilder().addConsumers(next.getKey())).consumers().get(0);
-            refusal.ifPresent(error -> assertEquals(Reason.REASON_CONDITION_FAILED, error.getReason(), error.getText()));
+            Optional<Error> refusal = apply(ShardEntry.newBuilder().addConsumers(next.getKey()))
+                    .consumers()
+                    .get(0);
+            refusal.ifPresent(
+                    error -> assertEquals(Reason.REASON_CONDITION_FAILED, error.getReason(), error.getText()));
             next.getValue().accept(refusal);
         }
         return next != null;

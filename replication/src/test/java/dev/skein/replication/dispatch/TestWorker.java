@@ -1,18 +1,19 @@
 package dev.skein.replication.dispatch;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.consumer.Ack;
 import dev.skein.replication.consumer.AckResult;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.time.Duration;
-import dev.skein.proto.error.v1.Error;
-import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.consumer.Lease;
-import java.util.List;
-import java.util.Optional;
 import dev.skein.replication.consumer.ShardWorker;
 import dev.skein.replication.consumer.WorkerListener;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** Records what a dispatcher sends to a worker. Its actions return once the dispatcher has reacted. */
 final class TestWorker implements WorkerListener {
@@ -37,7 +38,9 @@ final class TestWorker implements WorkerListener {
 
     /** Like {@code room 1-3}, {@code room 4 #2} for a second delivery, or {@code room gap 1-9}. */
     static String describe(Lease lease) {
-        long first = lease.gap().map(HistoryGap::getFirstSerial).orElseGet(() -> lease.messages().get(0).serial());
+        long first = lease.gap()
+                .map(HistoryGap::getFirstSerial)
+                .orElseGet(() -> lease.messages().get(0).serial());
         return lease.channel().substring("default:".length())
                 + (lease.gap().isPresent() ? " gap " : " ")
                 + (first == lease.lastSerial() ? "" + first : first + "-" + lease.lastSerial())
@@ -69,7 +72,9 @@ final class TestWorker implements WorkerListener {
     /** Acknowledges the leases that it has now, and returns their credit. Returns how many messages they had. */
     int acknowledgeAll() {
         int messages = leases.stream().mapToInt(Lease::credit).sum();
-        link.acknowledge(leases.stream().map(lease -> new Ack(lease.id(), lease.lastSerial())).toList());
+        link.acknowledge(leases.stream()
+                .map(lease -> new Ack(lease.id(), lease.lastSerial()))
+                .toList());
         leases.clear();
         link.credit(messages);
         shard.settle();
