@@ -20,10 +20,10 @@ final class ChatFeed {
     private final SkeinClient client;
     private final Chat chat;
     private final Duration duration;
-    private final long startNanos = System.nanoTime();
     private final Semaphore window = new Semaphore(UNANSWERED_MAX);
     private final Map<String, Long> lastSerials = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private long startNanos;
     private int sent;
 
     ChatFeed(SkeinClient client, Chat chat, Duration duration) {
@@ -34,6 +34,7 @@ final class ChatFeed {
 
     /** Publishes what is due, as far as the window allows. */
     synchronized void tick() {
+        startNanos = startNanos == 0 ? System.nanoTime() : startNanos;
         double part = Math.min(1, (double) (System.nanoTime() - startNanos) / duration.toNanos());
         while (sent < part * chat.lines().size() && window.tryAcquire()) {
             publishNext();

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -44,6 +45,7 @@ public final class Consuming implements AutoCloseable {
     private static final long KILL_MILLIS = 8_000;
     private static final long MOVE_MILLIS = 3_000;
     private static final long POLL_MILLIS = 1_000;
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     private final FaultPlan plan;
     private final Progress progress;
@@ -76,7 +78,8 @@ public final class Consuming implements AutoCloseable {
         return new NamespacePlan(NAMESPACE, SHARDS, "REGION", homeRegion, Map.of());
     }
 
-    public void start() throws IOException {
+    /** Returns once all workers have joined, so that the first fault meets them. */
+    public void start() throws IOException, InterruptedException {
         GroupSpec posting = GroupSpec.of(WEBHOOK, PATTERN)
                 .withWebhook(Webhook.to(endpoint.url()))
                 .withBackoff(Duration.ofMillis(100), Duration.ofSeconds(2));
@@ -89,6 +92,7 @@ public final class Consuming implements AutoCloseable {
             throw new IOException("cannot create the groups: " + refused.getMessage(), refused);
         }
         workers.start();
+        awaitWorkers();
         timer.scheduleWithFixedDelay(feed::tick, 0, FEED_MILLIS, TimeUnit.MILLISECONDS);
         timer.scheduleWithFixedDelay(pattern::move, 0, MOVE_MILLIS, TimeUnit.MILLISECONDS);
         timer.scheduleWithFixedDelay(this::killWorker, KILL_MILLIS, KILL_MILLIS, TimeUnit.MILLISECONDS);
@@ -108,6 +112,9 @@ public final class Consuming implements AutoCloseable {
         awaitReaders(messages);
         workers.close();
         pattern.close();
+        if (workers.killed() == 0) {
+            problems.add("no worker was killed, because none had handled a message in time");
+        }
         progress.say("  " + messages + " messages were to be consumed; " + workers.killed() + " workers were killed");
         return ConsumersHold.check(new Evidence(
                 lastSerials,
@@ -128,6 +135,16 @@ public final class Consuming implements AutoCloseable {
         workers.close();
         pattern.close();
         endpoint.close();
+    }
+
+    private void awaitWorkers() throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+        while (status(GROUP).map(GroupStatus::workerCount).orElse(0) < WorkerProcesses.WORKERS) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("the workers did not join within " + START_TIMEOUT.toSeconds() + " s");
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
     }
 
     private void awaitReaders(long messages) throws InterruptedException {
@@ -152,11 +169,17 @@ public final class Consuming implements AutoCloseable {
     }
 
     private long lag(String group, long unknown) {
+        return status(group)
+                .map(GroupStatus::lag)
+                .map(lag -> lag.estimated() ? Math.max(1, lag.messages()) : lag.messages())
+                .orElse(unknown);
+    }
+
+    private Optional<GroupStatus> status(String group) {
         try {
-            GroupStatus.Lag lag = operator.groups().describe(group).join().lag();
-            return lag.estimated() ? Math.max(1, lag.messages()) : lag.messages();
+            return Optional.of(operator.groups().describe(group).join());
         } catch (CompletionException unavailable) {
-            return unknown;
+            return Optional.empty();
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.Random;
 /** Five workers, spread over the regions. A killed one is replaced at once. Thread-safe. */
 final class WorkerProcesses implements AutoCloseable {
 
-    private static final int WORKERS = 5;
+    static final int WORKERS = 5;
     private static final List<String> JVM_FLAGS = List.of("-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     private final LocalCluster cluster;
