@@ -95,8 +95,8 @@ final class FixtureGroups {
         awaitLag(webhook.name(), List.of(2L, 0L, 0L));
 
         create(GroupSpec.of(tag + BEHIND, WORK + ":" + tag + ".busy"));
+        awaitLag(tag + BEHIND, List.of(0L, 0L, 0L));
         publish(WORK + ":" + tag + ".busy", "1", "2", "3", "4", "5", "6", "7", "8");
-        awaitLag(tag + BEHIND, List.of(5L, 0L, 0L));
     }
 
     private void create(GroupSpec spec) {

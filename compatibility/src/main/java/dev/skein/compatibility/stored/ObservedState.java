@@ -159,13 +159,10 @@ final class ObservedState {
                 GroupsGrpc.newBlockingStub(node.channel()).listGroups(request).getGroupsList()) {
             definition(each.getGroup());
             GroupLag lag = each.getTotal();
-            if (each.getGroup().getNamespace().equals(FixtureGroups.WORK)) {
-                add(
-                        "lag",
-                        each.getGroup().getSpec().getName(),
-                        lag.getMessages(),
-                        lag.getRetrying(),
-                        lag.getDeadLetters());
+            String name = each.getGroup().getSpec().getName();
+            // The lag of a group with an unreported loss depends on what its leader had read before the loss.
+            if (each.getGroup().getNamespace().equals(FixtureGroups.WORK) && !name.endsWith(FixtureGroups.BEHIND)) {
+                add("lag", name, lag.getMessages(), lag.getRetrying(), lag.getDeadLetters());
             }
         }
     }
