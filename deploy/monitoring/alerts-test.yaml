@@ -44,6 +44,13 @@ tests:
         values: 0+0x420 1+0x420
       - series: 'skein_balancer_paused{job="skein", instance="a"}'
         values: 0+0x420 1+0x420
+      - series: 'skein_group_lag_seconds{group="archive", namespace="chat", job="skein", instance="a"}'
+        values: 2+0x420 400+60x420
+      - series: 'skein_group_dead_letters{group="archive", namespace="chat", job="skein", instance="a"}'
+        values: 3+0x420 4+1x420
+      # A shard with old dead letters changes its leader shortly before the first check.
+      - series: 'skein_group_dead_letters{group="archive", namespace="chat", job="skein", instance="b"}'
+        values: 5+0x400 0+0x9 5+0x430
       - series: 'skein_tls_certificate_seconds_left{job="skein", instance="a"}'
         values: 700000+0x420 600000+0x420
       - series: 'skein_edge_certificate_seconds_left{job="skein", instance="a"}'
@@ -74,6 +81,8 @@ tests:
           - {labels: '{alertname="SkeinMovesBlocked"}', value: 1}
           - {labels: '{alertname="SkeinDeadNode"}', value: 1}
           - {labels: '{alertname="SkeinBalancerPaused"}', value: 1}
+          - {labels: '{alertname="SkeinGroupBehind"}', value: 1}
+          - {labels: '{alertname="SkeinGroupDeadLetters"}', value: 1}
           - {labels: '{alertname="SkeinCertificateExpiring"}', value: 1}
           - {labels: '{alertname="SkeinEdgeCertificateExpiring"}', value: 1}
           - {labels: '{alertname="SkeinKeySetUnreachable"}', value: 1}

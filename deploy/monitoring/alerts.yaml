@@ -123,6 +123,25 @@ groups:
         annotations:
           summary: "The balancer is paused, so it does not replace the replicas of dead nodes."
           description: "Run `skein balancer resume`."
+  - name: skein-consumers
+    rules:
+      - alert: SkeinGroupBehind
+        expr: max by (job, namespace, group) (skein_group_lag_seconds) > 300
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Consumer group {{ $labels.group }} has a message that is unacknowledged after more than 5 minutes."
+          description: "Run `skein groups describe {{ $labels.group }}`. It may be paused, failing or short of workers."
+      # The sum dips while a shard changes its leader, so it is compared with its earlier maximum.
+      - alert: SkeinGroupDeadLetters
+        expr: >-
+          sum by (job, namespace, group) (skein_group_dead_letters)
+          > max_over_time(sum by (job, namespace, group) (skein_group_dead_letters)[1h:1m] offset 15m)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Consumer group {{ $labels.group }} has moved messages to its dead-letter channel."
+          description: "Read that channel in the console, or with `skein history`."
   - name: skein-security
     rules:
       - alert: SkeinCertificateExpiring

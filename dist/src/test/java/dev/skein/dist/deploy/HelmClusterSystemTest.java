@@ -30,9 +30,16 @@ class HelmClusterSystemTest {
               namespaces: [{name: default, shards: 4}]
             """;
 
-    /** Series that exist only with an identity provider, or after an event that the test does not cause. */
-    private static final Set<String> NOT_EXPECTED =
-            Set.of("skein_auth_jwks_consecutive_failures", "skein_rejected_total", "skein_shed_sessions_total");
+    /** Series that exist only with an identity provider or a consumer group, or after an event that is not caused here. */
+    private static final Set<String> NOT_EXPECTED = Set.of(
+            "skein_auth_jwks_consecutive_failures",
+            "skein_rejected_total",
+            "skein_shed_sessions_total",
+            "skein_group_lag_messages",
+            "skein_group_lag_seconds",
+            "skein_group_in_flight",
+            "skein_group_retrying",
+            "skein_group_dead_letters");
 
     private static final String STORAGE = "StatefulSet";
 
