@@ -137,7 +137,7 @@ final class RunningMessaging implements AutoCloseable {
 
     /** @param blocking runs reads of local replicas */
     ConsoleApi consoleApi(Audit audit, Executor blocking) {
-        return new ConsoleApi(services, audit, blocking);
+        return new ConsoleApi(services, groups, audit, blocking);
     }
 
     DeadLetters deadLetters() {

@@ -10,8 +10,12 @@ import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.AuditGrpc;
+import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
+import dev.skein.proto.admin.v1.GroupSpec;
+import dev.skein.proto.admin.v1.GroupStart;
+import dev.skein.proto.admin.v1.GroupsGrpc;
 import dev.skein.proto.admin.v1.ReadAuditRequest;
 import dev.skein.proto.admin.v1.RevokeKeyRequest;
 import dev.skein.proto.client.v1.ChannelMessages;
@@ -179,8 +183,17 @@ class ConsoleApiIT {
     @Test
     void everyRequestNeedsAnOperatorAndTheConsolesOwnPage() {
         String reader = key("subscribe,history,publish,delete=*");
-        for (String name :
-                List.of("namespaces", "channels", "messages", "message", "tail", "publish", "delete", "purge")) {
+        for (String name : List.of(
+                "namespaces",
+                "channels",
+                "messages",
+                "message",
+                "tail",
+                "publish",
+                "delete",
+                "purge",
+                "groups",
+                "group")) {
             String path = "/console/api/" + name;
             assertEquals(401, EdgeHttpCall.post(edge(us), path, "{}").statusCode(), name);
             assertEquals(401, post(us, reader, name, "{}").statusCode(), name);
@@ -261,6 +274,26 @@ class ConsoleApiIT {
 
             assertTrue(last.path("error").asText().contains("revoked"), last::toString);
         }
+    }
+
+    @Test
+    void everyKindOfNodeReportsTheLagOfAGroup() {
+        GroupsGrpc.newBlockingStub(grpc)
+                .createGroup(CreateGroupRequest.newBuilder()
+                        .setSpec(GroupSpec.newBuilder().setName("archive").setChannels("chat:room.*"))
+                        .setStart(GroupStart.newBuilder().setEarliest(true))
+                        .build());
+
+        for (SkeinServer node : List.of(us, gateway)) {
+            eventuallyPasses(() -> {
+                assertEquals(
+                        ROOMS.size(),
+                        ok(node, "groups", "").at("/groups/0/lagMessages").asInt());
+                assertEquals(
+                        3, ok(node, "group", "{'name':'archive'}").get("shards").size());
+            });
+        }
+        assertRefused(404, "nobody", "group", "{'name':'nobody'}");
     }
 
     @Test

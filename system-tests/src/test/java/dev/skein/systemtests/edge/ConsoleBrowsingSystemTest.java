@@ -5,9 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Credential;
+import dev.skein.client.DeliveryHandler;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.Worker;
+import dev.skein.client.groups.GroupSpec;
+import dev.skein.client.groups.GroupStart;
 import dev.skein.local.process.Ports;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.embedded.EmbeddedCluster;
@@ -182,6 +187,39 @@ class ConsoleBrowsingSystemTest {
     }
 
     @Test
+    void theGroupPageFollowsTheLagAndLeadsToDeadLetters() {
+        publish("job.a", 7);
+        publish("job.b", 5);
+        client.groups()
+                .create(GroupSpec.of("archive", "job.*").withDeadLetters("failed", 1), GroupStart.earliest())
+                .join();
+        client.groups()
+                .createPaused(GroupSpec.of("push", "job.a"), GroupStart.earliest())
+                .join();
+        Page page = open("/groups", 1280, "light");
+
+        page.await(cell("archive", "lag", "12")).await(cell("archive", "state", "no workers"));
+        page.await(cell("push", "lag", "7")).await(cell("push", "state", "paused"));
+
+        ConsumeOptions options = ConsumeOptions.concurrency(1).withName("<b>worker</b>");
+        DeliveryHandler failsOnce = delivery -> {
+            if (delivery.message().serial() == 7) {
+                throw new IllegalStateException("this message cannot be handled");
+            }
+        };
+        try (Worker worker = client.consume("archive", options, failsOnce)) {
+            page.await(cell("archive", "state", "caught up")).await(cell("archive", "dead-letters", "1"));
+            page.click("[data-group=archive] th a").await(text("#worker-rows bdi", "<b>worker</b>"));
+            page.picture(PICTURES.resolve("groups.png"), true);
+        }
+
+        page.click("[data-group=archive] [data-column=dead-letters] a")
+                .await(text("[data-serial='1'] .payload", "message 6"))
+                .picture(PICTURES.resolve("dead-letters.png"), false);
+        page.assertNoProblems();
+    }
+
+    @Test
     void aWrongKeyIsRefusedAndTheClusterPageSharesTheRightOne() {
         Page page = Page.open(nodeJs, console, 1280, 900, "light");
 
@@ -215,6 +253,10 @@ class ConsoleBrowsingSystemTest {
 
     private static String text(String selector, String text) {
         return "document.querySelector(\"" + selector + "\")?.textContent === '" + text + "'";
+    }
+
+    private static String cell(String group, String column, String text) {
+        return text("[data-group=" + group + "] [data-column=" + column + "]", text);
     }
 
     private static String listed(String first, String last) {

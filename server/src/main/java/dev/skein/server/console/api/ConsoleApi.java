@@ -10,6 +10,7 @@ import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.client.v1.Start;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.audit.Audit;
+import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.server.locate.NamespaceFacts;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.wire.Errors;
@@ -39,7 +40,11 @@ public final class ConsoleApi {
             "message", (api, arguments, operator) -> api.reads.message(arguments, operator),
             "publish", (api, arguments, operator) -> api.actions.publish(arguments, operator),
             "delete", (api, arguments, operator) -> api.actions.delete(arguments, operator),
-            "purge", (api, arguments, operator) -> api.actions.purge(arguments, operator));
+            "purge", (api, arguments, operator) -> api.actions.purge(arguments, operator),
+            "groups", (api, arguments, operator) -> api.groups.list().thenApply(GroupJson::list),
+            "group",
+                    (api, arguments, operator) ->
+                            api.groups.describe(arguments.requiredText("name")).thenApply(GroupJson::details));
 
     private static final int REQUESTS_MAX = 64;
     private static final int SEARCHES_MAX = 4;
@@ -50,13 +55,15 @@ public final class ConsoleApi {
     private final Slots tails = new Slots("live tails", TAILS_MAX);
 
     private final MessagingServices services;
+    private final ConsumerGroups groups;
     private final Executor blocking;
     private final MessageReads reads;
     private final MessageActions actions;
 
     /** @param blocking runs reads of local replicas; may refuse work */
-    public ConsoleApi(MessagingServices services, Audit audit, Executor blocking) {
+    public ConsoleApi(MessagingServices services, ConsumerGroups groups, Audit audit, Executor blocking) {
         this.services = services;
+        this.groups = groups;
         this.blocking = blocking;
         this.reads = new MessageReads(services.shards(), services.fanout().reads());
         this.actions = new MessageActions(services, audit);

@@ -1,0 +1,165 @@
+// The group page: every consumer group with its lag, and the details of the one that the address names.
+
+import { call, explain, sleep } from './api.js';
+import { channelLink } from './channel-list.js';
+import { offerSignOut } from './credential.js';
+import { byId, count, duration, el, say } from './dom.js';
+import { showText, untrusted } from './text.js';
+
+const REFRESH_MS = 2_000;
+
+// A group whose oldest unacknowledged message is older than this is shown as behind.
+const BEHIND_MS = 60_000;
+
+const NONE = '–';
+
+let groups = [];
+
+const selected = () => new URLSearchParams(location.hash.slice(1)).get('group');
+const number = (value) => value.toLocaleString('en');
+const span = (millis) => (millis < 1_000 ? `${millis} ms` : duration(millis));
+
+// The label and the style of its badge.
+function state({ paused, shardsUnavailable, workerCount, lagMessages, lagMs, estimated }) {
+  if (shardsUnavailable) {
+    return [`${count(shardsUnavailable, 'shard')} unavailable`, 'lost'];
+  }
+  if (paused) {
+    return ['paused', 'degraded'];
+  }
+  if (!workerCount) {
+    return ['no workers', lagMessages ? 'degraded' : ''];
+  }
+  if (lagMs > BEHIND_MS) {
+    return ['behind', 'degraded'];
+  }
+  return [lagMessages || estimated ? 'consuming' : 'caught up', 'healthy'];
+}
+
+function figure(column, content, attributes = {}) {
+  return el('td', { class: 'number', 'data-column': column, ...attributes }, content);
+}
+
+function lagCells({ lagMessages, lagMs, estimated, inFlight, retrying }) {
+  return [
+    figure('lag', `${estimated ? '≈ ' : ''}${number(lagMessages)}`, { title: estimated && 'an estimate' }),
+    figure('oldest', lagMessages ? span(lagMs) : NONE),
+    figure('in-flight', number(inFlight)),
+    figure('retrying', number(retrying)),
+  ];
+}
+
+function channelsLink(pattern) {
+  const search = `/console/channels#${new URLSearchParams({ search: pattern })}`;
+  return el('a', { href: pattern.endsWith('*') ? search : channelLink(pattern) }, untrusted(pattern));
+}
+
+function groupRow(group) {
+  const { name, deadLetters, deadLetterChannel } = group;
+  const [label, style] = state(group);
+  return el('tr', { 'data-group': name, 'aria-current': name === selected() && 'true' },
+    el('th', { scope: 'row' }, el('a', { href: `#${new URLSearchParams({ group: name })}` }, untrusted(name)),
+      group.webhook && el('span', { class: 'badge' }, 'webhook')),
+    el('td', {}, channelsLink(group.channels)),
+    el('td', { 'data-column': 'state' }, el('span', { class: `badge ${style}` }, label)),
+    ...lagCells(group),
+    figure('dead-letters',
+      deadLetterChannel ? el('a', { href: channelLink(deadLetterChannel) }, number(deadLetters)) : NONE),
+    figure('workers', number(group.workerCount)));
+}
+
+// Replaces only what differs, so that focus, selections and clicks survive a refresh.
+function update(parent, children) {
+  children.forEach((child, index) => {
+    const old = parent.children[index];
+    if (!old) {
+      parent.append(child);
+    } else if (child.tagName === 'TR' && child.cloneNode().isEqualNode(old.cloneNode())) {
+      update(old, [...child.children]);
+    } else if (!child.isEqualNode(old)) {
+      old.replaceWith(child);
+    }
+  });
+  [...parent.children].slice(children.length).forEach((old) => old.remove());
+}
+
+function showGroups() {
+  const filter = byId('filter').value.toLowerCase();
+  const shown = groups.filter(({ name, channels }) => `${name} ${channels}`.toLowerCase().includes(filter));
+  const lag = shown.reduce((sum, group) => sum + group.lagMessages, 0);
+  say(byId('summary'), `${count(shown.length, 'group')}, ${count(lag, 'message')} not acknowledged`);
+  byId('group-table').hidden = !shown.length;
+  byId('no-groups').hidden = groups.length > 0;
+  update(byId('group-rows'), shown.map(groupRow));
+}
+
+function settings(group) {
+  return [
+    ['order', group.ordered ? 'each channel in order' : 'unordered'],
+    ['lease', span(group.leaseMs)],
+    ['attempts', group.attemptsMax ? number(group.attemptsMax) : 'until acknowledged'],
+    ['backoff', `${span(group.backoffMinMs)} to ${span(group.backoffMaxMs)}`],
+    ['dead-letter channel', group.deadLetterChannel || 'none'],
+    ['webhook', group.url],
+    ['created', `${new Date(group.createdMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`],
+  ].filter(([, value]) => value)
+    .map(([name, value]) => el('div', {}, el('dt', {}, name), el('dd', {}, untrusted(value))));
+}
+
+function shardRow(shard) {
+  const answer = shard.problem
+    ? [el('td', { class: 'bad wraps', colspan: 5 }, untrusted(shard.problem))]
+    : [el('td', {}, shard.leader), ...lagCells(shard)];
+  return el('tr', {}, el('th', { scope: 'row' }, String(shard.shard)), ...answer);
+}
+
+function workerRow({ name, node, inFlight }) {
+  return el('tr', {},
+    el('td', { class: 'wraps' }, untrusted(name)), el('td', {}, node), figure('in-flight', number(inFlight)));
+}
+
+async function showDetails() {
+  const name = selected();
+  const group = groups.some((each) => each.name === name) ? await call('group', { name }) : null;
+  if (name !== selected()) {
+    return;
+  }
+  byId('details').hidden = !group;
+  if (group) {
+    say(byId('group-name'), group.name);
+    say(byId('worker-count'), number(group.workerCount));
+    update(byId('settings'), settings(group));
+    update(byId('shard-rows'), group.shards.map(shardRow));
+    update(byId('worker-rows'), group.workers.map(workerRow));
+  }
+}
+
+async function reporting(work) {
+  let problem = '';
+  try {
+    await work();
+  } catch (failure) {
+    problem = explain(failure);
+  }
+  showText(byId('problem'), problem);
+  document.body.classList.toggle('outdated', Boolean(problem));
+}
+
+byId('filter').oninput = showGroups;
+window.addEventListener('hashchange', () => reporting(async () => {
+  showGroups();
+  await showDetails();
+  byId('group-name').scrollIntoView({ block: 'nearest' });
+}));
+
+// Each refresh asks the leader of every shard, so a tab that nobody sees makes none.
+for (;; await sleep(REFRESH_MS)) {
+  if (!document.hidden) {
+    await reporting(async () => {
+      ({ groups } = await call('groups'));
+      offerSignOut(document.querySelector('nav'));
+      showGroups();
+      await showDetails();
+    });
+  }
+}
