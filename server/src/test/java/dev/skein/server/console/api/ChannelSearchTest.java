@@ -48,6 +48,16 @@ class ChannelSearchTest {
     }
 
     @Test
+    void theMatchesOfASmallShardDoNotOvertakeThoseOfALargeOne() {
+        FakeShards shards = new FakeShards(2, List.of());
+        shards.names.get(0).addAll(rooms(3_000));
+        IntStream.range(0, 60).forEach(i -> shards.names.get(1).add("chat:z99." + i));
+        List<String> names = shards.names.stream().flatMap(Collection::stream).toList();
+
+        assertEquals(matching(names, name -> name.contains("99")), shards.all("99"));
+    }
+
+    @Test
     void aListThatEndsWithAFullPageHasNoNextPage() {
         FakeShards shards = new FakeShards(3, rooms(ChannelSearch.PAGE_CHANNELS));
 
