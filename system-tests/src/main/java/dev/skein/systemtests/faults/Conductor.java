@@ -375,6 +375,8 @@ final class Conductor {
         } catch (IOException e) {
             problems.add("round " + planned.number() + " was aborted: " + e.getMessage());
         }
+        // Otherwise a pause that the next round causes would begin within this one.
+        Thread.sleep(CALM_MILLIS);
     }
 
     private void round(Ground ground, PlannedRound planned) throws InterruptedException {
