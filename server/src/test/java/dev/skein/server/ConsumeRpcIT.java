@@ -118,7 +118,7 @@ class ConsumeRpcIT {
         NODES.add(gateway);
         root = connect(gateway, ROOT);
         groups = GroupsGrpc.newBlockingStub(root);
-        eventuallyPasses(() -> create("warm", "chat:warm.*", spec -> spec));
+        create("warm", "chat:warm.*", spec -> spec);
     }
 
     @AfterAll
@@ -167,19 +167,24 @@ class ConsumeRpcIT {
 
     @Test
     void aHalfCloseReleasesAndACancellationCountsAsAFailure() {
-        create("leave", "chat:leave", spec -> spec.setBackoffMinMs(1));
-        publish("chat:leave", "m");
+        // A leader change in between may lose the count, so the story is repeated with a new group.
+        eventuallyPasses(() -> leaveInBothWays("leave-" + UUID.randomUUID()));
+    }
 
-        ScriptedWorker polite = new ScriptedWorker(root).join("leave", "", 1);
+    private static void leaveInBothWays(String name) {
+        create(name, "chat:" + name, spec -> spec.setBackoffMinMs(1));
+        publish("chat:" + name, "m");
+
+        ScriptedWorker polite = new ScriptedWorker(root).join(name, "", 1);
         assertEquals(1, polite.next().getDeliveryCount());
         polite.halfClose();
         assertEquals(Reason.REASON_UNSPECIFIED, polite.endReason());
-        ScriptedWorker crashing = new ScriptedWorker(root).join("leave", "", 1);
+        ScriptedWorker crashing = new ScriptedWorker(root).join(name, "", 1);
         assertEquals(1, crashing.next().getDeliveryCount());
         crashing.cancel();
 
-        assertEquals(2, new ScriptedWorker(root).join("leave", "", 1).next().getDeliveryCount());
-    }
+        assertEquals(2, new ScriptedWorker(root).join(name, "", 1).next().getDeliveryCount());
+        }
 
     @Test
     void aWorkerStaysThroughPauseAndResetAndEndsWhenTheGroupIsDeleted() {
@@ -300,12 +305,12 @@ class ConsumeRpcIT {
 
     @Test
     void badRequestsAreRefusedWithTheirReason() {
-        refused(Reason.REASON_ALREADY_EXISTS, () -> create("warm", "chat:*", spec -> spec));
-        refused(Reason.REASON_UNKNOWN_NAMESPACE, () -> create("x", "nowhere:*", spec -> spec));
+        refused(Reason.REASON_ALREADY_EXISTS, () -> tryCreate("warm", "chat:*", spec -> spec));
+        refused(Reason.REASON_UNKNOWN_NAMESPACE, () -> tryCreate("x", "nowhere:*", spec -> spec));
         refused(
                 Reason.REASON_UNKNOWN_NAMESPACE,
-                () -> create("x", "chat:*", spec -> spec.setDeadLetterChannel("no:x")));
-        refused(Reason.REASON_INVALID_ARGUMENT, () -> create("x", "*", spec -> spec));
+                () -> tryCreate("x", "chat:*", spec -> spec.setDeadLetterChannel("no:x")));
+        refused(Reason.REASON_INVALID_ARGUMENT, () -> tryCreate("x", "*", spec -> spec));
         ResetGroupRequest.Builder reset = ResetGroupRequest.newBuilder().setName("warm");
         refused(Reason.REASON_INVALID_ARGUMENT, () -> groups.resetGroup(reset.build()));
         refused(
@@ -332,6 +337,25 @@ class ConsumeRpcIT {
                         .send(ConsumeRequest.newBuilder().setSettle(tooLate))
                         .endReason());
         assertEquals(Reason.REASON_NOT_FOUND, unknown.endReason());
+    }
+
+    @Test
+    void belowFeatureLevelSixGroupsAreRefused(@TempDir Path other) {
+        List<SkeinServer> old = new TestNodes(other, "[{name: chat, shards: 1}]", "us")
+                .withUniqueNames()
+                .withNodeOptions("  featureLevelMax: 5\n")
+                .startAll();
+        try {
+            ManagedChannel channel = connect(old.get(0), ROOT);
+            CreateGroupRequest request = CreateGroupRequest.newBuilder()
+                    .setSpec(GroupSpec.newBuilder().setName("g").setChannels("chat:*"))
+                    .build();
+
+            eventuallyPasses(() -> refused(Reason.REASON_FEATURE_LEVEL_TOO_LOW, () -> GroupsGrpc.newBlockingStub(channel).createGroup(request)));
+            assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, new ScriptedWorker(channel).join("g", "", 1).endReason());
+        } finally {
+            TestNodes.stopAll(old);
+        }
     }
 
     @Test
@@ -389,7 +413,12 @@ class ConsumeRpcIT {
                 new ScriptedWorker(root).join("warm", "", 1).endReason());
     }
 
+    /** A creation is refused while a shard has no leader. */
     private static void create(String name, String channels, UnaryOperator<GroupSpec.Builder> settings) {
+        eventuallyPasses(() -> tryCreate(name, channels, settings));
+    }
+
+    private static void tryCreate(String name, String channels, UnaryOperator<GroupSpec.Builder> settings) {
         var unused = groups.createGroup(CreateGroupRequest.newBuilder()
                 .setSpec(settings.apply(GroupSpec.newBuilder().setName(name).setChannels(channels)))
                 .build());

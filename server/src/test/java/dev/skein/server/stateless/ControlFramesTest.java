@@ -37,6 +37,17 @@ class ControlFramesTest {
         assertFalse(ControlFollower.supersedes(state(9), recovered));
     }
 
+    @Test
+    void aGatewayLearnsOfAWebhookButNotItsSecret() {
+        ControlState.Builder state = state(1).toBuilder();
+        state.addGroupsBuilder().getSpecBuilder().getWebhookBuilder().setSecret("whsec_x");
+
+        ControlState received = receiver.decode(sender.encode(state.build(), "us-a").get(0)).orElseThrow();
+
+        assertTrue(received.getGroups(0).getSpec().hasWebhook());
+        assertEquals("", received.getGroups(0).getSpec().getWebhook().getSecret());
+    }
+
     /** Returns the number of frames. */
     private int transfer(ControlState state) {
         List<ControlFrame> frames = sender.encode(state, "us-a");
