@@ -184,7 +184,7 @@ class ConsumeRpcIT {
         crashing.cancel();
 
         assertEquals(2, new ScriptedWorker(root).join(name, "", 1).next().getDeliveryCount());
-        }
+    }
 
     @Test
     void aWorkerStaysThroughPauseAndResetAndEndsWhenTheGroupIsDeleted() {
@@ -351,8 +351,12 @@ class ConsumeRpcIT {
                     .setSpec(GroupSpec.newBuilder().setName("g").setChannels("chat:*"))
                     .build();
 
-            eventuallyPasses(() -> refused(Reason.REASON_FEATURE_LEVEL_TOO_LOW, () -> GroupsGrpc.newBlockingStub(channel).createGroup(request)));
-            assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, new ScriptedWorker(channel).join("g", "", 1).endReason());
+            eventuallyPasses(
+                    () -> refused(Reason.REASON_FEATURE_LEVEL_TOO_LOW, () -> GroupsGrpc.newBlockingStub(channel)
+                            .createGroup(request)));
+            assertEquals(
+                    Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                    new ScriptedWorker(channel).join("g", "", 1).endReason());
         } finally {
             TestNodes.stopAll(old);
         }

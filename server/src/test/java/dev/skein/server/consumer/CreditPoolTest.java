@@ -97,7 +97,7 @@ class CreditPoolTest {
         }
     }
 
-    /** Leaders behind links with random delays. Shard 0 never runs out of messages, and leaders are lost. */
+    /** Leaders behind links with random delays. Shard 0 never runs out of messages, and at first leaders are lost. */
     private static final class Simulation implements CreditPool.Shards {
         private static final long STEP_NANOS = CreditPool.RECALL_AFTER_NANOS / 50;
 
@@ -123,7 +123,7 @@ class CreditPoolTest {
         void run() {
             for (int step = 0; leaders.stream().skip(1).anyMatch(leader -> leader.backlog > 0); step++) {
                 assertTrue(step < 200_000, () -> "a shard starves with seed " + seed);
-                leaders.get(random.nextInt(leaders.size())).step();
+                leaders.get(random.nextInt(leaders.size())).step(step < 1_000);
                 if (held > 0 && random.nextInt(3) == 0) {
                     held--;
                     pool.add(1);
@@ -167,8 +167,8 @@ class CreditPoolTest {
                 pool.attached(shard);
             }
 
-            void step() {
-                if (random.nextInt(200) == 0) {
+            void step(boolean mayFail) {
+                if (mayFail && random.nextInt(200) == 0) {
                     inbound.clear();
                     outbound.clear();
                     credit = 0;

@@ -42,7 +42,8 @@ class ControlFramesTest {
         ControlState.Builder state = state(1).toBuilder();
         state.addGroupsBuilder().getSpecBuilder().getWebhookBuilder().setSecret("whsec_x");
 
-        ControlState received = receiver.decode(sender.encode(state.build(), "us-a").get(0)).orElseThrow();
+        ControlState received =
+                receiver.decode(sender.encode(state.build(), "us-a").get(0)).orElseThrow();
 
         assertTrue(received.getGroups(0).getSpec().hasWebhook());
         assertEquals("", received.getGroups(0).getSpec().getWebhook().getSecret());

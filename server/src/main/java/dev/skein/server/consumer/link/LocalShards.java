@@ -90,6 +90,7 @@ public final class LocalShards {
                         .setLagMs(status.lagMillis())
                         .setInFlight(status.inFlight())
                         .setRetrying(status.retrying())
+                        .setEstimated(status.estimated())
                         .setDeadLetters(status.totals().deadLetters()));
         for (GroupStatus.Worker worker : status.workers()) {
             wire.addWorkers(GroupWorker.newBuilder().setName(worker.name()).setInFlight(worker.inFlight()));
