@@ -252,6 +252,17 @@ class DispatcherTest {
     }
 
     @Test
+    void lagLeavesOutWhatRetentionHasRemoved() {
+        shard = new DispatchingShard(Retention.newBuilder().setMessagesPerChannel(5), 1 << 20);
+        shard.define(group(true, 0));
+        for (int published = 1; published <= 8; published++) {
+            shard.publish(1, "room");
+            shard.run(1_000);
+            assertEquals(Math.min(published, 5), shard.status().lagMessages());
+        }
+    }
+
+    @Test
     void aGapLeavesOutWhatWasInFlightAndAcknowledged() {
         shard = new DispatchingShard(Retention.newBuilder().setMessagesPerChannel(1), 1 << 20);
         TestWorker worker = workerWith(group(true, 0), 1);
