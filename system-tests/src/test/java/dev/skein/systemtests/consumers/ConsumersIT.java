@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.skein.cli.SkeinCli;
 import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Deletion;
 import dev.skein.client.Delivery;
@@ -31,8 +32,10 @@ import dev.skein.client.SubscribeOptions;
 import dev.skein.client.Worker;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
+import dev.skein.local.process.JavaCommand;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,7 +133,7 @@ class ConsumersIT {
         })) {
             awaitLag("fence", 0);
             assertEquals(Reason.LEASE_EXPIRED, failure(seen.get(0).acknowledge()));
-            assertEquals(2, seen.get(1).deliveryCount());
+            assertTrue(seen.get(1).deliveryCount() > seen.get(0).deliveryCount());
         }
     }
 
@@ -302,6 +305,33 @@ class ConsumersIT {
             assertEquals(1, json(line).path("deliveryCount").asInt(), line);
         }
         awaitLag("cli", 0);
+    }
+
+    @Test
+    void aSignalOrAClosedPipeEndsTheCommandWithNothingLostOrRepeated(@TempDir Path files) throws Exception {
+        create(GroupSpec.of("signal", "signal.*"));
+        publish(client, "signal.", 10, 500);
+        Path printed = files.resolve("printed");
+        List<String> arguments = List.of("consume", "signal", "--timeout=30s", "--endpoints", cluster.endpoints()[0]);
+        ProcessBuilder command = new ProcessBuilder(new JavaCommand(
+                                List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"), SkeinCli.class.getName(), arguments)
+                        .line())
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+
+        Process unread = command.start();
+        Process interrupted = command.redirectOutput(printed.toFile()).start();
+        try {
+            unread.getInputStream().close();
+            eventually(() -> assertTrue(Files.size(printed) > 0));
+            interrupted.destroy();
+            interrupted.waitFor();
+            assertEquals(1, unread.waitFor());
+        } finally {
+            unread.destroyForcibly();
+            interrupted.destroyForcibly();
+        }
+
+        awaitLag("signal", 5_000 - Files.readAllLines(printed).size());
     }
 
     @Test

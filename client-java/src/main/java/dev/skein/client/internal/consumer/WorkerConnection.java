@@ -114,7 +114,7 @@ final class WorkerConnection implements WorkerStream.Owner {
     private void maintain() {
         if (!ended) {
             timers.in(MAINTENANCE_INTERVAL, this::maintain);
-            streams.forEach(WorkerStream::maintain);
+            List.copyOf(streams).forEach(WorkerStream::maintain);
             worker.startHandlers();
             flush();
         }
@@ -138,6 +138,11 @@ final class WorkerConnection implements WorkerStream.Owner {
         if (old != null) {
             old.drain();
         }
+    }
+
+    @Override
+    public boolean isSessionAt(String node) {
+        return node.equals(endpoint);
     }
 
     @Override

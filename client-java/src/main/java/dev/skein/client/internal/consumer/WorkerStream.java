@@ -30,9 +30,15 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
     private @Nullable Joined joined;
     private long credit;
     private boolean draining;
+
+    /** The node has missed its heartbeats on this stream, but not on the session. */
+    private boolean suspect;
+
     private boolean over;
 
     interface Owner {
+        boolean isSessionAt(String endpoint);
+
         void joined(WorkerStream stream, GroupJoined frame);
 
         void goAway(WorkerStream stream, GoAway frame);
@@ -43,7 +49,7 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
         void ended(WorkerStream stream, SkeinException cause);
     }
 
-    private record Joined(StreamLeases leases, Heartbeat heartbeat, int idsMax, boolean credentialExpires) {}
+    private record Joined(GroupJoined frame, StreamLeases leases, Heartbeat heartbeat) {}
 
     WorkerStream(String endpoint, JoinGroup join, WorkerContext context, DeliveryQueue queue, Owner owner) {
         this.endpoint = endpoint;
@@ -72,6 +78,7 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
             return;
         }
         stream.heartbeat.heard();
+        suspect = false;
         switch (frame.getFrameCase()) {
             case DELIVERIES -> {
                 credit = Math.max(0, credit - frame.getDeliveries().getDeliveriesCount());
@@ -89,16 +96,30 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
 
     private void join(GroupJoined frame) {
         joinDeadline.cancel();
-        Heartbeat heartbeat = new Heartbeat(
+        joined = new Joined(frame, new StreamLeases(frame), heartbeat(frame));
+        owner.joined(this, frame);
+    }
+
+    private Heartbeat heartbeat(GroupJoined frame) {
+        return new Heartbeat(
                 timers,
                 ping -> link.send(ConsumeRequest.newBuilder().setPing(ping).build()),
                 Heartbeat.interval(frame.getHeartbeatMs()),
                 () -> {},
-                () -> abort(new SkeinException(
-                        Reason.HEARTBEAT_TIMEOUT, endpoint + ": the node missed three heartbeats", false)));
-        int idsMax = Math.max(1, frame.getInFlightMax());
-        joined = new Joined(new StreamLeases(frame), heartbeat, idsMax, frame.getCredentialExpiresInMs() > 0);
-        owner.joined(this, frame);
+                this::silent);
+    }
+
+    /**
+     * Leaving costs every held message an attempt. A node that still serves the session is only slow, and gets the
+     * longer first timeout of a new heartbeat.
+     */
+    private void silent() {
+        if (joined != null && !suspect && owner.isSessionAt(endpoint)) {
+            suspect = true;
+            joined = new Joined(joined.frame, joined.leases, heartbeat(joined.frame));
+        } else {
+            abort(new SkeinException(Reason.HEARTBEAT_TIMEOUT, endpoint + ": the node missed its heartbeats", false));
+        }
     }
 
     /** Sends the settlements and the credit that are due, and half-closes once a draining stream is idle. */
@@ -107,9 +128,10 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
         if (stream == null || over) {
             return;
         }
+        int idsMax = Math.max(1, stream.frame.getInFlightMax());
         List<Settlement> unsent = queue.takeUnsent(stream.leases);
-        for (int from = 0; from < unsent.size(); from += stream.idsMax) {
-            List<Settlement> part = unsent.subList(from, Math.min(unsent.size(), from + stream.idsMax));
+        for (int from = 0; from < unsent.size(); from += idsMax) {
+            List<Settlement> part = unsent.subList(from, Math.min(unsent.size(), from + idsMax));
             send(stream, ConsumeRequest.newBuilder().setSettle(requests.begin(part, timers.nanoTime())));
         }
         if (!draining) {
@@ -130,13 +152,15 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
     }
 
     void maintain() {
-        if (joined != null) {
+        if (suspect && !owner.isSessionAt(endpoint)) {
+            silent();
+        } else if (joined != null) {
             queue.maintain(joined.leases);
         }
     }
 
     void refresh(String authorization) {
-        if (joined != null && joined.credentialExpires) {
+        if (joined != null && joined.frame.getCredentialExpiresInMs() > 0) {
             send(
                     joined,
                     ConsumeRequest.newBuilder().setRefresh(Refresh.newBuilder().setAuthorization(authorization)));

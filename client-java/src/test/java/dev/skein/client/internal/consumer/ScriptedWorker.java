@@ -88,6 +88,14 @@ final class ScriptedWorker {
         }
     }
 
+    void passSilently(Duration time) {
+        for (long end = nanos + time.toNanos();
+                nanos < end;
+                nanos += Duration.ofMillis(50).toNanos()) {
+            run();
+        }
+    }
+
     /** Time passes while the process is suspended. */
     void freeze(Duration time) {
         nanos += time.toNanos();

@@ -131,12 +131,22 @@ class WorkerTest {
     }
 
     @Test
-    void aSilentNodeIsLeft() {
+    void aSilentNodeIsLeftSoonOnlyIfTheSessionHasLeftItToo() {
         ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
-        for (int i = 0; i < 30; i++) {
-            test.freeze(Duration.ofMillis(200));
-            test.run();
-        }
+        test.stream().deliver("a1");
+        test.passSilently(Duration.ofSeconds(3));
+        assertFalse(test.stream().closed);
+
+        test.workers.detached();
+        test.passSilently(Duration.ofMillis(300));
+        assertTrue(test.stream().closed);
+    }
+
+    @Test
+    void aSilentStreamIsReplacedEventually() {
+        ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
+        test.stream().deliver("a1");
+        test.passSilently(Duration.ofSeconds(8));
 
         assertTrue(test.streams.get(0).closed);
         assertEquals(2, test.streams.size());
