@@ -69,7 +69,7 @@ final class Consume implements Workload {
                 Usage usage = meter.read();
                 Figures figures = Figures.none()
                         .with(Figure.MSGS_PER_SEC, messages / usage.seconds())
-                        .with(Figure.DUPLICATES, group.handled() - messages);
+                        .with(Figure.DUPLICATES, (double) (group.handled() - messages));
                 return Measuring.cost(figures, usage, messages, messages * shape.payloadBytes());
             }
         }

@@ -33,7 +33,7 @@ final class Traffic {
                 .build();
     }
 
-    /** Publishes so many messages to each of the channels {@code prefix0}, {@code prefix1} and so on. */
+    /** Publishes so many messages to each channel. A channel is named by the prefix and a number from 0. */
     static void publish(SkeinClient client, String prefix, int channels, int each) {
         List<CompletableFuture<?>> receipts = new ArrayList<>();
         for (int i = 0; i < channels * each; i++) {

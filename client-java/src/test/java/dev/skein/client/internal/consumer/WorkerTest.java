@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class WorkerTest {
     private static final ConsumeOptions AUTOMATIC = ConsumeOptions.concurrency(2);
     private static final ConsumeOptions MANUAL = AUTOMATIC.withManualAcknowledgement();
-    private static final SkeinException LOST = new SkeinException(Reason.UNAVAILABLE, "lost", false);
+    private final SkeinException connectionLost = new SkeinException(Reason.UNAVAILABLE, "lost", false);
 
     @Test
     void acknowledgesOnReturnInOneFrame() {
@@ -118,7 +118,7 @@ class WorkerTest {
         test.stream().deliver("a1", "b1", "b2");
         CompletableFuture<Void> sent = test.deliveries.get(0).acknowledge();
         test.run();
-        test.stream().events.ended(LOST);
+        test.stream().events.ended(connectionLost);
         CompletableFuture<Void> late = test.deliveries.get(1).acknowledge();
         test.freeze(Duration.ofMillis(100));
         test.run();
@@ -207,7 +207,7 @@ class WorkerTest {
         ScriptedWorker test = new ScriptedWorker(AUTOMATIC, WorkerTest::publishTwice);
         test.stream().deliver("a1");
         test.receipts.get(0).complete(null);
-        test.receipts.get(1).completeExceptionally(LOST);
+        test.receipts.get(1).completeExceptionally(connectionLost);
         test.run();
         assertEquals(1, test.stream().sent(Settle::getRejectList).size());
         test.stream().confirm();
