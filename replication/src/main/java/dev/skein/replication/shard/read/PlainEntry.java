@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.read;
 
+import java.util.ArrayList;
 import dev.skein.core.ChannelPattern;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.Run;
@@ -13,23 +14,16 @@ import java.util.Optional;
 
 /**
  * An entry in which every message got a serial, as in most. The serials then follow from the order of its messages and
- * the first serial of each run, which saves a lookup in the index for each channel. Used once, by one thread.
+ * the first serial of each run, which saves a lookup in the index for each channel. Immutable.
  */
 final class PlainEntry {
 
     private final long index;
-    private final StoredEntry entry;
-    private final long timeMillis;
-    private final long firstShardSerial;
-    private final Map<ChannelKey, Channel> channels;
+    private final List<Part> parts;
 
-    private PlainEntry(
-            long index, StoredEntry entry, long timeMillis, long firstShardSerial, Map<ChannelKey, Channel> channels) {
+    private PlainEntry(long index, List<Part> parts) {
         this.index = index;
-        this.entry = entry;
-        this.timeMillis = timeMillis;
-        this.firstShardSerial = firstShardSerial;
-        this.channels = channels;
+        this.parts = parts;
     }
 
     /**
@@ -56,20 +50,13 @@ final class PlainEntry {
         Slice lastSlice = slices.get(slices.size() - 1);
         long firstShardSerial = first.slices().get(0).shardSerial();
         return lastSlice.shardSerial() + lastSlice.count() - firstShardSerial == messages
-                ? Optional.of(new PlainEntry(index, entry, row.timeMillis(), firstShardSerial, channels))
+                ? layOut(index, entry, row.timeMillis(), firstShardSerial, channels)
                 : Optional.empty();
     }
 
-    long firstShardSerial() {
-        return firstShardSerial;
-    }
-
-    /**
-     * Adds matching messages to a page. False if it stopped early: at a full page, or where messages were removed.
-     *
-     * @param allIntact whether the heads need not be asked, because the log alone shows what was removed
-     */
-    boolean read(ChannelPattern pattern, IndexedRuns runs, boolean allIntact, ScanCollector page) {
+    private static Optional<PlainEntry> layOut(
+            long index, StoredEntry entry, long timeMillis, long firstShardSerial, Map<ChannelKey, Channel> channels) {
+        List<Part> parts = new ArrayList<>();
         long shardSerial = firstShardSerial;
         for (int i = 0; i < entry.sections(); i++) {
             SectionView section = entry.section(i);
@@ -78,24 +65,49 @@ final class PlainEntry {
                 int first = section.first(part);
                 int count = section.first(part + 1) - first;
                 Channel channel = channels.get(key);
-                if (channel == null || page.isFull()) {
-                    return false;
+                if (channel == null) {
+                    return Optional.empty();
                 }
-                String name = channel.name.channel();
-                long serial = channel.nextSerial;
-                if (shardSerial + count - 1 <= page.shardSerial() || !pattern.covers(name)) {
-                    page.pass(index, shardSerial + count - 1, timeMillis);
-                } else if (allIntact || runs.isIntact(name, serial, serial + count - 1)) {
-                    page.take(name, index, new TailSlice(key, section, first, count, serial, shardSerial, timeMillis));
-                } else {
-                    return false;
-                }
+                TailSlice slice = new TailSlice(key, section, first, count, channel.nextSerial, shardSerial, timeMillis);
+                parts.add(new Part(channel.name.channel(), slice));
                 channel.nextSerial += count;
                 shardSerial += count;
             }
         }
-        return page.shardSerial() >= shardSerial - 1;
+        return Optional.of(new PlainEntry(index, parts));
     }
+
+    /** The entry's first messages. */
+    TailSlice first() {
+        return parts.get(0).slice();
+    }
+
+    /**
+     * Adds matching messages to a page. False if it stopped early: at a full page, or where messages were removed.
+     *
+     * @param allIntact whether the heads need not be asked, because the log alone shows what was removed
+     */
+    boolean read(ChannelPattern pattern, IndexedRuns runs, boolean allIntact, ScanCollector page) {
+        for (Part part : parts) {
+            TailSlice slice = part.slice();
+            if (slice.lastShardSerial() <= page.shardSerial()) {
+                continue;
+            }
+            if (page.isFull()) {
+                return false;
+            }
+            if (!pattern.covers(part.channel())) {
+                page.pass(index, slice.lastShardSerial(), slice.timeMillis());
+            } else if (allIntact || runs.isIntact(part.channel(), slice.serial(), slice.serial() + slice.count() - 1)) {
+                page.take(part.channel(), index, slice);
+            } else {
+                return false;
+            }
+        }
+        return page.shardSerial() >= parts.get(parts.size() - 1).slice().lastShardSerial();
+    }
+
+    private record Part(String channel, TailSlice slice) {}
 
     private static final class Channel {
 

@@ -79,9 +79,17 @@ final class ScanReader {
 
     /** @throws EntryMissingException if the log lacks a message that the view shows */
     ScanPage read() {
-        try (Cursor rows = ChannelReader.retained(view, page.position().index())) {
+        long resumedAt = page.position().index();
+        try (Cursor rows = ChannelReader.retained(view, resumedAt)) {
             while (rows.next()) {
                 long at = Keys.number(rows.key());
+                if (at == resumedAt && resumePlain(at)) {
+                    page.finished(at);
+                    continue;
+                }
+                if (page.isFull()) {
+                    return page.page();
+                }
                 EntryRuns row = EntryRuns.read(rows.value());
                 runsSeen += row.runs().size();
                 // The last entry is read in full, so that the page ends at an exact shard serial.
@@ -90,6 +98,9 @@ final class ScanReader {
                     return page.page();
                 }
             }
+        }
+        if (page.isFull()) {
+            return page.page();
         }
         skipTo(progress.index + 1, progress.shardSerial + 1, progress.logTime);
         return page.page();
@@ -115,12 +126,23 @@ final class ScanReader {
         if (page.shardSerial() < progress.importedSerial) {
             return false;
         }
-        PlainEntry plain =
-                entry(at).flatMap(entry -> PlainEntry.of(at, entry, row, index)).orElse(null);
-        if (plain == null) {
+        StoredEntry entry = entry(at).orElse(null);
+        PlainEntry plain = entry == null ? null : PlainEntry.of(at, entry, row, index).orElse(null);
+        if (entry == null || plain == null) {
             return false;
         }
-        skipTo(at, plain.firstShardSerial(), row.timeMillis());
+        entry.plain = plain;
+        return read(at, plain);
+    }
+
+    /** Continues in the entry at which the last page ended. Small pages would otherwise decode it many times. */
+    private boolean resumePlain(long at) {
+        PlainEntry plain = entries.inMemory(at).map(entry -> entry.plain).orElse(null);
+        return plain != null && read(at, plain);
+    }
+
+    private boolean read(long at, PlainEntry plain) {
+        skipTo(at, plain.first().shardSerial(), plain.first().timeMillis());
         return plain.read(pattern, index, allIntact, page);
     }
 

@@ -31,7 +31,12 @@ final class StoredEntries {
         return log.read(index).map(bytes -> new StoredEntry(index, bytes));
     }
 
-    /** The same, or what the log had a moment ago. */
+    /** The entry, if it is still in memory. */
+    Optional<StoredEntry> inMemory(long index) {
+        return Optional.ofNullable(shared.getIfPresent(index));
+    }
+
+    /** As {@link #fromLog}, or what the log had a moment ago. */
     Optional<StoredEntry> shared(long index) {
         StoredEntry known = shared.getIfPresent(index);
         if (known != null) {

@@ -14,6 +14,9 @@ final class StoredEntry {
     private final EntryView entry;
     private final @Nullable SectionView[] sections;
 
+    /** Set once a scan has found every message stored, so that its next page need not work that out again. */
+    volatile @Nullable PlainEntry plain;
+
     /** @throws StateBrokenException when the bytes are no shard entry */
     StoredEntry(long index, ByteString bytes) {
         this.index = index;
