@@ -9,8 +9,10 @@ import dev.skein.client.SkeinClientBuilder;
 import dev.skein.client.Worker;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 
 /** An ordered group with the default settings. The workers receive a confirmation for every message. */
@@ -21,6 +23,7 @@ final class SkeinConsumerGroup implements ConsumerGroup {
     private final List<Worker> workers = new ArrayList<>();
     private final LongAdder handled = new LongAdder();
     private final LongAdder confirmed = new LongAdder();
+    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
     SkeinConsumerGroup(String name, SkeinClientBuilder builder) {
         this.name = name;
@@ -42,7 +45,13 @@ final class SkeinConsumerGroup implements ConsumerGroup {
 
     private void handle(Delivery delivery) {
         handled.increment();
-        delivery.acknowledge().thenRun(confirmed::increment);
+        delivery.acknowledge().whenComplete((none, cause) -> {
+            if (cause == null) {
+                confirmed.increment();
+            } else {
+                failure.complete(cause);
+            }
+        });
     }
 
     @Override
@@ -56,7 +65,10 @@ final class SkeinConsumerGroup implements ConsumerGroup {
     }
 
     @Override
-    public long confirmed() {
+    public long confirmed() throws IOException {
+        if (failure.isDone()) {
+            throw new IOException("an acknowledgement was not confirmed: " + failure.join(), failure.join());
+        }
         return confirmed.sum();
     }
 

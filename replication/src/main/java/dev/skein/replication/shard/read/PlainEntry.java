@@ -1,12 +1,12 @@
 package dev.skein.replication.shard.read;
 
-import java.util.ArrayList;
 import dev.skein.core.ChannelPattern;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.Slice;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +68,8 @@ final class PlainEntry {
                 if (channel == null) {
                     return Optional.empty();
                 }
-                TailSlice slice = new TailSlice(key, section, first, count, channel.nextSerial, shardSerial, timeMillis);
+                TailSlice slice =
+                        new TailSlice(key, section, first, count, channel.nextSerial, shardSerial, timeMillis);
                 parts.add(new Part(channel.name.channel(), slice));
                 channel.nextSerial += count;
                 shardSerial += count;

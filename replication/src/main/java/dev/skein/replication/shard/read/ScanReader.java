@@ -127,7 +127,8 @@ final class ScanReader {
             return false;
         }
         StoredEntry entry = entry(at).orElse(null);
-        PlainEntry plain = entry == null ? null : PlainEntry.of(at, entry, row, index).orElse(null);
+        PlainEntry plain =
+                entry == null ? null : PlainEntry.of(at, entry, row, index).orElse(null);
         if (entry == null || plain == null) {
             return false;
         }
