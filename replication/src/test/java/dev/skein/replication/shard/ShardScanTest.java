@@ -304,7 +304,7 @@ class ShardScanTest {
 
     private static ByteString body(Random random, int text, boolean withId) {
         return MessageBody.newBuilder()
-                .setPayload(ByteString.copyFromUtf8("t" + text))
+                .setPayload(ByteString.copyFromUtf8(("t" + text).repeat(10)))
                 .setMessageId(withId ? "id" + random.nextInt(8) : "")
                 .setKey(random.nextInt(10) == 0 ? "key" : "")
                 .setTtlMs(random.nextInt(10) == 0 ? 20 : 0)
