@@ -246,6 +246,9 @@ final class Conductor {
                     new MachineGround(rig, powerOns, plan.messages()),
                     plan.released(),
                     progress);
+            if (consuming != null) {
+                consuming.start();
+            }
             int thinning = plan.isChange() ? CHANGE_THINNING : 1;
             long start = System.nanoTime();
             pacer.start();
@@ -254,9 +257,6 @@ final class Conductor {
             expiring.start();
             released.start(channels);
             deleting.start();
-            if (consuming != null) {
-                consuming.start();
-            }
             members.start();
             questions.start(thinning);
             watch.start(thinning);
