@@ -107,6 +107,10 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     // A replica that was added to a running group counts as behind until it has caught up, or subscriptions would move
     // to it and wait. Owned by the host's thread.
     private boolean joining;
+
+    /** The shard is placed elsewhere, but this replica is still a member. Owned by the host thread. */
+    private boolean retiring;
+
     private long laggedNanos;
 
     // Why publishes are refused here although this replica leads; told by the host's thread.
@@ -529,9 +533,16 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     public void movedAway(boolean away) {
         ShardLog attached = log;
         stranded = away && leadingTerm == 0 && (leader.isEmpty() || attached != null && wasLetGo(attached));
+        retiring = away && !stranded;
         if (stranded) {
             machine.loseFollowers();
         }
+    }
+
+    /** Whether the next change of members may remove or promote this replica. Its subscribers wait until it notices. */
+    public boolean awaitsSwitch() {
+        ShardLog attached = log;
+        return retiring || (joining && attached != null && hasState() && isWhole() && !attached.isBehind());
     }
 
     /** A removed member usually receives the configuration that removes it. */

@@ -54,7 +54,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -349,11 +348,16 @@ final class ShardHost {
         }
     }
 
+    /** The replicas for which the normal tick would add to the pause of a move. */
     private List<HostedShard> switching() {
-        return moves.entrySet().stream()
-                .filter(move -> move.getValue().isSwitching())
-                .flatMap(move -> Stream.ofNullable(shards.get(move.getKey())))
+        return shards.values().stream()
+                .filter(hosted -> hosted.awaitsSwitch() || isSwitching(hosted.shard()))
                 .toList();
+    }
+
+    private boolean isSwitching(ShardId shard) {
+        ShardMove move = moves.get(shard);
+        return move != null && move.isSwitching();
     }
 
     private void tickAll(Collection<HostedShard> replicas) {
