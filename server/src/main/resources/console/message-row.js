@@ -49,14 +49,17 @@ export function messageRow(row, actions) {
   const binary = payload.text === undefined;
   return el('li', { 'data-serial': !ephemeral && serial },
     el('p', { class: 'about quiet' },
-      el('b', {}, ephemeral ? `after #${serial}` : `#${serial}`), time(row.timeMs), el('span', {}, bytes(payload.bytes)),
+      el('b', {}, ephemeral ? `after #${serial}` : `#${serial}`), time(row.timeMs),
+      el('span', {}, bytes(payload.bytes)),
       ephemeral && el('span', { class: 'badge' }, 'ephemeral'),
       binary && el('span', { class: 'badge' }, 'binary'),
       payload.truncated && el('span', { class: 'badge' }, 'shortened'),
       !ephemeral && el('span', { class: 'tools' },
-        [payload, ...row.headers].some((part) => part.truncated) && button('Show all', 'expand', () => actions.expand(row)),
+        [payload, ...row.headers].some((part) => part.truncated)
+          && button('Show all', 'expand', () => actions.expand(row)),
         button('Delete', 'delete', () => actions.remove(row)))),
     payload.bytes > 0
-      && el('pre', { class: binary ? 'payload hex' : 'payload' }, binary ? hexDump(payload.hex) : untrusted(payload.text)),
+      && el('pre', { class: binary ? 'payload hex' : 'payload' },
+        binary ? hexDump(payload.hex) : untrusted(payload.text)),
     fields(row));
 }

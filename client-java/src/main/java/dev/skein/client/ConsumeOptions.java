@@ -85,7 +85,9 @@ public final class ConsumeOptions {
         return copy;
     }
 
-    /** Reports messages that retention removed before the group consumed them. By default, the worker logs a warning. */
+    /**
+     * Reports messages that retention removed before the group consumed them. By default, the worker logs a warning.
+     */
     public ConsumeOptions withGapListener(Consumer<PatternGap> listener) {
         ConsumeOptions copy = copy();
         copy.gapListener = Optional.of(listener);

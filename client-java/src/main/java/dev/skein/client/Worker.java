@@ -10,8 +10,8 @@ public interface Worker extends AutoCloseable {
     CompletableFuture<Void> started();
 
     /**
-     * Completes when the worker has stopped. Fails if the cluster ended it, for example because the group was deleted or
-     * the credential revoked, or if the client was closed before the worker had finished.
+     * Completes when the worker has stopped. Fails if the cluster ended it, for example because the group was deleted
+     * or the credential revoked, or if the client was closed before the worker had finished.
      */
     CompletableFuture<Void> ended();
 

@@ -96,8 +96,8 @@ public final class SkeinExtension
      * A copy whose gateways ask a backend about an event, for all channels or methods. They forward the headers {@code
      * Cookie} and {@code Origin}.
      *
-     * @param event {@code subscribe}, {@code sub_refresh}, {@code publish} or {@code rpc}; with {@link #withTokenSecret}
-     *     also {@code connect} or {@code refresh}
+     * @param event {@code subscribe}, {@code sub_refresh}, {@code publish} or {@code rpc}; with
+     *     {@link #withTokenSecret} also {@code connect} or {@code refresh}
      */
     public SkeinExtension withHook(String event, URI endpoint) {
         return new SkeinExtension(settings.withHook(event, endpoint));

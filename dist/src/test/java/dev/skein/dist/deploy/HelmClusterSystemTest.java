@@ -30,7 +30,9 @@ class HelmClusterSystemTest {
               namespaces: [{name: default, shards: 4}]
             """;
 
-    /** Series that exist only with an identity provider or a consumer group, or after an event that is not caused here. */
+    /**
+     * Series that exist only with an identity provider or a consumer group, or after an event that is not caused here.
+     */
     private static final Set<String> NOT_EXPECTED = Set.of(
             "skein_auth_jwks_consecutive_failures",
             "skein_rejected_total",

@@ -19,7 +19,8 @@ public interface ShardWorker {
     void acknowledge(List<Ack> acks);
 
     /**
-     * Fails the first unacknowledged message of a lease, and ends the lease. Its other messages return without a failure.
+     * Fails the first unacknowledged message of a lease, and ends the lease. Its other messages return without a
+     * failure.
      *
      * @param delay before the next delivery; negative: the group's backoff
      * @param reason recorded in the dead letter, truncated to 200 characters

@@ -134,7 +134,9 @@ public final class GroupRules {
         }
     }
 
-    /** Shards may have seen a version that the recovery has lost, and would ignore the definitions until a later one. */
+    /**
+     * Shards may have seen a version that the recovery has lost, and would ignore the definitions until a later one.
+     */
     static void controlRecovered(ControlState.Builder next, long timeMillis) {
         if (FeatureGate.level(next) >= FeatureLevel.CONSUMER_GROUPS) {
             raiseVersion(next, timeMillis);

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group's active channels, and which of them need a replicated row.
  *
- * <p>The floor follows the newest message that is done or has failed. A channel gets a row when the floor passes one of its open
- * messages, when a message fails, or when it falls behind the scan. It keeps the row until it is idle. So workers that
- * finish messages in log order cause no rows, and the number of rows never depends on the number of channels.
+ * <p>The floor follows the newest message that is done or has failed. A channel gets a row when the floor passes one of
+ * its open messages, when a message fails, or when it falls behind the scan. It keeps the row until it is idle. So
+ * workers that finish messages in log order cause no rows, and the number of rows never depends on the number of
+ * channels.
  */
 final class ChannelRows {
 

@@ -65,7 +65,9 @@ final class Workers {
         }
     }
 
-    /** Keeps messages from a worker that may be stuck, so that it cannot use up their attempts. The last one goes on. */
+    /**
+     * Keeps messages from a worker that may be stuck, so that it cannot use up their attempts. The last one goes on.
+     */
     boolean suspend(Attachment worker, long untilNanos) {
         if (all.stream().noneMatch(other -> other != worker && isResponsive(other))) {
             return false;

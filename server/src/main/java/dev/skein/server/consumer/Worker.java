@@ -69,7 +69,9 @@ public final class Worker {
     private final CreditPool credit;
     private final LeaseTable leases;
 
-    /** What the table has for the listener. It is passed on between tasks, so the listener never re-enters the table. */
+    /**
+     * What the table has for the listener. It is passed on between tasks, so the listener never re-enters the table.
+     */
     private final Queue<Runnable> outbox = new ArrayDeque<>();
 
     private long messageBytes = 1;

@@ -3,7 +3,9 @@ package dev.skein.server.webhook;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Limits the requests of all webhooks of a node. Waiting workers take turns, so a busy one cannot starve the others. */
+/**
+ * Limits the requests of all webhooks of a node. Waiting workers take turns, so a busy one cannot starve the others.
+ */
 final class RequestSlots {
     /** At most one entry per worker. Empty while a slot is free, except during {@link #release}. */
     private final Set<Runnable> waiting = new LinkedHashSet<>();

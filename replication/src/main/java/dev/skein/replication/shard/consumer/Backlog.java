@@ -23,7 +23,9 @@ final class Backlog {
 
     private Backlog() {}
 
-    /** No message that the group is not done with has an earlier log time; {@link #NONE} if there is no such message. */
+    /**
+     * No message that the group is not done with has an earlier log time; {@link #NONE} if there is no such message.
+     */
     static long oldestMillis(StoreReader view, GroupRows group) {
         long oldest = aboveFloor(view, group);
         for (ChannelProgress row : group.channels.list(Integer.MAX_VALUE)) {

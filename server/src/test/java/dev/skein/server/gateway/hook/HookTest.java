@@ -24,7 +24,8 @@ class HookTest {
     private final FakeBackend backend = new FakeBackend(
             clock,
             "event: rpc, concurrency: 2, timeout: 1s,"
-                    + " statuses: [{status: 401, code: 4501, message: login}, {status: 429, code: 429, temporary: true}]");
+                    + " statuses: [{status: 401, code: 4501, message: login},"
+                    + " {status: 429, code: 429, temporary: true}]");
     private final Hook hook = backend.hooks.of(Event.RPC);
 
     @Test
