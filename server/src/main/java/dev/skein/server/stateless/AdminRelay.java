@@ -11,6 +11,8 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.AdminRpc;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.admin.ControlWatch;
+import dev.skein.server.stateless.relay.RelayHeaders;
+import dev.skein.server.stateless.relay.RelayedCredential;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

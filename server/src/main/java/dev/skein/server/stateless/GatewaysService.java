@@ -6,6 +6,7 @@ import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.RelayFrame;
 import dev.skein.replication.Replication;
 import dev.skein.server.access.AdminRpc;
+import dev.skein.server.stateless.relay.RelayHeaders;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Grpc;

@@ -16,7 +16,7 @@ import dev.skein.server.locate.Neighbours;
 import dev.skein.server.locate.UnaryAnswer;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.source.ChannelReads;
-import dev.skein.server.stateless.RelayedCredential;
+import dev.skein.server.stateless.relay.RelayedCredential;
 import dev.skein.wire.Errors;
 import io.grpc.Channel;
 import java.time.Duration;

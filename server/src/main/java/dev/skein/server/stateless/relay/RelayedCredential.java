@@ -1,4 +1,4 @@
-package dev.skein.server.stateless;
+package dev.skein.server.stateless.relay;
 
 import com.google.protobuf.MessageLite;
 import dev.skein.proto.node.v1.GatewaysGrpc;

@@ -1,18 +1,18 @@
-package dev.skein.server.stateless;
+package dev.skein.server.stateless.relay;
 
 import io.grpc.Metadata;
 
 /** The metadata of a relayed admin call. */
-final class RelayHeaders {
+public final class RelayHeaders {
 
     /** The full name of the RPC. */
-    static final Metadata.Key<String> METHOD = key("skein-relay-method");
+    public static final Metadata.Key<String> METHOD = key("skein-relay-method");
     /** The client's host, for the audit log. */
-    static final Metadata.Key<String> ADDRESS = key("skein-relay-address");
+    public static final Metadata.Key<String> ADDRESS = key("skein-relay-address");
     /** The client's credential. */
-    static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+    public static final Metadata.Key<String> AUTHORIZATION = key("authorization");
     /** A trailer: the version of the control state when the call ended. */
-    static final Metadata.Key<String> CONTROL_VERSION = key("skein-control-version");
+    public static final Metadata.Key<String> CONTROL_VERSION = key("skein-control-version");
 
     private RelayHeaders() {}
 
