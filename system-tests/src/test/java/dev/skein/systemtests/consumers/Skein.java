@@ -22,15 +22,19 @@ record Skein(List<String> out, String err) {
 
     /** Standard output fails after so many lines. */
     static Skein run(String endpoint, int exitCode, String command, int linesMax) {
-        StringBuffer out = new StringBuffer();
+        StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         Writer limited = new Writer() {
             @Override
             public void write(char[] text, int offset, int length) throws IOException {
-                if (out.chars().filter(character -> character == '\n').count() >= linesMax) {
+                if (out.toString()
+                                .chars()
+                                .filter(character -> character == '\n')
+                                .count()
+                        >= linesMax) {
                     throw new IOException("No space left on device");
                 }
-                out.append(text, offset, length);
+                out.write(text, offset, length);
             }
 
             @Override
