@@ -50,6 +50,8 @@ class JRaftCommandsTest {
                         LinkFrame.Kind.RESPONSE,
                         LinkFrame.Kind.ERROR_RESPONSE,
                         LinkFrame.Kind.HAND_OVER,
+                        LinkFrame.Kind.HEARTBEATS,
+                        LinkFrame.Kind.HEARTBEATS_ACCEPTED,
                         LinkFrame.Kind.UNRECOGNIZED),
                 EnumSet.allOf(LinkFrame.Kind.class));
     }
