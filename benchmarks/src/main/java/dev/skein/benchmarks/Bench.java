@@ -81,14 +81,7 @@ final class Bench {
     }
 
     private Row row(Workload workload, Shape shape, Target target, Durability durability) throws IOException {
-        String who = target.name() + ", " + durability;
-        progress.say(String.format(
-                Locale.ROOT,
-                "  %s: %,d B, %,d shards, %,d channels",
-                who,
-                shape.payloadBytes(),
-                shape.shards(),
-                shape.channels()));
+        progress.say("  " + target.name() + ", " + durability + ": " + shape.describe());
         Path directory = Files.createDirectories(plan.data().resolve(++started + "-" + target.name()));
         TargetPlan targetPlan = new TargetPlan(durability, shape.shards(), directory);
         try (RunningTarget running = target.start(targetPlan, progress)) {

@@ -31,6 +31,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import picocli.CommandLine;
@@ -55,6 +57,7 @@ import picocli.CommandLine.Option;
 public final class BenchMain implements Callable<Integer> {
 
     private static final int FAILED = 1;
+    private static final int USUAL_RATE = 2_000;
 
     @Option(
             names = "--workload",
@@ -113,9 +116,11 @@ public final class BenchMain implements Callable<Integer> {
 
     @Option(
             names = "--rate",
+            split = ",",
             paramLabel = "N",
-            description = "Messages a second of workloads with a fixed rate (${DEFAULT-VALUE}).")
-    private int rate = 2_000;
+            description =
+                    "Messages a second of workloads with a fixed rate (2000). Latency runs each of several (2000,200); other workloads take the first.")
+    private List<Integer> rates = List.of();
 
     @Option(
             names = "--in-flight",
@@ -153,6 +158,9 @@ public final class BenchMain implements Callable<Integer> {
 
     @Option(names = "--chat", paramLabel = "FILE", description = "Recorded chat for backup (generated chat).")
     private @Nullable Path chat;
+
+    @Option(names = "--threads", description = "Also prints CPU time and context switches by server thread name.")
+    private boolean threads;
 
     @Option(names = "--json", paramLabel = "FILE", description = "Results for programs.")
     private @Nullable Path json;
@@ -214,6 +222,9 @@ public final class BenchMain implements Callable<Integer> {
         ratios.addAll(Ratio.within(rows));
         BenchReport report = new BenchReport(rows, ratios, Machine.describe(), command);
         System.out.print(ResultTable.of(report));
+        if (threads) {
+            System.out.print(ResultTable.threads(report));
+        }
         if (json != null) {
             report.writeJson(json);
             System.out.println("json: " + json);
@@ -274,7 +285,7 @@ public final class BenchMain implements Callable<Integer> {
 
     private BenchPlan plan() {
         Checks.check(repeat >= 1 && repeat <= 100, "repeat", repeat, "1 to 100");
-        Checks.check(rate >= 1 && rate <= 1_000_000, "rate", rate, "1 to 1000000");
+        rates.forEach(rate -> Checks.check(rate >= 1 && rate <= 1_000_000, "rate", rate, "1 to 1000000"));
         Checks.check(inFlight >= 0 && inFlight <= 1_000_000, "in-flight", inFlight, "0 to 1000000");
         Checks.check(clients >= 1 && clients <= 64, "clients", clients, "1 to 64");
         Checks.check(connections >= 1 && connections <= 1_000, "connections", connections, "1 to 1000");
@@ -313,7 +324,7 @@ public final class BenchMain implements Callable<Integer> {
         return new Settings(
                 Duration.ofSeconds(run),
                 Duration.ofSeconds(warm),
-                rate,
+                rates.isEmpty() ? USUAL_RATE : rates.get(0),
                 inFlight,
                 clients,
                 connections,
@@ -323,25 +334,19 @@ public final class BenchMain implements Callable<Integer> {
 
     /** The workload's own shapes, with what the user said in place of theirs. */
     private List<Shape> shapes(List<Shape> own) {
-        List<Shape> shapes = new ArrayList<>();
-        for (Shape shape : quick ? own.subList(0, 1) : own) {
-            for (int payload : or(payloads, shape.payloadBytes())) {
-                for (int shardCount : or(shards, shape.shards())) {
-                    for (int channelCount : or(channels, shape.channels())) {
-                        for (int subscriberCount :
-                                shape.subscribers() == 0 ? List.of(0) : or(subscribers, shape.subscribers())) {
-                            shapes.add(new Shape(payload, shardCount, channelCount, subscriberCount));
-                        }
-                    }
-                }
-            }
-        }
-        return shapes.stream().distinct().toList();
+        Stream<Shape> shapes = (quick ? own.subList(0, 1) : own).stream();
+        shapes = vary(shapes, payloads, Shape::withPayloadBytes);
+        shapes = vary(shapes, shards, Shape::withShards);
+        shapes = vary(shapes, channels, Shape::withChannels);
+        shapes = vary(shapes, subscribers, (shape, n) -> shape.subscribers() == 0 ? shape : shape.withSubscribers(n));
+        shapes = vary(shapes, rates, (shape, n) -> shape.ratePerSecond() == 0 ? shape : shape.withRate(n));
+        return shapes.distinct().toList();
     }
 
-    private static List<Integer> or(List<Integer> said, int own) {
+    private static Stream<Shape> vary(
+            Stream<Shape> shapes, List<Integer> said, BiFunction<Shape, Integer, Shape> with) {
         said.forEach(value -> Checks.check(value >= 1 && value <= 10_000_000, "shape", value, "1 to 10000000"));
-        return said.isEmpty() ? List.of(own) : said;
+        return said.isEmpty() ? shapes : shapes.flatMap(shape -> said.stream().map(value -> with.apply(shape, value)));
     }
 
     private static Durability durability(String word) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command end to end, at its smallest. The figures themselves are nobody's business here. */
@@ -53,6 +54,11 @@ class BenchSystemTest {
             assertTrue(row.get("msgsPerSec").asDouble() > 0, row::toString);
             assertTrue(row.get("p50Ms").asDouble() > 0, row::toString);
             assertEquals(0, row.get("failed").asDouble(), row::toString);
+            if (OS.LINUX.isCurrentOs()) {
+                assertTrue(row.get("serverContextSwitchesPerMessage").asDouble() > 0, row::toString);
+                assertTrue(row.get("serverIoCallsPerMessage").asDouble() > 0, row::toString);
+                assertTrue(row.get("threads").size() > 1, row::toString);
+            }
         }
         assertTrue(rows.get(1).get("deliveryP50Ms").asDouble() > 0, rows::toString);
         assertNothingIsLeftIn(folder.resolve("data"));

@@ -9,6 +9,8 @@ package dev.skein.benchmarks.measure;
  * @param writtenBytes of all servers together
  * @param residentBytes of the largest server, at the end
  * @param servers how many there were
+ * @param serverCounts of all servers together
+ * @param clientCounts of this process
  */
 public record Usage(
         double seconds,
@@ -16,4 +18,6 @@ public record Usage(
         double clientCpuSeconds,
         long writtenBytes,
         long residentBytes,
-        int servers) {}
+        int servers,
+        Counts serverCounts,
+        Counts clientCounts) {}

@@ -55,10 +55,7 @@ public final class BarChart {
     }
 
     private static String title(Row row) {
-        Shape shape = row.shape();
-        String subscribers = shape.subscribers() == 0 ? "" : number(shape.subscribers(), 0) + " subscribers, ";
-        return row.workload() + ": " + subscribers + number(shape.payloadBytes(), 0) + " B, "
-                + number(shape.shards(), 0) + " shards, " + number(shape.channels(), 0) + " channels";
+        return row.workload() + ": " + row.shape().describe();
     }
 
     /** Latency at a fixed rate is about time, everything else about its most telling figure. */

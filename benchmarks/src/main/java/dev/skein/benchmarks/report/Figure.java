@@ -85,6 +85,26 @@ public enum Figure {
     DUPLICATES("duplicates", "duplicates", 0, false),
     /** Bytes written towards the disk by one replica for each byte of payload. */
     BYTES_WRITTEN("bytesWrittenPerPayloadByte", "written/B", 2, false),
+    /** Context switches per message (of fan-out: per delivery), of all servers and of the load generator. */
+    SERVER_SWITCHES("serverContextSwitchesPerMessage", "switches/msg", 3, false),
+    CLIENT_SWITCHES("clientContextSwitchesPerMessage", "cli switches", 3, false),
+    /** System calls of the read and write families per message. */
+    SERVER_IO_CALLS("serverIoCallsPerMessage", "io calls/msg", 3, false),
+    CLIENT_IO_CALLS("clientIoCallsPerMessage", "cli io calls", 3, false),
+    /** TCP segments with data that were sent, per message. */
+    SERVER_SEGMENTS("serverTcpSegmentsPerMessage", "segments/msg", 3, false),
+    CLIENT_SEGMENTS("clientTcpSegmentsPerMessage", "cli segments", 3, false),
+    /** TCP payload bytes that were sent, per message. */
+    SERVER_NETWORK_BYTES("serverNetworkBytesPerMessage", "net B/msg", 0, false),
+    CLIENT_NETWORK_BYTES("clientNetworkBytesPerMessage", "cli net B", 0, false),
+    /** Bytes that all servers wrote towards the disk, per message. */
+    DISK_BYTES("diskBytesPerMessage", "disk B/msg", 0, false),
+    /** The servers' counts per second, in a workload without messages. */
+    SWITCHES_PER_SEC("serverContextSwitchesPerSec", "switches/s", 0, false),
+    IO_CALLS_PER_SEC("serverIoCallsPerSec", "io calls/s", 0, false),
+    SEGMENTS_PER_SEC("serverTcpSegmentsPerSec", "segments/s", 0, false),
+    NETWORK_BYTES_PER_SEC("serverNetworkBytesPerSec", "net B/s", 0, false),
+    DISK_BYTES_PER_SEC("diskBytesPerSec", "disk B/s", 0, false),
     /** Publishes that failed or were never answered, in all. */
     FAILED("failed", "failed", 0, false);
 
@@ -113,6 +133,11 @@ public enum Figure {
     /** Digits after the point. */
     public int decimals() {
         return decimals;
+    }
+
+    /** Whether it belongs in the table of counts. */
+    boolean isCount() {
+        return compareTo(SERVER_SWITCHES) >= 0 && compareTo(DISK_BYTES_PER_SEC) <= 0;
     }
 
     /** Whether a larger value is a better one. */

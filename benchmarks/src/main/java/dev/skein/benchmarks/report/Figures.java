@@ -5,14 +5,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
-import java.util.function.ToDoubleFunction;
 
 /**
  * The figures of one run, or of several. Immutable; what was not measured is not there.
  *
  * @param values finite
+ * @param threads of the servers, by name
  */
-public record Figures(Map<Figure, Double> values) {
+public record Figures(Map<Figure, Double> values, List<ThreadCost> threads) {
 
     public Figures {
         EnumMap<Figure, Double> kept = new EnumMap<>(Figure.class);
@@ -22,11 +22,12 @@ public record Figures(Map<Figure, Double> values) {
             }
         });
         values = Collections.unmodifiableMap(kept);
+        threads = List.copyOf(threads);
     }
 
     /** No figures. */
     public static Figures none() {
-        return new Figures(Map.of());
+        return new Figures(Map.of(), List.of());
     }
 
     /** One of them. */
@@ -40,7 +41,7 @@ public record Figures(Map<Figure, Double> values) {
         EnumMap<Figure, Double> more = new EnumMap<>(Figure.class);
         more.putAll(values);
         more.put(figure, value);
-        return new Figures(more);
+        return new Figures(more, threads);
     }
 
     /** With all of the others. */
@@ -48,7 +49,12 @@ public record Figures(Map<Figure, Double> values) {
         EnumMap<Figure, Double> more = new EnumMap<>(Figure.class);
         more.putAll(values);
         more.putAll(others.values);
-        return new Figures(more);
+        return new Figures(more, threads.isEmpty() ? others.threads : threads);
+    }
+
+    /** With these threads. */
+    public Figures withThreads(List<ThreadCost> others) {
+        return new Figures(values, others);
     }
 
     /** Without one that means nothing here. */
@@ -56,15 +62,11 @@ public record Figures(Map<Figure, Double> values) {
         EnumMap<Figure, Double> fewer = new EnumMap<>(Figure.class);
         fewer.putAll(values);
         fewer.remove(figure);
-        return new Figures(fewer);
+        return new Figures(fewer, threads);
     }
 
     /** The median of each figure over some runs. */
     public static Figures median(List<Figures> runs) {
-        return merge(runs, Figures::median);
-    }
-
-    private static Figures merge(List<Figures> runs, ToDoubleFunction<double[]> merge) {
         EnumMap<Figure, Double> merged = new EnumMap<>(Figure.class);
         for (Figure figure : Figure.values()) {
             double[] sorted = runs.stream()
@@ -72,13 +74,16 @@ public record Figures(Map<Figure, Double> values) {
                     .sorted()
                     .toArray();
             if (sorted.length > 0) {
-                merged.put(figure, merge.applyAsDouble(sorted));
+                merged.put(figure, median(sorted));
             }
         }
-        return new Figures(merged);
+        return new Figures(
+                merged,
+                ThreadCost.median(
+                        runs.stream().flatMap(run -> run.threads.stream()).toList()));
     }
 
-    private static double median(double[] sorted) {
+    static double median(double[] sorted) {
         int middle = sorted.length / 2;
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }

@@ -24,7 +24,9 @@ public record Ratio(Row ours, Row theirs, Map<Figure, Double> values) {
             Figure.GAP_P99_MS,
             Figure.SERVER_CPU,
             Figure.CLIENT_CPU,
-            Figure.IDLE_CPU);
+            Figure.IDLE_CPU,
+            Figure.SERVER_SWITCHES,
+            Figure.SERVER_NETWORK_BYTES);
 
     /**
      * Every row of the first system against every comparable row of the others. A weaker durability of ours is not held against a stronger one of theirs.
@@ -49,13 +51,13 @@ public record Ratio(Row ours, Row theirs, Map<Figure, Double> values) {
     }
 
     /**
-     * Rows of one system against each other: a variant of it against itself, and more channels against the fewest.
+     * Rows of one system against each other: a variant of it against itself, more channels against the fewest, and more nodes against three.
      */
     public static List<Ratio> within(List<Row> rows) {
         List<Ratio> ratios = new ArrayList<>();
         for (Row row : rows) {
             rows.stream()
-                    .filter(base -> isVariant(row, base) || hasMoreChannels(row, base))
+                    .filter(base -> isVariant(row, base) || hasMoreChannels(row, base) || hasMoreNodes(row, base))
                     .min(Comparator.comparingInt(base -> base.shape().channels()))
                     .ifPresent(base -> ratios.add(between(row, base)));
         }
@@ -75,6 +77,13 @@ public record Ratio(Row ours, Row theirs, Map<Figure, Double> values) {
                 && row.isSameSystemAs(base)
                 && shape.channels() > base.shape().channels()
                 && shape.withChannels(base.shape().channels()).equals(base.shape());
+    }
+
+    private static boolean hasMoreNodes(Row row, Row base) {
+        return row.workload().equals(base.workload())
+                && row.isSameSystemAs(base)
+                && row.shape().nodes() > Shape.USUAL_NODES
+                && row.shape().withNodes(Shape.USUAL_NODES).equals(base.shape());
     }
 
     private static Ratio between(Row ours, Row theirs) {
@@ -116,10 +125,13 @@ public record Ratio(Row ours, Row theirs, Map<Figure, Double> values) {
         json.put("shards", ours.shape().shards());
         json.put("channels", ours.shape().channels());
         json.put("subscribers", ours.shape().subscribers());
+        json.put("ratePerSecond", ours.shape().ratePerSecond());
+        json.put("nodes", ours.shape().nodes());
         json.put("durability", ours.durability());
         json.put("peer", theirs.system());
         json.put("peerDurability", theirs.durability());
         json.put("peerChannels", theirs.shape().channels());
+        json.put("peerNodes", theirs.shape().nodes());
         values.forEach((figure, value) ->
                 json.put(figure == Figure.SERVER_CPU ? "cpu" : figure.json(), Math.round(value * 1e3) / 1e3));
         return json;

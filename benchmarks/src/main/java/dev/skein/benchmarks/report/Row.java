@@ -55,14 +55,17 @@ public record Row(
         json.put("shards", shape.shards());
         json.put("channels", shape.channels());
         json.put("subscribers", shape.subscribers());
+        json.put("ratePerSecond", shape.ratePerSecond());
+        json.put("nodes", shape.nodes());
         ALWAYS.forEach(figure -> json.put(figure.json(), null));
         figures.values().forEach((figure, value) -> json.put(figure.json(), rounded(value)));
         json.put("runs", runs);
         json.put("note", note);
+        json.put("threads", figures.threads().stream().map(ThreadCost::toJson).toList());
         return json;
     }
 
-    private static double rounded(double value) {
+    static double rounded(double value) {
         return Math.round(value * 1e4) / 1e4;
     }
 }

@@ -1,19 +1,58 @@
 package dev.skein.benchmarks.report;
 
+import java.util.Locale;
+
 /**
  * What varies within a workload.
  *
  * @param subscribers of fan-out; 0: none, or one
+ * @param ratePerSecond of a workload that compares fixed rates; otherwise 0
+ * @param nodes storage nodes of the cluster
  */
-public record Shape(int payloadBytes, int shards, int channels, int subscribers) {
+public record Shape(int payloadBytes, int shards, int channels, int subscribers, int ratePerSecond, int nodes) {
 
-    /** With another number of channels. */
-    Shape withChannels(int others) {
-        return new Shape(payloadBytes, shards, others, subscribers);
+    /** One for each replica of a shard. */
+    public static final int USUAL_NODES = 3;
+
+    /** With three nodes, and without a rate. */
+    public Shape(int payloadBytes, int shards, int channels, int subscribers) {
+        this(payloadBytes, shards, channels, subscribers, 0, USUAL_NODES);
     }
 
     /** Without a number of subscribers. */
     public static Shape of(int payloadBytes, int shards, int channels) {
         return new Shape(payloadBytes, shards, channels, 0);
+    }
+
+    public Shape withPayloadBytes(int others) {
+        return new Shape(others, shards, channels, subscribers, ratePerSecond, nodes);
+    }
+
+    public Shape withShards(int others) {
+        return new Shape(payloadBytes, others, channels, subscribers, ratePerSecond, nodes);
+    }
+
+    public Shape withChannels(int others) {
+        return new Shape(payloadBytes, shards, others, subscribers, ratePerSecond, nodes);
+    }
+
+    public Shape withSubscribers(int others) {
+        return new Shape(payloadBytes, shards, channels, others, ratePerSecond, nodes);
+    }
+
+    public Shape withRate(int perSecond) {
+        return new Shape(payloadBytes, shards, channels, subscribers, perSecond, nodes);
+    }
+
+    public Shape withNodes(int others) {
+        return new Shape(payloadBytes, shards, channels, subscribers, ratePerSecond, others);
+    }
+
+    /** For people. It ends with the channels. */
+    public String describe() {
+        return (nodes == USUAL_NODES ? "" : nodes + " nodes, ")
+                + (ratePerSecond == 0 ? "" : String.format(Locale.ROOT, "%,d msg/s, ", ratePerSecond))
+                + (subscribers == 0 ? "" : String.format(Locale.ROOT, "%,d subscribers, ", subscribers))
+                + String.format(Locale.ROOT, "%,d B, %,d shards, %,d channels", payloadBytes, shards, channels);
     }
 }

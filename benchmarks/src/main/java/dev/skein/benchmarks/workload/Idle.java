@@ -1,7 +1,6 @@
 package dev.skein.benchmarks.workload;
 
 import dev.skein.benchmarks.harness.RunningTarget;
-import dev.skein.benchmarks.measure.Usage;
 import dev.skein.benchmarks.measure.UsageMeter;
 import dev.skein.benchmarks.report.Figure;
 import dev.skein.benchmarks.report.Figures;
@@ -13,7 +12,6 @@ import java.util.List;
 /** Nobody does anything: what the servers take to stay alive, and what a shard's replica adds to it. */
 final class Idle implements Workload {
 
-    private static final double MIB = 1 << 20;
     private static final double KIB_A_MIB = 1 << 10;
 
     @Override
@@ -64,10 +62,7 @@ final class Idle implements Workload {
         public Figures measure() throws IOException {
             UsageMeter meter = Measuring.meter(target);
             Measuring.letPass(settings.measure());
-            Usage usage = meter.read();
-            return Figures.none()
-                    .with(Figure.IDLE_CPU, usage.serverCpuSeconds() / usage.seconds() * 100)
-                    .with(Figure.RSS_MIB, usage.residentBytes() / MIB);
+            return Measuring.idleCost(meter.read());
         }
 
         @Override

@@ -28,12 +28,13 @@ final class Latency implements Workload {
 
     @Override
     public String about() {
-        return "publish to acknowledgement and to delivery at a fixed rate";
+        return "publish to acknowledgement and to delivery at 2,000 and 200 messages a second";
     }
 
     @Override
     public List<Shape> shapes() {
-        return List.of(Shape.of(100, 12, 100));
+        Shape shape = Shape.of(100, 12, 100);
+        return List.of(shape.withRate(2_000), shape.withRate(200));
     }
 
     @Override
@@ -58,7 +59,7 @@ final class Latency implements Workload {
             this.shape = shape;
             this.settings = settings;
             List<String> channels = Measuring.channels(shape.channels());
-            int backlog = settings.ratePerSecond() * SECONDS_OF_BACKLOG;
+            int backlog = shape.ratePerSecond() * SECONDS_OF_BACKLOG;
             subscriber = target.connect(Aim.LATENCY, backlog);
             publisher = target.connect(Aim.LATENCY, backlog);
             load = new PublishLoad(publisher, channels, shape.payloadBytes(), backlog, acks);
@@ -90,11 +91,11 @@ final class Latency implements Workload {
             long start = System.nanoTime();
             acks.latencies().open(start);
             deliveries.open(start);
-            load.go(settings.ratePerSecond());
+            load.go(shape.ratePerSecond());
             Measuring.letPass(length);
             load.pause();
-            Usage usage = meter.read();
             long messages = acks.ackedCount() - before;
+            Usage usage = meter.read();
             settle();
             Figures figures = Figures.none().with(Figure.MSGS_PER_SEC, messages / usage.seconds());
             figures = Measuring.publishLatency(figures, acks.latencies().take());

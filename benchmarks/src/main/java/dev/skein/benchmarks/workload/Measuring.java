@@ -2,14 +2,19 @@ package dev.skein.benchmarks.workload;
 
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.benchmarks.measure.Counts;
 import dev.skein.benchmarks.measure.Latencies;
+import dev.skein.benchmarks.measure.Sent;
 import dev.skein.benchmarks.measure.Usage;
 import dev.skein.benchmarks.measure.UsageMeter;
 import dev.skein.benchmarks.report.Figure;
 import dev.skein.benchmarks.report.Figures;
+import dev.skein.benchmarks.report.ThreadCost;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** What every workload needs around its load: time that passes, meters, names, figures made of them. */
@@ -55,10 +60,63 @@ final class Measuring {
     /** What the messages of a stretch of time have cost. */
     static Figures cost(Figures figures, Usage usage, long messages, long payloadBytes) {
         double millions = messages / MILLION;
+        Counts servers = usage.serverCounts();
+        Counts client = usage.clientCounts();
         return figures.with(Figure.SERVER_CPU, usage.serverCpuSeconds() / millions)
                 .with(Figure.CLIENT_CPU, usage.clientCpuSeconds() / millions)
                 .with(Figure.RSS_MIB, usage.residentBytes() / MIB)
-                .with(Figure.BYTES_WRITTEN, (double) usage.writtenBytes() / usage.servers() / payloadBytes);
+                .with(Figure.BYTES_WRITTEN, (double) usage.writtenBytes() / usage.servers() / payloadBytes)
+                .with(Figure.SERVER_SWITCHES, switches(servers) / messages)
+                .with(Figure.CLIENT_SWITCHES, switches(client) / messages)
+                .with(Figure.SERVER_IO_CALLS, ioCalls(servers) / messages)
+                .with(Figure.CLIENT_IO_CALLS, ioCalls(client) / messages)
+                .with(Figure.SERVER_SEGMENTS, sent(servers, Sent::segments) / messages)
+                .with(Figure.CLIENT_SEGMENTS, sent(client, Sent::segments) / messages)
+                .with(Figure.SERVER_NETWORK_BYTES, sent(servers, Sent::bytes) / messages)
+                .with(Figure.CLIENT_NETWORK_BYTES, sent(client, Sent::bytes) / messages)
+                .with(Figure.DISK_BYTES, (double) usage.writtenBytes() / messages)
+                .withThreads(messages == 0 ? List.of() : threads(servers, messages));
+    }
+
+    /** What a stretch of time without messages has cost. */
+    static Figures idleCost(Usage usage) {
+        Counts servers = usage.serverCounts();
+        double seconds = usage.seconds();
+        return Figures.none()
+                .with(Figure.IDLE_CPU, usage.serverCpuSeconds() / seconds * 100)
+                .with(Figure.RSS_MIB, usage.residentBytes() / MIB)
+                .with(Figure.SWITCHES_PER_SEC, switches(servers) / seconds)
+                .with(Figure.IO_CALLS_PER_SEC, ioCalls(servers) / seconds)
+                .with(Figure.SEGMENTS_PER_SEC, sent(servers, Sent::segments) / seconds)
+                .with(Figure.NETWORK_BYTES_PER_SEC, sent(servers, Sent::bytes) / seconds)
+                .with(Figure.DISK_BYTES_PER_SEC, usage.writtenBytes() / seconds)
+                .withThreads(threads(servers, seconds));
+    }
+
+    /** Not a number without {@code /proc}, so that the figure is left out. */
+    private static double switches(Counts counts) {
+        return counts.threads().isEmpty() ? Double.NaN : counts.switches();
+    }
+
+    private static double ioCalls(Counts counts) {
+        return counts.threads().isEmpty() ? Double.NaN : counts.ioCalls();
+    }
+
+    private static double sent(Counts counts, ToDoubleFunction<Sent> value) {
+        return counts.sent().map(value::applyAsDouble).orElse(Double.NaN);
+    }
+
+    private static List<ThreadCost> threads(Counts counts, double units) {
+        List<ThreadCost> costs = new ArrayList<>();
+        counts.threads()
+                .forEach((name, used) -> costs.add(new ThreadCost(
+                        name,
+                        used.threads(),
+                        used.cpuNanos() / 1e3 / units,
+                        used.voluntarySwitches() / units,
+                        used.involuntarySwitches() / units,
+                        used.ioCalls() / units)));
+        return costs;
     }
 
     static Figures publishLatency(Figures figures, Latencies latencies) {

@@ -122,8 +122,8 @@ final class Regions implements OwnWorkload {
             load.go(rate);
             Measuring.letPass(length);
             load.pause();
-            Usage usage = meter.read();
             long messages = acks.ackedCount() - before;
+            Usage usage = meter.read();
             settle();
             Figures figures = Figures.none().with(Figure.MSGS_PER_SEC, messages / usage.seconds());
             figures = Measuring.publishLatency(figures, acks.latencies().take());

@@ -85,6 +85,27 @@ class ReportTest {
     }
 
     @Test
+    void moreNodesAreHeldAgainstThreeAtTheSameRate() {
+        Row otherRate = row("nodes", "skein", FSYNC, SHAPE.withRate(200), cpu(9, 9));
+        Row three = row("nodes", "skein", FSYNC, SHAPE.withRate(2_000), cpu(3, 1));
+        Row nine = row("nodes", "skein", FSYNC, SHAPE.withRate(2_000).withNodes(9), cpu(4, 1));
+        List<Row> rows = List.of(otherRate, three, nine);
+        String table = ResultTable.of(new BenchReport(rows, Ratio.within(rows), "a machine", "a command"));
+        assertTrue(table.contains("against 3 nodes):  cpu x 1.25"), table);
+    }
+
+    @Test
+    void threadsGetTheirMediansAndTheBusiestComesFirst() {
+        List<Figures> runs = DoubleStream.of(1, 30, 2)
+                .mapToObj(cpu -> cpu(1, 1)
+                        .withThreads(List.of(new ThreadCost("a", 3, cpu, 1, 0, 0), new ThreadCost("b", 1, 5, 2, 0, 0))))
+                .toList();
+        assertEquals(
+                List.of(new ThreadCost("b", 1, 5, 2, 0, 0), new ThreadCost("a", 3, 2, 1, 0, 0)),
+                Figures.median(runs).threads());
+    }
+
+    @Test
     void processorTimeIsComparedAsTheSumOfServersAndClient() {
         Row ours = row("throughput", "skein", FSYNC, SHAPE, cpu(1, 3));
         Row theirs = row("throughput", "kafka", FSYNC, SHAPE, cpu(1, 1));
