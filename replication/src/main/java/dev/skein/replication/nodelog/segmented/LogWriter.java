@@ -268,6 +268,7 @@ final class LogWriter implements Executor, AutoCloseable {
     }
 
     private void force(int requests) throws IOException {
+        tail.preallocate();
         try (var timed = metrics.fsync()) {
             tail.force();
         }

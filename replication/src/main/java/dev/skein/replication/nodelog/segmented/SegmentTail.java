@@ -31,6 +31,15 @@ final class SegmentTail {
 
     private static final int GATHER_BYTES = 1 << 20;
 
+    /** How far {@link #preallocate} writes zeros ahead. One in some hundred small syncs pays for it. */
+    static final int PREALLOCATE_BYTES = 128 << 10;
+
+    /** A sync of more bytes gains too little from preallocation to be worth writing them twice. */
+    static final int SMALL_SYNC_BYTES = 8 << 10;
+
+    /** Zeros are written page by page: Linux would cache a larger write in larger units, and dirty them whole. */
+    private static final int PAGE_BYTES = 4 << 10;
+
     private final NodeLogConfig config;
     private final StorageId storage;
     private final Segments segments;
@@ -39,11 +48,13 @@ final class SegmentTail {
     private final NodeLogMetrics metrics;
     private final List<Runnable> afterFlush = new ArrayList<>();
     private ByteBuffer gathered = ByteBuffer.allocateDirect(GATHER_BYTES);
+    private final ByteBuffer zeros = ByteBuffer.allocateDirect(PAGE_BYTES);
     private @Nullable AppendFile file;
     private int number;
     private long offset;
     private long flushed;
     private long synced;
+    private long preallocated;
     private long capacity;
     private long checkpointEnd;
     private final AtomicLong writtenBytes = new AtomicLong();
@@ -110,6 +121,22 @@ final class SegmentTail {
         afterFlush.add(action);
     }
 
+    /**
+     * Before a small sync, writes zeros ahead of the last frame unless they are there. A sync into a hole of a sparse
+     * file must also write the file system's metadata; a sync into written blocks need not. Recovery reads zeros and
+     * holes alike.
+     */
+    void preallocate() throws IOException {
+        if (flushed - synced > SMALL_SYNC_BYTES || offset <= preallocated) {
+            return;
+        }
+        long start = (offset + PAGE_BYTES - 1) & -PAGE_BYTES;
+        preallocated = Math.min(capacity, start + PREALLOCATE_BYTES);
+        for (long at = start; at < preallocated; at += PAGE_BYTES) {
+            openFile().write(zeros.clear().limit((int) Math.min(PAGE_BYTES, preallocated - at)), at);
+        }
+    }
+
     /** Makes everything flushed durable. */
     void force() throws IOException {
         openFile().force();
@@ -133,7 +160,7 @@ final class SegmentTail {
         capacity = Math.max(config.segmentBytes(), checkpointEnd);
         file = opener.open(segments.path(number));
         file.resize(capacity);
-        offset = flushed = synced = 0;
+        offset = flushed = synced = preallocated = 0;
         SegmentHeader.encode(gathered, number, storage);
         offset = SegmentHeader.BYTES;
         segments.add(number, 0);
