@@ -28,6 +28,7 @@ public final class SkeinClientBuilder {
     private int unansweredMessagesMax = 16_384;
     private boolean followRoutes = true;
     private boolean onlyGivenEndpoints;
+    private boolean publishToLeaders;
 
     SkeinClientBuilder() {}
 
@@ -140,12 +141,27 @@ public final class SkeinClientBuilder {
     }
 
     /**
+     * Whether to publish straight to each shard's leader when that is in the client's region; default false. It saves
+     * the forwarding hop and its CPU time, at the cost of one more session per such node, at most 16. Set it for
+     * backends that publish much. It needs {@link #followRoutes}, and changes no guarantee.
+     */
+    public SkeinClientBuilder publishToLeaders(boolean direct) {
+        this.publishToLeaders = direct;
+        return this;
+    }
+
+    /**
      * Starts the client; it connects in the background.
      *
      * @throws IllegalArgumentException when a file of {@link #tls} can't be used
      */
     public SkeinClient build() {
         Checks.check(!endpoints.isEmpty(), "endpoints", endpoints, "at least one host:port");
+        Checks.check(
+                !publishToLeaders || (followRoutes && !onlyGivenEndpoints),
+                "publishToLeaders",
+                publishToLeaders,
+                "false when the client does not follow routes");
         return RunningClient.start(new ClientSettings(
                 endpoints,
                 region,
@@ -159,6 +175,7 @@ public final class SkeinClientBuilder {
                 closeTimeout,
                 unansweredMessagesMax,
                 followRoutes && !onlyGivenEndpoints,
-                onlyGivenEndpoints));
+                onlyGivenEndpoints,
+                publishToLeaders));
     }
 }

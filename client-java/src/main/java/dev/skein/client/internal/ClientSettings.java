@@ -23,4 +23,5 @@ public record ClientSettings(
         Duration closeTimeout,
         int unansweredMessagesMax,
         boolean followRoutes,
-        boolean onlyGivenEndpoints) {}
+        boolean onlyGivenEndpoints,
+        boolean publishToLeaders) {}

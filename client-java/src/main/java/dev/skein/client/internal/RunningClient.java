@@ -39,6 +39,7 @@ import dev.skein.client.internal.core.AttachMachine;
 import dev.skein.client.internal.core.Attendance;
 import dev.skein.client.internal.core.Channel;
 import dev.skein.client.internal.core.Counters;
+import dev.skein.client.internal.core.Dialer;
 import dev.skein.client.internal.core.EncodedMessages;
 import dev.skein.client.internal.core.Failures;
 import dev.skein.client.internal.core.KnownChannels;
@@ -158,8 +159,11 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
         this.refresh = new CredentialRefresh(credentials, timers, loop, callbacks);
         this.session = new SessionMachine(timers, random, callbacks, counters, this::describeNamespace);
         this.book = new RouteBook(timers, firstEndpoints(), settings.onlyGivenEndpoints());
-        this.attach = new AttachMachine(
-                timers, random, book, SessionStream.dialer(transport, loop, this::hello), session, this);
+        Dialer dialer = SessionStream.dialer(transport, loop, this::hello);
+        this.attach = new AttachMachine(timers, random, book, dialer, session, this);
+        if (settings.publishToLeaders()) {
+            session.publishToLeaders(dialer, book);
+        }
         this.routeFinder = new RouteFinder(
                 timers,
                 loop,
@@ -621,6 +625,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
                 .setAgent(settings.agent())
                 .setClientId(clientId)
                 .setClusterId(attach.clusterId())
+                .setNameLeaders(settings.publishToLeaders())
                 .build();
     }
 

@@ -133,6 +133,9 @@ final class ModelSession {
             case 4 -> answer = refused(Reason.REASON_DEADLINE);
             default -> answer = take(publish);
         }
+        if (!answer.hasError()) {
+            answer.setLeader(world.leaderNamedIn(node().region()));
+        }
         if (world.defect() != Defect.LOST_ANSWER || world.random().nextInt(10) > 0) {
             send(ServerFrame.newBuilder().setReceipts(answer.setRequestId(publish.getRequestId())));
         }

@@ -49,13 +49,16 @@ final class SimulatedClient implements AttachMachine.Observer {
     private int numbers;
     private int unanswered;
 
-    SimulatedClient(SimulatedWorld world, List<String> endpoints) {
+    SimulatedClient(SimulatedWorld world, List<String> endpoints, boolean direct) {
         this.world = world;
         this.random = world.random();
         timers = new Timers(world.time()::nanoTime);
         session = new SessionMachine(timers, random, callbacks::add, counters, this::describe);
         book = new RouteBook(timers, endpoints);
         attach = new AttachMachine(timers, random, book, world::dial, session, this);
+        if (direct) {
+            session.publishToLeaders(world::dial, book);
+        }
     }
 
     void start() {

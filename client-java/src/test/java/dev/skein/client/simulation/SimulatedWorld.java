@@ -45,6 +45,7 @@ final class SimulatedWorld {
     private final int troublesMax;
     // One server in twenty leaves its order now and then.
     private final int disorderPercent;
+    private final boolean direct;
     private boolean peace;
     private int troubles;
 
@@ -64,7 +65,8 @@ final class SimulatedWorld {
                 nodes.put(endpoint, new ModelNode(endpoint, region, this));
             }
         }
-        client = new SimulatedClient(this, endpoints.subList(0, 4));
+        direct = seed % 4 == 3;
+        client = new SimulatedClient(this, endpoints.subList(0, 4), direct);
     }
 
     VirtualTime time() {
@@ -90,6 +92,14 @@ final class SimulatedWorld {
     /** Whether a server errs in what it sends. */
     boolean errs() {
         return happens(disorderPercent);
+    }
+
+    /** What a node of this region names as a shard's leader: mostly one of the region, sometimes any. */
+    String leaderNamedIn(String region) {
+        if (!direct) {
+            return "";
+        }
+        return happens(20) ? endpoints.get(random.nextInt(endpoints.size())) : region + "1:1";
     }
 
     ModelShard shardOf(String channel) {
@@ -127,6 +137,9 @@ final class SimulatedWorld {
 
     /** Runs it all and checks what was promised. */
     void run() {
+        if (direct) {
+            changeRoutes();
+        }
         client.start();
         publishLater();
         troubleLater();
@@ -151,7 +164,7 @@ final class SimulatedWorld {
         CHANNELS.forEach(channel -> texts.put(channel, texts(channel)));
         history.check(texts);
         long open = streams.stream().filter(SimulatedStream::isOpen).count();
-        History.check(open <= 2, () -> open + " streams are open");
+        History.check(open <= (direct ? 3 : 2), () -> open + " streams are open");
     }
 
     int told() {

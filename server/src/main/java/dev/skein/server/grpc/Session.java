@@ -17,6 +17,7 @@ import dev.skein.replication.PublishOutcome;
 import dev.skein.server.grpc.wire.Inbound;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.wire.Errors;
+import dev.skein.wire.SectionView;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -250,12 +251,12 @@ final class Session extends ClientStream {
         if (denied == null) {
             publisher.publish(publishing.section(), publishing.timeoutMs(), outcome -> {
                 requests.remove(id);
-                receipts(id, outcome);
+                receipts(id, publishing.section(), outcome);
             });
         } else {
             parts.publishing().metrics().rejected(denied.getReason());
             requests.remove(id);
-            receipts(id, new PublishOutcome.Refused(denied));
+            receipts(id, publishing.section(), new PublishOutcome.Refused(denied));
         }
     }
 
@@ -272,10 +273,13 @@ final class Session extends ClientStream {
                         .setCredentialExpiresInMs(caller == null ? 0 : caller.expiresInMillis())));
     }
 
-    private void receipts(long id, PublishOutcome outcome) {
+    private void receipts(long id, SectionView section, PublishOutcome outcome) {
         Receipts.Builder receipts = Receipts.newBuilder().setRequestId(id);
         if (outcome instanceof PublishOutcome.Accepted accepted) {
             receipts.addAllRuns(accepted.runs());
+            if (hello != null && hello.getNameLeaders()) {
+                publisher.leaderOf(section).ifPresent(leader -> receipts.setLeader(leader.value()));
+            }
         } else if (outcome instanceof PublishOutcome.Refused refused) {
             receipts.setError(refused.error());
         }

@@ -8,6 +8,7 @@ import dev.skein.client.SkeinException;
 import dev.skein.proto.client.v1.Receipts;
 import dev.skein.proto.client.v1.SessionLimits;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.wire.Errors;
 import dev.skein.wire.ReceiptRuns;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,7 @@ final class PublishDesk {
     private final ArrayDeque<PublishLane> ready = new ArrayDeque<>();
 
     private @Nullable Consumer<SectionFrame> session;
+    private Function<String, @Nullable Consumer<SectionFrame>> leaderSessions = leader -> null;
     private SessionLimits limits = SessionLimits.getDefaultInstance();
     private SectionSize sectionSize = SectionSize.within(limits);
     private long bytesUnderWay;
@@ -129,6 +132,24 @@ final class PublishDesk {
         table.lanes().forEach(this::lookAt);
     }
 
+    /** Sets where a leader's own session is looked up. It returns null where the attached session is to be used. */
+    void useLeaderSessions(Function<String, @Nullable Consumer<SectionFrame>> sessions) {
+        leaderSessions = sessions;
+    }
+
+    /** A leader's session has ended. What was under way in it may have been taken, and is sent again. */
+    void lost(Consumer<SectionFrame> leaderSession) {
+        Error unknown = Errors.of(
+                dev.skein.proto.error.v1.Reason.REASON_OUTCOME_UNKNOWN, "the session to the shard's leader ended");
+        attempts.values().stream()
+                .filter(attempt -> attempt.lane.session == leaderSession)
+                .map(attempt -> attempt.requestId)
+                .sorted()
+                .toList()
+                .forEach(id -> answered(
+                        Receipts.newBuilder().setRequestId(id).setError(unknown).build()));
+    }
+
     void detached() {
         gathering.holds(false);
         deadlines.unsentBecause(PublishDeadlines.CONNECTING);
@@ -154,6 +175,7 @@ final class PublishDesk {
         }
         bytesUnderWay -= attempt.bytes();
         attempt.lane.answered(attempt);
+        attempt.lane.leader = answer.getLeader();
         if (attempt.isOpen()) {
             sort(attempt, answer);
         }
@@ -239,7 +261,15 @@ final class PublishDesk {
     }
 
     /** Sends a lane's next attempt; false when it has none now, and is out of the queue. */
-    private boolean sendFrom(PublishLane lane, long now, Consumer<SectionFrame> to) {
+    private boolean sendFrom(PublishLane lane, long now, Consumer<SectionFrame> attached) {
+        Consumer<SectionFrame> direct = lane.leader.isEmpty() ? null : leaderSessions.apply(lane.leader);
+        Consumer<SectionFrame> to = direct == null ? attached : direct;
+        if (to != lane.session && lane.hasAttemptsUnderWay()) {
+            // It would overtake what is under way in the other session. The last response brings the lane back.
+            lane.queued = false;
+            return false;
+        }
+        lane.session = to;
         Optional<Attempt> next = lane.next(now, sectionSize);
         if (next.isPresent()) {
             send(next.get(), to);

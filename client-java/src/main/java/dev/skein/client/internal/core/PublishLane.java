@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -64,6 +65,13 @@ final class PublishLane {
     /** The desk's: it stands in the queue of lanes to look at. */
     boolean queued;
 
+    /** The desk's: the shard's leader according to the last response; empty when that named none. */
+    String leader = "";
+
+    /** The desk's: the session that carries all attempts under way. */
+    @Nullable
+    Consumer<SectionFrame> session;
+
     /** The desk's: a timer will look at it. */
     boolean wakePlanned;
 
@@ -89,6 +97,10 @@ final class PublishLane {
     /** When to ask for the {@link #next} attempt again, if there was none only because of the time; else {@link Long#MAX_VALUE}. */
     long dueNanos() {
         return dueNanos;
+    }
+
+    boolean hasAttemptsUnderWay() {
+        return underWay > 0;
     }
 
     /** Whether what it has to send would gain by waiting for more. */

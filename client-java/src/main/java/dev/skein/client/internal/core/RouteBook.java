@@ -148,6 +148,16 @@ public final class RouteBook {
                 .toList();
     }
 
+    /** The address of a node, if it is in this region, takes new sessions and has not failed lately. */
+    Optional<String> endpointOf(String region, String node) {
+        return regions().stream()
+                .filter(route -> route.getRegion().equals(region))
+                .flatMap(route -> route.getNodesList().stream())
+                .filter(route -> route.getNode().equals(node) && !route.getDraining() && !avoided(route.getEndpoint()))
+                .map(NodeRoute::getEndpoint)
+                .findFirst();
+    }
+
     /** One address for each region that has nodes, for measuring. */
     public Map<String, String> onePerRegion() {
         Map<String, String> one = new LinkedHashMap<>();

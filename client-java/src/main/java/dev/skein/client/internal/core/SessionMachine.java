@@ -18,6 +18,7 @@ public final class SessionMachine {
     private final Timers timers;
     private final PublishDesk publishes;
     private final SubscriptionTable subscriptions;
+    private @Nullable LeaderSessions leaders;
     private @Nullable SessionLink link;
     private @Nullable Heartbeat heartbeat;
 
@@ -38,6 +39,12 @@ public final class SessionMachine {
         this.subscriptions = new SubscriptionTable(timers, random, counters);
     }
 
+    /** Sends publishes straight to the leaders that responses name, if they are in the attached region. Call it first. */
+    public void publishToLeaders(Dialer dialer, RouteBook book) {
+        leaders = new LeaderSessions(timers, dialer, book, publishes);
+        publishes.useLeaderSessions(leaders::to);
+    }
+
     /**
      * Goes on over this stream, which has been welcomed.
      *
@@ -55,6 +62,9 @@ public final class SessionMachine {
                 Heartbeat.interval(welcome.getHeartbeatMs()),
                 overdue,
                 silent);
+        if (leaders != null) {
+            leaders.attached(welcome);
+        }
         subscriptions.attached(this::send);
         publishes.attached(this::sendSection, welcome.getLimits());
     }
@@ -73,6 +83,9 @@ public final class SessionMachine {
         }
         heartbeat = null;
         link = null;
+        if (leaders != null) {
+            leaders.detached();
+        }
         subscriptions.detached();
         publishes.detached();
     }

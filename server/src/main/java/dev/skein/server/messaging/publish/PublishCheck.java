@@ -21,6 +21,7 @@ import dev.skein.wire.SectionView;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,11 @@ public final class PublishCheck {
     Verdict check(SectionView section, int timeoutMs) {
         Error wrong = wrongShape(section);
         return wrong == null ? checkChannels(section, timeoutMs) : new Refused(wrong);
+    }
+
+    /** The shard of a section that has passed, unless its namespace was deleted since. */
+    Optional<ShardId> shardOf(SectionView section) {
+        return shards.shardOf(ChannelName.parse(section.channel(0)));
     }
 
     /** Why a section can never be taken, or null. */

@@ -3,6 +3,7 @@ package dev.skein.server.messaging.publish;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
+import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
@@ -14,6 +15,7 @@ import dev.skein.wire.SectionView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -51,6 +53,11 @@ public final class Publisher {
         } else if (verdict instanceof PublishCheck.Passed passed) {
             admit(passed.publish(), reply);
         }
+    }
+
+    /** The leader of an accepted section's shard, if this node knows it. */
+    public Optional<NodeId> leaderOf(SectionView section) {
+        return parts.check.shardOf(section).flatMap(parts.leaders::leaderOf);
     }
 
     /** Unanswered publishes. */
