@@ -328,7 +328,7 @@ final class RaftRequests {
     }
 
     private NodeImpl node(LinkFrame frame, String peerText) throws Refused {
-        PeerId peer = RaftPeers.parse(peerText);
+        PeerId peer = parse(peerText, self);
         Node node = NodeManager.getInstance().get(frame.getGroup(), peer);
         if (node == null || !peer.equals(self) || !node.getNodeState().isActive()) {
             throw new Refused(RaftError.ENOENT, "group " + frame.getGroup() + " has no replica " + peerText + " here");
@@ -346,11 +346,16 @@ final class RaftRequests {
 
     /** The sender named in the request must be the node at the other end of the link, with its present storage. */
     private static PeerId sender(InboundLink link, String text) throws Refused {
-        PeerId sender = RaftPeers.parse(text);
+        PeerId sender = parse(text, link.peer());
         if (!sender.equals(link.peer())) {
             throw new Refused(RaftError.EACCES, "sender: " + text + " (expected: " + link.peer() + ")");
         }
         return sender;
+    }
+
+    /** Every request names two peers, and comparing with the expected one is much cheaper than parsing. */
+    private static PeerId parse(String text, PeerId expected) {
+        return text.equals(expected.toString()) ? expected : RaftPeers.parse(text);
     }
 
     /** Raft's own entries are small and few, and without them nobody could be elected. */

@@ -22,6 +22,7 @@ import dev.skein.replication.shard.removal.Redactor;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -182,8 +183,7 @@ public final class NodeLogStorage implements LogStorage {
 
     @Override
     public int appendEntries(List<LogEntry> entries) {
-        boolean appended = done(
-                "append", () -> log.append(entries.stream().map(this::toRecord).toList()));
+        boolean appended = done("append", () -> log.append(toRecords(entries)));
         newest = appended ? kept(entries) : null;
         return appended ? entries.size() : 0;
     }
@@ -224,6 +224,14 @@ public final class NodeLogStorage implements LogStorage {
             LOG.error("group {}: cannot {}", log.name(), what, failure);
             return false;
         }
+    }
+
+    private List<LogRecord> toRecords(List<LogEntry> entries) {
+        List<LogRecord> records = new ArrayList<>(entries.size());
+        for (LogEntry entry : entries) {
+            records.add(toRecord(entry));
+        }
+        return records;
     }
 
     private LogRecord toRecord(LogEntry entry) {

@@ -76,8 +76,7 @@ final class SegmentedGroupLog implements GroupLog {
 
     @Override
     public void append(List<LogRecord> records) {
-        boolean structural = records.stream().anyMatch(record -> record.kind() == LogRecord.Kind.CONFIGURATION);
-        write(mode == FsyncMode.ALWAYS || structural, tail -> {
+        write(mode == FsyncMode.ALWAYS || holdsConfiguration(records), tail -> {
             LogRecords.checkAppend(records, index.last(), index.termAt(index.last()));
             for (LogRecord record : records) {
                 long position = tail.write(FrameType.ENTRY, index.number(), record);
@@ -265,6 +264,10 @@ final class SegmentedGroupLog implements GroupLog {
             }
             staging.stage(tail);
         });
+    }
+
+    private static boolean holdsConfiguration(List<LogRecord> records) {
+        return records.stream().anyMatch(record -> record.kind() == LogRecord.Kind.CONFIGURATION);
     }
 
     private static int frameBytes(LogRecord record) {
