@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes removals without a caller. A leaving node drains itself, also after a restart, and the control leader
- * forgets each leaving node that nobody needs any more. Runs on the house thread.
+ * Completes removals without a caller. A leaving node drains itself once its replicas have moved, also after a restart,
+ * and the control leader forgets each leaving node that nobody needs any more. Runs on the house thread.
  */
 public final class Departures implements Runnable {
 
@@ -46,8 +46,11 @@ public final class Departures implements Runnable {
         }
     }
 
+    /** Sessions that moved earlier would reach a node that is still copying their shards, and would stall there. */
     private void drainIfLeaving(ControlState state) {
-        boolean leaving = state.getLeavingList().contains(view.self().value()) || replication.isRemoved();
+        String self = view.self().value();
+        boolean leaving = replication.isRemoved()
+                || (state.getLeavingList().contains(self) && (drained || view.shardsNeeding(self) == 0));
         if (leaving || drained) {
             drained = leaving;
             drain.drain(DrainRequest.newBuilder().setUndo(!leaving).build());

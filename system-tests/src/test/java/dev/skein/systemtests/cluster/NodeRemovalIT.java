@@ -3,6 +3,7 @@ package dev.skein.systemtests.cluster;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
 import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import dev.skein.client.Reason;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.Admin;
+import dev.skein.client.balancer.BalancerChange;
 import dev.skein.client.topology.Region;
 import dev.skein.client.topology.Regions;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -49,8 +52,14 @@ class NodeRemovalIT {
             publishEverywhere(client);
             Admin admin = client.admin();
 
+            client.balancer().configure(BalancerChange.none().withMovesMax(1)).join();
             assertTrue(admin.removeNode("us-d").join().shardsLeft() > 0, "it holds replicas");
-            eventually(() -> assertTrue(admin.removeNode("us-d").join().removed()));
+            AtomicBoolean drainedEarly = new AtomicBoolean();
+            eventually(Duration.ofSeconds(90), () -> {
+                drainedEarly.compareAndSet(false, drainsWithReplicas(cluster, admin, "us-d"));
+                assertTrue(admin.removeNode("us-d").join().removed());
+            });
+            assertFalse(drainedEarly.get(), "it keeps its sessions until its replicas have moved");
 
             cluster.crash(List.of("us-d"));
             publishEverywhere(client);
@@ -103,6 +112,14 @@ class NodeRemovalIT {
             assertEquals(Reason.UNSAFE_CHANGE, ((SkeinException) refused.getCause()).reason(), refused::getMessage);
             assertTrue(regions.list().join().stream().noneMatch(Region::leaving));
         }
+    }
+
+    private static boolean drainsWithReplicas(RunningCluster cluster, Admin admin, String node) {
+        boolean drains = cluster.status().getNodesList().stream()
+                .anyMatch(each -> each.getNode().equals(node) && each.getDraining());
+        return drains
+                && admin.namespaces().join().get(0).placements().stream()
+                        .anyMatch(placement -> placement.voters().contains(node));
     }
 
     private static void publishEverywhere(SkeinClient client) {
