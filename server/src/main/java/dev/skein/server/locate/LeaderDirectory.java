@@ -104,9 +104,12 @@ public final class LeaderDirectory {
         return leader.isPresent() ? leader : hint(shard).filter(node -> !node.equals(self));
     }
 
-    /** Whether the replica hears of each new leader. One whose disk stands still takes in no word of any. */
+    /** Whether the replica hears of each new leader. One with a stalled disk does not, nor one that has yet to join. */
     private boolean isSound(ShardReplica replica) {
-        return !replication.disk().isStalled() && shards.keepsUp(self, replica) && !replica.isFenced();
+        return !replication.disk().isStalled()
+                && shards.keepsUp(self, replica)
+                && !replica.isFenced()
+                && replica.hasState();
     }
 
     private Optional<NodeId> hint(ShardId shard) {
