@@ -25,6 +25,7 @@ final class Disturbance implements AutoCloseable {
 
     private static final int MILLIS_MIN = 2_000;
     private static final int MILLIS_SPREAD = 3_000;
+    private static final int SETTLE_MILLIS = 6_000;
     private static final Duration LED_TIMEOUT = Duration.ofSeconds(60);
 
     private final Ground ground;
@@ -76,7 +77,7 @@ final class Disturbance implements AutoCloseable {
         int kind = random.nextInt(kinds.size());
         try {
             // The kinds shift after each cycle of victims, so that each meets each.
-            for (int turn = 0; turn == 0 || !closed.await(someMillis(), TimeUnit.MILLISECONDS); turn++) {
+            for (int turn = 0; turn == 0 || !closed.await(calmMillis(turn), TimeUnit.MILLISECONDS); turn++) {
                 inject(kinds.get((kind + turn + turn / 3) % kinds.size()), preferred(turn));
                 ground.cluster().waitUntilAllLed(LED_TIMEOUT);
             }
@@ -158,6 +159,11 @@ final class Disturbance implements AutoCloseable {
                 wan.heal(cut);
             }
         }
+    }
+
+    /** The balancer starts no optional move until the nodes have been stable, so each cycle ends with a longer calm. */
+    private int calmMillis(int turn) {
+        return someMillis() + (turn % 3 == 0 ? SETTLE_MILLIS : 0);
     }
 
     private int someMillis() {

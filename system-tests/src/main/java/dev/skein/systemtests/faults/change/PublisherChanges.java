@@ -102,7 +102,6 @@ public final class PublisherChanges implements AutoCloseable {
         Thread.sleep(BEFORE_MOVE_MILLIS);
         active = List.of(last);
         long start = System.nanoTime();
-        step.disturbance().aimAt(ground.nodes(last));
         Pause.until(start + WINDOW_NANOS);
         for (String namespace : automatic()) {
             step.require(
@@ -110,9 +109,20 @@ public final class PublisherChanges implements AutoCloseable {
                     median(channel(namespace)),
                     Double.POSITIVE_INFINITY);
         }
+        if (step.disturbance().isOn()) {
+            disturbTheMove();
+        }
         for (String namespace : automatic()) {
             awaitBest(namespace, start);
         }
+    }
+
+    /** Faults start with the move. Earlier ones would prevent it, because each new control leader measures anew. */
+    private void disturbTheMove() throws IOException, InterruptedException {
+        step.await(
+                "the home of " + AUTO + " changes",
+                () -> first.equals(step.placements().homes().get(AUTO + "/0")) ? "it is " + first : "");
+        step.disturbance().aimAt(ground.nodes(last));
     }
 
     private void awaitBest(String namespace, long start) throws IOException, InterruptedException {
