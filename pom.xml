@@ -53,6 +53,7 @@
     <grpc-generator.version>1.83.1</grpc-generator.version>
     <common-protos.version>2.64.1</common-protos.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <zstd.version>1.5.7-9</zstd.version>
     <metrics.version>4.2.40</metrics.version>
     <prometheus.version>1.10.0</prometheus.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -169,6 +170,7 @@
       <!-- grpc-services asks for the jre flavour, everything else of grpc for android's: one version, the larger one. -->
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.6.0-jre</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-bom</artifactId>

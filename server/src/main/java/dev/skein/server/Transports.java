@@ -4,7 +4,10 @@ import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.core.tls.PeerIdentity;
+import dev.skein.replication.store.NativeRocks;
+import dev.skein.server.compression.CompressingTransport;
 import dev.skein.server.config.EdgeConfig;
+import dev.skein.server.config.NodeConfig;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.config.TransportConfig;
@@ -25,6 +28,15 @@ final class Transports {
 
     /** @throws StartException when the certificates can't be used */
     static NodeTransport start(SkeinConfig config, PeerMembership members, TimeSource time, MetricRegistry metrics) {
+        NodeTransport transport = uncompressed(config, members, time, metrics);
+        return config.node().compression() == NodeConfig.Compression.NONE
+                ? transport
+                : CompressingTransport.wrap(
+                        transport, config.node().self().region(), NativeRocks.parentDirectory(), metrics);
+    }
+
+    private static NodeTransport uncompressed(
+            SkeinConfig config, PeerMembership members, TimeSource time, MetricRegistry metrics) {
         if (!(config.node().transport() instanceof TransportConfig.Tls tls)) {
             return new PlaintextTransport();
         }

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param peerListen where the peer port is bound; {@code self} has the advertised address
  * @param clientListen where the client port is bound
  * @param transport how its connections are protected
+ * @param compression of its connections to nodes of other regions
  * @param access who may use the client port; empty: everybody
  * @param edge the gateway for browsers and phones; empty: none
  * @param webhooks where it may send webhooks
@@ -44,6 +45,7 @@ public record NodeConfig(
         String peerListen,
         String clientListen,
         TransportConfig transport,
+        Compression compression,
         Optional<AccessConfig> access,
         Optional<EdgeConfig> edge,
         WebhookConfig webhooks,
@@ -71,6 +73,12 @@ public record NodeConfig(
         GATEWAY
     }
 
+    /** How traffic between regions is compressed. */
+    public enum Compression {
+        ZSTD,
+        NONE
+    }
+
     public boolean isGateway() {
         return role == Role.GATEWAY;
     }
@@ -94,6 +102,7 @@ public record NodeConfig(
                 peerListen,
                 clientListen,
                 TransportConfig.read(section, addresses(self, cluster, peerListen, clientListen)),
+                section.get(Options.COMPRESSION),
                 section.optionalSection(Options.ACCESS).map(AccessConfig::read),
                 section.optionalSection(Options.EDGE).map(edge -> EdgeConfig.read(edge, section.has(Options.ACCESS))),
                 WebhookConfig.read(section.section(Options.WEBHOOKS)),

@@ -425,6 +425,10 @@ final class Options {
     static final Option<Long> CATCH_UP_RATE =
             NODE.size("catchUpBytesPerSecond", CatchUpRate.BYTES_PER_SECOND_DEFAULT, 64 << 10, TIB)
             .help("How fast new replicas copy history, all shards together. Higher: done sooner. Lower: less load.");
+    static final Option<NodeConfig.Compression> COMPRESSION = NODE.word("compression", NodeConfig.Compression.ZSTD)
+            .help("zstd or none: for connections to nodes of other regions, if both ends allow it.")
+            .details("All namespaces share the compression history, so packet sizes can reveal content to a publisher"
+                    + " who also observes the network.");
     static final Option<Long> EVENT_LOOP_THREADS =
             NODE.number("eventLoopThreads", Math.max(1, Runtime.getRuntime().availableProcessors() / 2), 1, 64)
             .byDefault("half the cores, which leaves the others to replication")
