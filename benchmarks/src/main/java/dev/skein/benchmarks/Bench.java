@@ -61,7 +61,9 @@ final class Bench {
         if (!workload.suits(target)) {
             return List.of();
         }
-        Optional<String> missing = target.missing();
+        Optional<String> missing = plan.tls() && !target.hasTls(workload.name())
+                ? Optional.of("not measured (this workload has no TLS variant for it)")
+                : target.missing();
         if (missing.isPresent()) {
             progress.say("  " + target.name() + ": " + missing.get());
             return List.of(Row.missing(workload.name(), target.name(), "-", shape, missing.get()));
@@ -83,7 +85,7 @@ final class Bench {
     private Row row(Workload workload, Shape shape, Target target, Durability durability) throws IOException {
         progress.say("  " + target.name() + ", " + durability + ": " + shape.describe());
         Path directory = Files.createDirectories(plan.data().resolve(++started + "-" + target.name()));
-        TargetPlan targetPlan = new TargetPlan(durability, shape.shards(), directory);
+        TargetPlan targetPlan = new TargetPlan(durability, shape.shards(), shape.nodes(), plan.tls(), directory);
         try (RunningTarget running = target.start(targetPlan, progress)) {
             return measure(workload, shape, target, durability, running);
         } catch (IOException | RuntimeException failure) {
@@ -120,6 +122,7 @@ final class Bench {
 
     private static String words(Figures figures) {
         return figures.values().entrySet().stream()
+                .filter(each -> !each.getKey().isCount())
                 .filter(each -> each.getKey() != Figure.FAILED || each.getValue() > 0)
                 .map(each -> String.format(
                         Locale.ROOT,

@@ -10,10 +10,12 @@ import dev.skein.benchmarks.harness.Durability;
 import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.report.BarChart;
 import dev.skein.benchmarks.report.BenchReport;
+import dev.skein.benchmarks.report.Conditions;
 import dev.skein.benchmarks.report.Ratio;
 import dev.skein.benchmarks.report.ResultTable;
 import dev.skein.benchmarks.report.Row;
 import dev.skein.benchmarks.report.Shape;
+import dev.skein.benchmarks.system.SkeinJvm;
 import dev.skein.benchmarks.system.Targets;
 import dev.skein.benchmarks.workload.Settings;
 import dev.skein.benchmarks.workload.Workloads;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
@@ -57,6 +60,8 @@ import picocli.CommandLine.Option;
 public final class BenchMain implements Callable<Integer> {
 
     private static final int FAILED = 1;
+    private static final String C1 = "c1";
+    private static final String PACKAGE = "package";
     private static final int USUAL_RATE = 2_000;
 
     @Option(
@@ -86,7 +91,10 @@ public final class BenchMain implements Callable<Integer> {
     @Option(names = "--seconds", paramLabel = "S", description = "Length of one run (10).")
     private @Nullable Integer seconds;
 
-    @Option(names = "--warmup", paramLabel = "S", description = "Load before the first run, not measured (8).")
+    @Option(
+            names = "--warmup",
+            paramLabel = "S",
+            description = "Load before the first run, not measured (8; 60 with --jvm package).")
     private @Nullable Integer warmup;
 
     @Option(
@@ -156,7 +164,10 @@ public final class BenchMain implements Callable<Integer> {
     @Option(names = "--scale", paramLabel = "X", description = "Multiplies the sizes of age (1; 0.02 with --quick).")
     private @Nullable Double scale;
 
-    @Option(names = "--chat", paramLabel = "FILE", description = "Recorded chat for backup (generated chat).")
+    @Option(
+            names = "--chat",
+            paramLabel = "FILE",
+            description = "Recorded chat for wan-chat and backup (generated chat).")
     private @Nullable Path chat;
 
     @Option(names = "--threads", description = "Also prints CPU time and context switches by server thread name.")
@@ -173,6 +184,22 @@ public final class BenchMain implements Callable<Integer> {
 
     @Option(names = "--keep", description = "Leaves data and logs of the servers.")
     private boolean keep;
+
+    @Option(names = "--tls", description = "TLS for clients and between servers, for Skein and NATS.")
+    private boolean tls;
+
+    @Option(
+            names = "--forwarded",
+            description = "Skein's client publishes through one node, as it does by default, and not to the leaders.")
+    private boolean forwarded;
+
+    @Option(
+            names = "--jvm",
+            paramLabel = "WORD",
+            description =
+                    "JVM settings of Skein's servers: package (those of skein server), or c1 (a small heap and only"
+                            + " the C1 compiler, which is warm in seconds) (${DEFAULT-VALUE}).")
+    private String jvm = C1;
 
     @Option(
             names = "--skein-java-opt",
@@ -212,15 +239,16 @@ public final class BenchMain implements Callable<Integer> {
         if (workloads.contains(BackupBench.NAME)) {
             return backup();
         }
-        BenchPlan plan = plan();
-        Runs.logOnlyErrors(Logger.ROOT_LOGGER_NAME);
         Progress progress = Progress.timed();
+        BenchPlan plan = plan(progress);
+        Runs.logOnlyErrors(Logger.ROOT_LOGGER_NAME);
         progress.say(Machine.describe());
         Bench bench = new Bench(plan, progress);
         List<Row> rows = bench.run();
         List<Ratio> ratios = new ArrayList<>(Ratio.of(rows, Targets.SKEIN, Durability.FSYNC_QUORUM.toString()));
         ratios.addAll(Ratio.within(rows));
-        BenchReport report = new BenchReport(rows, ratios, Machine.describe(), command);
+        BenchReport report = new BenchReport(
+                rows, ratios, Machine.describe(), new Conditions(skeinJvm().describe(), tls, !forwarded), command);
         System.out.print(ResultTable.of(report));
         if (threads) {
             System.out.print(ResultTable.threads(report));
@@ -236,10 +264,17 @@ public final class BenchMain implements Callable<Integer> {
         return bench.anyFailed() ? FAILED : 0;
     }
 
+    /** Age and backup start their own clusters. */
+    private void checkAlone(String name) {
+        Checks.check(workloads.size() == 1, "workload", String.join(",", workloads), name + " alone");
+        Checks.check(peers.isEmpty(), "peers", String.join(",", peers), "none with the workload " + name);
+        Checks.check(chart == null, "chart", String.valueOf(chart), "none with the workload " + name);
+        Checks.check(!tls, "tls", tls, "false with the workload " + name);
+        Checks.check(jvm.equals(C1), "jvm", jvm, "c1 with the workload " + name);
+    }
+
     private int age() throws IOException {
-        Checks.check(workloads.size() == 1, "workload", String.join(",", workloads), "age alone");
-        Checks.check(peers.isEmpty(), "peers", String.join(",", peers), "none with the workload age");
-        Checks.check(chart == null, "chart", String.valueOf(chart), "none with the workload age");
+        checkAlone(AgeBench.NAME);
         AgePlan plan = new AgePlan(
                 parts.isEmpty()
                         ? Set.of(Part.values())
@@ -261,9 +296,7 @@ public final class BenchMain implements Callable<Integer> {
     }
 
     private int backup() throws IOException {
-        Checks.check(workloads.size() == 1, "workload", String.join(",", workloads), "backup alone");
-        Checks.check(peers.isEmpty(), "peers", String.join(",", peers), "none with the workload backup");
-        Checks.check(chart == null, "chart", String.valueOf(chart), "none with the workload backup");
+        checkAlone(BackupBench.NAME);
         Checks.check(repeat >= 1 && repeat <= 100, "repeat", repeat, "1 to 100");
         Runs.logOnlyErrors(Logger.ROOT_LOGGER_NAME);
         Progress progress = Progress.timed();
@@ -283,7 +316,7 @@ public final class BenchMain implements Callable<Integer> {
         return 0;
     }
 
-    private BenchPlan plan() {
+    private BenchPlan plan(Progress progress) throws IOException {
         Checks.check(repeat >= 1 && repeat <= 100, "repeat", repeat, "1 to 100");
         rates.forEach(rate -> Checks.check(rate >= 1 && rate <= 1_000_000, "rate", rate, "1 to 1000000"));
         Checks.check(inFlight >= 0 && inFlight <= 1_000_000, "in-flight", inFlight, "0 to 1000000");
@@ -295,15 +328,16 @@ public final class BenchMain implements Callable<Integer> {
                 targets(),
                 durabilities.stream().map(BenchMain::durability).toList(),
                 this::shapes,
-                settings(),
+                settings(progress),
                 repeat,
+                tls,
                 data == null ? Runs.newDirectory("bench") : data,
                 keep);
     }
 
     private List<Target> targets() {
         Targets targets = new Targets(
-                skeinJavaOptions, Path.of(System.getProperty("skein.bench.kafka", "benchmarks/target/kafka")));
+                skeinJvm(), !forwarded, Path.of(System.getProperty("skein.bench.kafka", "benchmarks/target/kafka")));
         List<Target> wanted = new ArrayList<>();
         if (!withoutSkein) {
             wanted.add(targets.skein());
@@ -314,9 +348,19 @@ public final class BenchMain implements Callable<Integer> {
         return wanted;
     }
 
-    private Settings settings() {
+    private SkeinJvm skeinJvm() {
+        Checks.check(jvm.equals(C1) || jvm.equals(PACKAGE), "jvm", jvm, "c1 or package");
+        if (jvm.equals(C1)) {
+            return SkeinJvm.c1(skeinJavaOptions);
+        }
+        Path launcher = Path.of(System.getProperty("skein.bench.launcher", "dist/target/skein/bin/skein"));
+        Checks.check(Files.isExecutable(launcher), "launcher", launcher, "built by mvn package");
+        return SkeinJvm.packaged(launcher.toAbsolutePath(), skeinJavaOptions);
+    }
+
+    private Settings settings(Progress progress) throws IOException {
         int run = seconds == null ? (quick ? 3 : 10) : seconds;
-        int warm = warmup == null ? (quick ? 3 : 8) : warmup;
+        int warm = warmup == null ? (quick ? 3 : jvm.equals(PACKAGE) ? 60 : 8) : warmup;
         int read = messages == null ? (quick ? 100_000 : 2_000_000) : messages;
         Checks.check(run >= 1 && run <= 3_600, "seconds", run, "1 to 3600");
         Checks.check(warm >= 0 && warm <= 3_600, "warmup", warm, "0 to 3600");
@@ -329,7 +373,8 @@ public final class BenchMain implements Callable<Integer> {
                 clients,
                 connections,
                 read,
-                failures);
+                failures,
+                chat == null ? Optional.empty() : Optional.of(Chat.read(chat, 0, progress)));
     }
 
     /** The workload's own shapes, with what the user said in place of theirs. */

@@ -15,6 +15,7 @@ import java.util.function.Function;
  * @param shapes chooses and changes a workload's own shapes
  * @param durabilities wanted; each target takes those it knows
  * @param repeat runs of which the median counts
+ * @param tls for every system
  * @param data directory for servers' data, emptied after each system
  * @param keepData for looking at logs
  */
@@ -25,6 +26,7 @@ record BenchPlan(
         Function<List<Shape>, List<Shape>> shapes,
         Settings settings,
         int repeat,
+        boolean tls,
         Path data,
         boolean keepData) {
 

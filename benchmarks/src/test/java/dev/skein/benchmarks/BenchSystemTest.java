@@ -1,6 +1,7 @@
 package dev.skein.benchmarks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,47 +23,65 @@ class BenchSystemTest {
     private Path folder = Path.of("");
 
     @Test
-    void measuresThroughputAndLatencyOfServersOfItsOwn() throws IOException {
+    void measuresThroughputOfServersOfItsOwn() throws IOException {
+        JsonNode report = measure("throughput");
+
+        assertFalse(report.get("tls").asBoolean());
+        assertTrue(report.get("skeinJvm").asText().startsWith("c1 ("), report::toString);
+    }
+
+    @Test
+    void measuresLatencyOverTls() throws IOException {
+        JsonNode report = measure("latency", "--tls", "--rate=50");
+
+        assertTrue(report.get("tls").asBoolean());
+        assertEquals(50, report.at("/rows/0/ratePerSecond").asInt());
+        assertTrue(report.at("/rows/0/deliveryP50Ms").asDouble() > 0, report::toString);
+    }
+
+    /** Runs one workload, and checks what every row has. */
+    private JsonNode measure(String workload, String... more) throws IOException {
         Path json = folder.resolve("rows.json");
-        int exit = BenchMain.commandLine()
-                .execute(
-                        "--workload",
-                        "throughput,latency",
-                        "--quick",
-                        "--durability",
-                        "fsync",
-                        "--shards",
-                        "1",
-                        "--channels",
-                        "4",
-                        "--rate",
-                        "50",
-                        "--seconds",
-                        "1",
-                        "--warmup",
-                        "1",
-                        "--repeat",
-                        "1",
-                        "--data",
-                        folder.resolve("data").toString(),
-                        "--json",
-                        json.toString());
-        assertEquals(0, exit);
-        JsonNode rows = new ObjectMapper().readTree(json.toFile()).get("rows");
-        assertEquals(List.of("throughput", "latency"), rows.findValuesAsText("workload"));
-        for (JsonNode row : rows) {
-            assertEquals("fsync quorum", row.get("durability").asText());
-            assertTrue(row.get("msgsPerSec").asDouble() > 0, row::toString);
-            assertTrue(row.get("p50Ms").asDouble() > 0, row::toString);
-            assertEquals(0, row.get("failed").asDouble(), row::toString);
-            if (OS.LINUX.isCurrentOs()) {
-                assertTrue(row.get("serverContextSwitchesPerMessage").asDouble() > 0, row::toString);
-                assertTrue(row.get("serverIoCallsPerMessage").asDouble() > 0, row::toString);
-                assertTrue(row.get("threads").size() > 1, row::toString);
-            }
+        Path data = folder.resolve("data");
+        List<String> arguments = new ArrayList<>(List.of("--workload=" + workload, "--data=" + data, "--json=" + json));
+        arguments.addAll(List.of("--quick", "--durability=fsync", "--shards=1", "--channels=4"));
+        arguments.addAll(List.of("--seconds=1", "--warmup=1", "--repeat=1"));
+        arguments.addAll(List.of(more));
+
+        assertEquals(0, BenchMain.commandLine().execute(arguments.toArray(String[]::new)));
+
+        JsonNode report = new ObjectMapper().readTree(json.toFile());
+        assertEquals(List.of(workload), report.get("rows").findValuesAsText("workload"));
+        JsonNode row = report.at("/rows/0");
+        assertEquals("fsync quorum", row.get("durability").asText());
+        assertTrue(row.get("msgsPerSec").asDouble() > 0, row::toString);
+        assertTrue(row.get("p50Ms").asDouble() > 0, row::toString);
+        assertEquals(0, row.get("failed").asDouble(), row::toString);
+        if (OS.LINUX.isCurrentOs()) {
+            assertTrue(row.get("serverContextSwitchesPerMessage").asDouble() > 0, row::toString);
+            assertTrue(row.get("serverIoCallsPerMessage").asDouble() > 0, row::toString);
+            assertTrue(row.get("threads").size() > 1, row::toString);
         }
-        assertTrue(rows.get(1).get("deliveryP50Ms").asDouble() > 0, rows::toString);
-        assertNothingIsLeftIn(folder.resolve("data"));
+        assertNothingIsLeftIn(data);
+        return report;
+    }
+
+    @Test
+    void aWorkloadWithoutTlsGetsARowThatSaysSo() throws IOException {
+        Path json = folder.resolve("rows.json");
+
+        assertEquals(
+                0,
+                BenchMain.commandLine().execute("--workload=overload", "--tls", "--json=" + json, "--data=" + folder));
+
+        JsonNode row = new ObjectMapper().readTree(json.toFile()).at("/rows/0");
+        assertEquals(0, row.get("runs").asInt());
+        assertTrue(row.get("note").asText().contains("TLS"), row::toString);
+    }
+
+    @Test
+    void refusesUnknownJvmSettings() {
+        assertEquals(2, BenchMain.commandLine().execute("--jvm", "magic"));
     }
 
     @Test

@@ -27,8 +27,13 @@ public interface Target {
         return true;
     }
 
+    /** Whether it can do the workload of this name over TLS. */
+    default boolean hasTls(String workload) {
+        return false;
+    }
+
     /**
-     * Starts three servers as processes of their own and makes room for the channels.
+     * Starts the servers as processes of their own and makes room for the channels.
      *
      * @throws IOException when one does not start; nothing is left running then
      */

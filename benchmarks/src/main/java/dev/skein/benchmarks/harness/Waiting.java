@@ -7,7 +7,7 @@ import java.time.Duration;
 /** Waits for a condition by asking again and again. */
 public final class Waiting {
 
-    private static final long POLL_MILLIS = 50;
+    private static final Duration POLL = Duration.ofMillis(50);
 
     private Waiting() {}
 
@@ -19,19 +19,28 @@ public final class Waiting {
 
     /** @throws ClusterException naming what was waited for when the time is up */
     public static void until(String what, Duration timeout, Condition condition) throws IOException {
-        if (!within(timeout, condition)) {
+        until(what, timeout, POLL, condition);
+    }
+
+    /** The same, with this pause between two questions. */
+    public static void until(String what, Duration timeout, Duration poll, Condition condition) throws IOException {
+        if (!within(timeout, poll, condition)) {
             throw new ClusterException(what + ": not within " + timeout.toSeconds() + " s");
         }
     }
 
     /** Returns whether the condition came true in time. */
     public static boolean within(Duration timeout, Condition condition) throws IOException {
+        return within(timeout, POLL, condition);
+    }
+
+    private static boolean within(Duration timeout, Duration poll, Condition condition) throws IOException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (!condition.holds()) {
             if (System.nanoTime() - deadline > 0) {
                 return false;
             }
-            pause();
+            pause(poll);
         }
         return true;
     }
@@ -41,9 +50,9 @@ public final class Waiting {
         within(time, () -> false);
     }
 
-    private static void pause() throws IOException {
+    private static void pause(Duration poll) throws IOException {
         try {
-            Thread.sleep(POLL_MILLIS);
+            Thread.sleep(poll.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while waiting", e);

@@ -22,6 +22,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** Started NATS servers. */
 final class RunningNats implements RunningTarget {
@@ -36,9 +38,11 @@ final class RunningNats implements RunningTarget {
     private final List<ServerProcess> servers;
     private final String endpoints;
     private final TargetPlan plan;
+    private final @Nullable SSLContext tls;
 
     /** @param servers filled while they start */
-    RunningNats(List<ServerProcess> servers, String endpoints, TargetPlan plan) {
+    RunningNats(List<ServerProcess> servers, String endpoints, TargetPlan plan, @Nullable SSLContext tls) {
+        this.tls = tls;
         this.servers = servers;
         this.endpoints = endpoints;
         this.plan = plan;
@@ -168,6 +172,7 @@ final class RunningNats implements RunningTarget {
     private Connection connection() throws IOException, InterruptedException {
         return Nats.connect(Options.builder()
                 .servers(endpoints.split(","))
+                .sslContext(tls)
                 .maxReconnects(-1)
                 .reconnectWait(Duration.ofMillis(50))
                 .maxMessagesInOutgoingQueue(OUTGOING_MESSAGES)

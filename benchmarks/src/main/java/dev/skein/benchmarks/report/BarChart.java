@@ -22,6 +22,8 @@ public final class BarChart {
 
     /** The first that a row has is what its workload is about. */
     private static final List<Figure> ABOUT = List.of(
+            Figure.WAN_PER_PAYLOAD_BYTE,
+            Figure.SECOND_PERIOD_SHARE,
             Figure.GAP_P99_MS,
             Figure.IDLE_CPU,
             Figure.DELIVERIES_PER_SEC,
@@ -62,6 +64,9 @@ public final class BarChart {
     private static Optional<Figure> about(Row row) {
         if (row.workload().equals("latency")) {
             return Optional.of(Figure.P99_MS);
+        }
+        if (row.workload().equals("nodes")) {
+            return Optional.of(Figure.SERVER_CPU);
         }
         return ABOUT.stream()
                 .filter(figure -> row.figures().get(figure).isPresent())
@@ -110,7 +115,7 @@ public final class BarChart {
                         + "<text x='20' y='24' fill='#444'>%s</text>%n%s</svg>%n",
                 WIDTH,
                 y + 10,
-                escape(report.machine()),
+                escape(report.machine() + "; " + report.conditions().describeBriefly()),
                 body);
     }
 

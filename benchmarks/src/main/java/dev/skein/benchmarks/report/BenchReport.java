@@ -15,7 +15,7 @@ import java.util.Map;
  * @param machine what it ran on, in words
  * @param command how to run it again
  */
-public record BenchReport(List<Row> rows, List<Ratio> ratios, String machine, String command) {
+public record BenchReport(List<Row> rows, List<Ratio> ratios, String machine, Conditions conditions, String command) {
 
     public BenchReport {
         rows = List.copyOf(rows);
@@ -38,6 +38,9 @@ public record BenchReport(List<Row> rows, List<Ratio> ratios, String machine, St
     private Map<String, Object> toJson() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("machine", machine);
+        json.put("skeinJvm", conditions.skeinJvm());
+        json.put("tls", conditions.tls());
+        json.put("publishToLeaders", conditions.publishToLeaders());
         json.put("command", command);
         json.put("rows", rows.stream().map(Row::toJson).toList());
         json.put("ratios", ratios.stream().map(Ratio::toJson).toList());

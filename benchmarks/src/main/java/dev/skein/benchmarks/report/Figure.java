@@ -42,6 +42,20 @@ public enum Figure {
     DELIVERY_BEYOND_P99_MS("deliveryBeyondOneWayP99Ms", "deliv-way p99", 2, false),
     /** Percent of one core that all servers together take. */
     IDLE_CPU("cpuPercentOfCore", "cpu %core", 1, false),
+    /** The same for the WAN emulator. */
+    EMULATOR_CPU("emulatorCpuPercentOfCore", "emulator %core", 1, false),
+    /** TCP payload bytes between regions, in both directions, per byte of message payload and remote region. */
+    WAN_PER_PAYLOAD_BYTE("wanBytesPerPayloadByte", "wan B/B", 2, false),
+    /** The same bytes, and the least number of packets that carry them, per message and remote region. */
+    WAN_BYTES("wanBytesPerMessage", "wan B/msg", 0, false),
+    WAN_PACKETS("wanPacketsPerMessage", "wan packets/msg", 2, false),
+    /** Bytes and packets between all regions, per second. */
+    WAN_BYTES_PER_SEC("wanBytesPerSec", "wan B/s", 0, false),
+    WAN_PACKETS_PER_SEC("wanPacketsPerSec", "wan packets/s", 0, false),
+    /** Throughput in the first and second period after a start (usually 30 s each), and the second by the warm one. */
+    FIRST_PERIOD_PER_SEC("firstPeriodMsgsPerSec", "first msg/s", 0, true),
+    SECOND_PERIOD_PER_SEC("secondPeriodMsgsPerSec", "second msg/s", 0, true),
+    SECOND_PERIOD_SHARE("secondPeriodByWarm", "second/warm", 2, true),
     /** Resident memory of the largest server. */
     RSS_MIB("rssMiB", "rss MiB", 0, false),
     /** Resident memory of a server that one more channel takes, in bytes. */
@@ -136,7 +150,7 @@ public enum Figure {
     }
 
     /** Whether it belongs in the table of counts. */
-    boolean isCount() {
+    public boolean isCount() {
         return compareTo(SERVER_SWITCHES) >= 0 && compareTo(DISK_BYTES_PER_SEC) <= 0;
     }
 

@@ -56,7 +56,8 @@ public final class ResultTable {
                     .filter(ratio -> ratio.ours().workload().equals(workload))
                     .forEach(table::ratio);
         }
-        return table.text + (counted ? COUNTS_LEGEND : "");
+        return table.text + (counted ? COUNTS_LEGEND : "") + "\n"
+                + report.conditions().describe();
     }
 
     /** For each row, what the servers' threads used, by name. */

@@ -43,7 +43,7 @@ public final class GatewayPool implements AutoCloseable {
     private record Gateway(NodeRecord node, ServerProcess process) {}
 
     private final ClusterDirectory directory;
-    private final List<String> jvmFlags;
+    private final SkeinJvm jvm;
     private final int sessionsMax;
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -53,10 +53,10 @@ public final class GatewayPool implements AutoCloseable {
     private ClusterState state;
     private volatile List<String> ready = List.of();
 
-    GatewayPool(ClusterState state, ClusterDirectory directory, List<String> jvmFlags, int sessionsMax) {
+    GatewayPool(ClusterState state, ClusterDirectory directory, SkeinJvm jvm, int sessionsMax) {
         this.state = state;
         this.directory = directory;
-        this.jvmFlags = jvmFlags;
+        this.jvm = jvm;
         this.sessionsMax = sessionsMax;
     }
 
@@ -153,7 +153,7 @@ public final class GatewayPool implements AutoCloseable {
         JsonNode config = yaml.readTree(file);
         ((ObjectNode) config.get("node")).put("sessionsMax", sessionsMax).remove("shedding");
         yaml.writeValue(file, config);
-        return new Gateway(node, SkeinTarget.launch(node, directory, jvmFlags));
+        return new Gateway(node, jvm.launch(node, directory));
     }
 
     /** Empty while the gateway does not respond. */

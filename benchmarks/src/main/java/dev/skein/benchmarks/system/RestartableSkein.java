@@ -6,16 +6,12 @@ import dev.skein.client.SkeinClient;
 import dev.skein.local.launch.ClusterDirectory;
 import dev.skein.local.launch.ClusterPlan;
 import dev.skein.local.launch.ClusterState;
-import dev.skein.local.launch.Layout;
 import dev.skein.local.launch.NodeRecord;
-import dev.skein.local.wan.WanEmulatorMain;
 import dev.skein.local.wan.WanRemote;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +23,7 @@ public final class RestartableSkein implements AutoCloseable {
     /** The namespace that the plan must have. */
     public static final String NAMESPACE = SkeinTarget.NAMESPACE;
 
+    private final ClusterFiles files;
     private final ClusterDirectory directory;
     private final ClusterState state;
     private final List<ServerProcess> servers = new ArrayList<>();
@@ -35,37 +32,24 @@ public final class RestartableSkein implements AutoCloseable {
 
     /** Writes the configuration and starts nothing. */
     public RestartableSkein(ClusterPlan plan, Path root) throws IOException {
-        directory = new ClusterDirectory(root);
-        directory.create();
-        state = Layout.assign(plan, new Random());
-        Layout.write(state, directory);
-        running = new RunningSkein(
-                servers,
-                state.nodes(),
-                plan.namespaces().get(0).shards(),
-                max -> new GatewayPool(state, directory, List.of(), max));
+        files = ClusterFiles.write(plan, root, false);
+        directory = files.directory();
+        state = files.state();
+        running = new RunningSkein(servers, files, SkeinJvm.c1(List.of()));
     }
 
     /** Launches the nodes without delay between them. Does not wait for them. */
     public void start(List<String> jvmFlags) throws IOException {
         for (NodeRecord node : state.nodes()) {
-            servers.add(SkeinTarget.launch(node, directory, jvmFlags));
+            servers.add(SkeinJvm.c1(jvmFlags).launch(node, directory));
         }
     }
 
     /** Launches the emulator with the plan's profile, and the nodes behind it. */
     public WanRemote startOverWan(List<String> jvmFlags) throws IOException {
-        String plan = directory.root().resolve("config").resolve("wan.json").toString();
-        List<String> command = ServerProcess.java(
-                SkeinRegionsTarget.WAN_FLAGS,
-                SkeinTarget.classPath(),
-                WanEmulatorMain.class.getName(),
-                List.of("--plan", plan, "--control-port", Integer.toString(state.controlPort())));
-        wan = ServerProcess.start(
-                "wan", command, Map.of(), directory.root().resolve("logs").resolve("wan.log"));
-        wan.awaitLogged("ready");
+        wan = files.startWan();
         for (NodeRecord node : state.nodes()) {
-            servers.add(SkeinTarget.launch(node, directory, SkeinRegionsTarget.flags(node, jvmFlags)));
+            servers.add(SkeinJvm.c1(jvmFlags).behindWan(node).launch(node, directory));
         }
         return new WanRemote(state.controlPort());
     }

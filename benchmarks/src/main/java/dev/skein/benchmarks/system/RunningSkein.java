@@ -6,6 +6,7 @@ import dev.skein.benchmarks.harness.SectionClient;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.TargetClient;
 import dev.skein.benchmarks.harness.Waiting;
+import dev.skein.benchmarks.report.Shape;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinClientBuilder;
@@ -18,31 +19,38 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /** A started Skein cluster. */
 final class RunningSkein implements RunningGateways {
 
     private static final Duration WHOLE_WITHIN = Duration.ofSeconds(120);
-    private static final int REPLICAS = 3;
 
     private final List<ServerProcess> servers;
     private final List<String> endpoints;
     private final List<String> edges;
     private final int shards;
-    private final IntFunction<GatewayPool> gateways;
+    private final ClusterFiles files;
+    private final SkeinJvm jvm;
+    private final boolean toLeaders;
+
+    RunningSkein(List<ServerProcess> servers, ClusterFiles files, SkeinJvm jvm) {
+        this(servers, files, jvm, false);
+    }
 
     /**
      * @param servers filled while they start
-     * @param gateways makes a pool whose gateways hold at most that many sessions each
+     * @param jvm of gateways that are added later
+     * @param toLeaders whether the clients of {@link #connect} publish straight to the leaders
      */
-    RunningSkein(List<ServerProcess> servers, List<NodeRecord> nodes, int shards, IntFunction<GatewayPool> gateways) {
-        this.gateways = gateways;
+    RunningSkein(List<ServerProcess> servers, ClusterFiles files, SkeinJvm jvm, boolean toLeaders) {
+        this.toLeaders = toLeaders;
+        this.files = files;
+        this.jvm = jvm;
         this.servers = servers;
-        this.endpoints = nodes.stream().map(NodeRecord::client).toList();
-        this.edges = nodes.stream().map(NodeRecord::edge).toList();
-        this.shards = shards;
+        this.endpoints = files.state().nodes().stream().map(NodeRecord::client).toList();
+        this.edges = files.state().nodes().stream().map(NodeRecord::edge).toList();
+        this.shards = files.shards();
     }
 
     @Override
@@ -52,13 +60,13 @@ final class RunningSkein implements RunningGateways {
 
     @Override
     public GatewayPool newGatewayPool(int sessionsMax) {
-        return gateways.apply(sessionsMax);
+        return new GatewayPool(files.state(), files.directory(), jvm, sessionsMax);
     }
 
     @Override
     public TargetClient connect(Aim aim, int inFlightMax) {
-        return new SkeinTargetClient(
-                builder().unansweredMessagesMax(inFlightMax).build());
+        SkeinClientBuilder builder = builder().unansweredMessagesMax(inFlightMax);
+        return new SkeinTargetClient((toLeaders ? builder.publishToLeaders(true) : builder).build());
     }
 
     @Override
@@ -88,16 +96,19 @@ final class RunningSkein implements RunningGateways {
 
     /** A client of this node only. */
     TargetClient connectTo(String endpoint, int inFlightMax) {
-        return new SkeinTargetClient(SkeinClient.builder()
-                .endpoints(endpoint)
+        return new SkeinTargetClient(builder(List.of(endpoint))
                 .followRoutes(false)
-                .agent("skein-bench")
                 .unansweredMessagesMax(inFlightMax)
                 .build());
     }
 
     private SkeinClientBuilder builder() {
-        return SkeinClient.builder().endpoints(endpoints).agent("skein-bench");
+        return builder(endpoints);
+    }
+
+    private SkeinClientBuilder builder(List<String> nodes) {
+        SkeinClientBuilder builder = SkeinClient.builder().endpoints(nodes).agent("skein-bench");
+        return files.clientTls().map(builder::tls).orElse(builder);
     }
 
     @Override
@@ -119,15 +130,24 @@ final class RunningSkein implements RunningGateways {
     @Override
     public void awaitWhole() throws IOException {
         try (SkeinClient client = builder().build()) {
-            Waiting.until("every shard led with every replica", WHOLE_WITHIN, () -> isWhole(client));
+            Waiting.until("every shard led with every replica", WHOLE_WITHIN, statusInterval(), () -> isWhole(client));
         }
     }
 
     /** Waits until all leaders of the namespace are among these nodes. */
     void awaitLeaders(Predicate<String> node) throws IOException {
         try (SkeinClient client = builder().build()) {
-            Waiting.until("every shard led at home", WHOLE_WITHIN, () -> isWhole(client) && isLed(client, node));
+            Waiting.until(
+                    "every shard led at home",
+                    WHOLE_WITHIN,
+                    statusInterval(),
+                    () -> isWhole(client) && isLed(client, node));
         }
+    }
+
+    /** Every node takes part in a status request. Frequent ones slow the start of a large cluster on few cores. */
+    private Duration statusInterval() {
+        return Duration.ofMillis(endpoints.size() > Shape.USUAL_NODES ? 1_000 : 50);
     }
 
     private static boolean isLed(SkeinClient client, Predicate<String> node) {
@@ -155,11 +175,11 @@ final class RunningSkein implements RunningGateways {
         return !status.control().leader().isEmpty()
                 && status.namespaces().stream().anyMatch(each -> each.name().equals(SkeinTarget.NAMESPACE))
                 && namespace(status).shardsLed() == shards
-                && namespace(status).shardStatus().stream().allMatch(RunningSkein::isWhole);
+                && namespace(status).shardStatus().stream().allMatch(this::isWhole);
     }
 
-    private static boolean isWhole(ClusterStatus.Shard shard) {
-        return shard.replicas().size() == REPLICAS
+    private boolean isWhole(ClusterStatus.Shard shard) {
+        return shard.replicas().size() == files.voters()
                 && shard.replicas().stream()
                         .allMatch(replica -> replica.role().equals("leader")
                                 || replica.role().equals("follower"));

@@ -5,27 +5,22 @@ import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.harness.TargetPlan;
-import dev.skein.local.launch.ClusterDirectory;
 import dev.skein.local.launch.ClusterPlan;
-import dev.skein.local.launch.ClusterState;
-import dev.skein.local.launch.Layout;
 import dev.skein.local.launch.NamespacePlan;
 import dev.skein.local.launch.NodeRecord;
 import dev.skein.local.process.Progress;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 
 /**
  * Skein in three regions of one node each, whose connections to each other go through the WAN emulator. The emulator is a process of its own and
  * counts as nobody's work.
  */
-record SkeinRegionsTarget(List<String> moreJvmFlags) implements Target {
+record SkeinRegionsTarget(SkeinJvm jvm) implements Target {
 
     /** The only ones that it is for. */
     static final Set<String> WORKLOADS = Set.of("regions", "socket-outage");
@@ -67,20 +62,22 @@ record SkeinRegionsTarget(List<String> moreJvmFlags) implements Target {
     }
 
     @Override
+    public boolean hasTls(String workload) {
+        return workload.equals("regions");
+    }
+
+    @Override
     public RunningTarget start(TargetPlan plan, Progress progress) throws IOException {
-        ClusterDirectory directory = new ClusterDirectory(plan.directory());
-        directory.create();
-        ClusterState state = Layout.assign(clusterPlan(plan), new Random());
-        Layout.write(state, directory);
+        ClusterFiles files = ClusterFiles.write(clusterPlan(plan), plan.directory(), plan.tls());
         List<ServerProcess> servers = new ArrayList<>();
-        ServerProcess wan = startWan(directory);
-        RunningSkein cluster = new RunningSkein(
-                servers, state.nodes(), plan.shards(), max -> new GatewayPool(state, directory, List.of(), max));
         RunningSkeinRegions running = new RunningSkeinRegions(
-                cluster, wan, state.nodes(), directory.root().resolve("logs"));
+                new RunningSkein(servers, files, jvm),
+                startWan(files),
+                files.state().nodes(),
+                files.directory().root().resolve("logs"));
         try {
-            for (NodeRecord node : state.nodes()) {
-                servers.add(SkeinTarget.launch(node, directory, flags(node, moreJvmFlags)));
+            for (NodeRecord node : files.state().nodes()) {
+                servers.add(jvm.behindWan(node).launch(node, files.directory()));
             }
             running.awaitHome();
             return running;
@@ -98,34 +95,15 @@ record SkeinRegionsTarget(List<String> moreJvmFlags) implements Target {
         return ClusterPlan.of(REGIONS, 1, TIMING, plan.shards()).withNamespaces(List.of(namespace));
     }
 
-    private static ServerProcess startWan(ClusterDirectory directory) throws IOException {
+    private static ServerProcess startWan(ClusterFiles files) throws IOException {
         List<String> arguments = new ArrayList<>();
-        arguments.add(directory.root().resolve("config").resolve("wan.json").toString());
+        arguments.add(files.wanPlan());
         for (int first = 0; first < REGIONS.size(); first++) {
             for (int second = first + 1; second < REGIONS.size(); second++) {
                 arguments.addAll(List.of(REGIONS.get(first), REGIONS.get(second), "" + rttMillis(first, second)));
             }
         }
-        Path log = directory.root().resolve("logs").resolve("wan.log");
-        List<String> command =
-                ServerProcess.java(WAN_FLAGS, SkeinTarget.classPath(), DistancesMain.class.getName(), arguments);
-        ServerProcess wan = ServerProcess.start("wan", command, Map.of(), log);
-        try {
-            wan.awaitLogged(DistancesMain.READY);
-            return wan;
-        } catch (IOException e) {
-            wan.stop();
-            throw e;
-        }
-    }
-
-    /** Everything that the node dials goes through its door of the emulator. */
-    static List<String> flags(NodeRecord node, List<String> moreJvmFlags) {
-        List<String> flags = new ArrayList<>(moreJvmFlags);
-        flags.add("-Dhttps.proxyHost=127.0.0.1");
-        flags.add("-Dhttps.proxyPort=" + node.proxyPort());
-        flags.add("-Dhttp.nonProxyHosts=");
-        return flags;
+        return files.startWan(DistancesMain.class, arguments);
     }
 
     static int rttMillis(int first, int second) {

@@ -5,10 +5,7 @@ import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.harness.TargetPlan;
-import dev.skein.local.launch.ClusterDirectory;
 import dev.skein.local.launch.ClusterPlan;
-import dev.skein.local.launch.ClusterState;
-import dev.skein.local.launch.Layout;
 import dev.skein.local.launch.NamespacePlan;
 import dev.skein.local.launch.NodeLaunch;
 import dev.skein.local.launch.NodeRecord;
@@ -22,17 +19,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Skein: one region of three zones, a node each, as server processes that talk to each other directly, without the WAN emulator.
+ * Skein: one region with a node in each zone, as server processes that talk to each other directly, without the WAN emulator.
  *
  * @param name of Skein, or of Skein with something changed
- * @param moreJvmFlags for each server, after {@link #JVM_FLAGS}
+ * @param toLeaders whether the client publishes straight to the leaders
  * @param only the one workload that it is for; empty: every one
  */
-public record SkeinTarget(String name, List<String> moreJvmFlags, String only) implements Target {
+public record SkeinTarget(String name, SkeinJvm jvm, boolean toLeaders, String only) implements Target {
 
     static final String NAMESPACE = "bench";
 
@@ -55,15 +52,14 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
             "-Dio.netty.leakDetection.level=disabled",
             "-Djava.awt.headless=true");
 
-    /** As scripts/server: a thread that is woken doesn't take the core from the one that woke it. */
-    private static final List<String> BATCH_SCHEDULING = List.of("chrt", "--batch", "0");
+    /** Their clients are not the Java client, and have no TLS. */
+    private static final Set<String> PLAINTEXT_ONLY =
+            Set.of("fanout-streams", "fanout-sockets", "overload", "idle-sockets", "gateways", "gateway-ramp");
 
     /** Some workloads have all subscribers at one node, on purpose. */
     private static final Map<String, Object> NOBODY_MOVES = Map.of("shedding", Map.of("settled", "24h"));
 
-    private static final String MAIN = "dev.skein.server.SkeinServerMain";
     private static final String REGION = "us";
-    private static final int ZONES = 3;
 
     /** Jars of other systems' clients: servers run without them. */
     private static final List<String> NOT_OURS = List.of("kafka-clients", "jnats", "bcprov");
@@ -80,7 +76,14 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
 
     @Override
     public boolean suits(String workload) {
-        return only.isEmpty() ? !SkeinRegionsTarget.WORKLOADS.contains(workload) : only.equals(workload);
+        return only.isEmpty()
+                ? !SkeinRegionsTarget.WORKLOADS.contains(workload) && !SkeinWanTarget.WORKLOADS.contains(workload)
+                : only.equals(workload);
+    }
+
+    @Override
+    public boolean hasTls(String workload) {
+        return !PLAINTEXT_ONLY.contains(workload);
     }
 
     @Override
@@ -90,16 +93,12 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
 
     @Override
     public RunningTarget start(TargetPlan plan, Progress progress) throws IOException {
-        ClusterDirectory directory = new ClusterDirectory(plan.directory());
-        directory.create();
-        ClusterState state = Layout.assign(clusterPlan(plan), new Random());
-        Layout.write(state, directory);
+        ClusterFiles files = ClusterFiles.write(clusterPlan(plan), plan.directory(), plan.tls());
         List<ServerProcess> servers = new ArrayList<>();
-        RunningSkein running = new RunningSkein(
-                servers, state.nodes(), plan.shards(), max -> new GatewayPool(state, directory, moreJvmFlags, max));
+        RunningSkein running = new RunningSkein(servers, files, jvm, toLeaders);
         try {
-            for (NodeRecord node : state.nodes()) {
-                servers.add(launch(node, directory));
+            for (NodeRecord node : files.state().nodes()) {
+                servers.add(jvm.launch(node, files.directory()));
             }
             running.awaitWhole();
             return running;
@@ -113,28 +112,9 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
         Map<String, Object> more =
                 Map.of("fsync", plan.durability() == Durability.FSYNC_QUORUM ? "always" : "interval", "voters", 3);
         NamespacePlan namespace = new NamespacePlan(NAMESPACE, plan.shards(), "ZONE", REGION, more);
-        return ClusterPlan.of(List.of(REGION), ZONES, "none", plan.shards())
+        return ClusterPlan.of(List.of(REGION), plan.nodes(), "none", plan.shards())
                 .withNamespaces(List.of(namespace))
                 .withLaunch(NodeLaunch.small().withNodeSettings(NOBODY_MOVES));
-    }
-
-    private ServerProcess launch(NodeRecord node, ClusterDirectory directory) throws IOException {
-        return launch(node, directory, moreJvmFlags);
-    }
-
-    /** Starts a node with flags after {@link #JVM_FLAGS}. */
-    static ServerProcess launch(NodeRecord node, ClusterDirectory directory, List<String> moreJvmFlags)
-            throws IOException {
-        List<String> flags = new ArrayList<>(JVM_FLAGS);
-        flags.addAll(moreJvmFlags);
-        List<String> command = new ArrayList<>(schedulingIfAllowed());
-        command.addAll(ServerProcess.java(
-                flags,
-                classPath(),
-                MAIN,
-                List.of("--config", directory.config(node.id()).toString())));
-        Path log = directory.root().resolve("logs").resolve(node.id() + ".log");
-        return ServerProcess.start(node.id(), command, JavaCommand.environment(), log);
     }
 
     /** Starts a main class of this class path with {@link #JVM_FLAGS}, and more after them. */
@@ -148,17 +128,6 @@ public record SkeinTarget(String name, List<String> moreJvmFlags, String only) i
                 ServerProcess.java(flags, classPath(), main.getName(), arguments),
                 JavaCommand.environment(),
                 log);
-    }
-
-    private static List<String> schedulingIfAllowed() {
-        List<String> trial = new ArrayList<>(BATCH_SCHEDULING);
-        trial.add("true");
-        Path nowhere = ProcessBuilder.Redirect.DISCARD.file().toPath();
-        try {
-            return ServerProcess.run(trial, nowhere) == 0 ? BATCH_SCHEDULING : List.of();
-        } catch (IOException notInstalled) {
-            return List.of();
-        }
     }
 
     /** Without other systems' jars. */

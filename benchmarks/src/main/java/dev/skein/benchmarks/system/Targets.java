@@ -5,7 +5,6 @@ import dev.skein.benchmarks.peers.KafkaTarget;
 import dev.skein.benchmarks.peers.NatsTarget;
 import dev.skein.core.Checks;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** All targets. */
@@ -17,27 +16,32 @@ public final class Targets {
     /** How much longer each fdatasync of {@code skein-slow} takes. */
     private static final int SLOW_SYNC_MICROS = 2_000;
 
-    private final List<String> skeinJvmFlags;
+    private final SkeinJvm jvm;
+    private final boolean toLeaders;
     private final Path kafkaJars;
 
     /**
-     * @param skeinJvmFlags more flags for Skein's servers
+     * @param jvm of Skein's servers
+     * @param toLeaders whether Skein's client publishes straight to the leaders
      * @param kafkaJars folder with Kafka's brokers, which may not exist
      */
-    public Targets(List<String> skeinJvmFlags, Path kafkaJars) {
-        this.skeinJvmFlags = List.copyOf(skeinJvmFlags);
+    public Targets(SkeinJvm jvm, boolean toLeaders, Path kafkaJars) {
+        this.jvm = jvm;
+        this.toLeaders = toLeaders;
         this.kafkaJars = kafkaJars;
     }
 
     public Target skein() {
-        return new SkeinTarget(SKEIN, skeinJvmFlags, "");
+        return new SkeinTarget(SKEIN, jvm, toLeaders, "");
     }
 
     /** Skein in circumstances that one workload is about. */
     public List<Target> variants() {
-        List<String> slow = new ArrayList<>(skeinJvmFlags);
-        slow.add("-Dskein.nodelog.slowSyncMicros=" + SLOW_SYNC_MICROS);
-        return List.of(new SkeinTarget(SKEIN + "-slow", slow, "slow-disk"), new SkeinRegionsTarget(skeinJvmFlags));
+        SkeinJvm slow = jvm.with(List.of("-Dskein.nodelog.slowSyncMicros=" + SLOW_SYNC_MICROS));
+        return List.of(
+                new SkeinTarget(SKEIN + "-slow", slow, toLeaders, "slow-disk"),
+                new SkeinRegionsTarget(jvm),
+                new SkeinWanTarget(jvm));
     }
 
     /** @throws IllegalArgumentException naming the known ones */

@@ -58,7 +58,11 @@ final class PublishLoad implements AutoCloseable {
      * @param acks may be shared by several loads
      */
     PublishLoad(TargetClient client, List<String> channels, int payloadBytes, int inFlightMax, Acks acks) {
-        this.outlets = outlets(client, channels);
+        this(outlets(client, channels), payloadBytes, inFlightMax, acks);
+    }
+
+    private PublishLoad(Outlet[] outlets, int payloadBytes, int inFlightMax, Acks acks) {
+        this.outlets = outlets;
         this.stamp = new Stamp(payloadBytes, new Random(payloadBytes));
         this.stamping = false;
         this.inFlightMax = inFlightMax;
@@ -92,6 +96,12 @@ final class PublishLoad implements AutoCloseable {
             Acks acks,
             LongSupplier completed) {
         return new PublishLoad(outlets(client, channels), stamp, window, acks, completed);
+    }
+
+    /** Channels and payloads are those of the chat. */
+    static PublishLoad replaying(ChatReplay replay, int inFlightMax, Acks acks) {
+        Outlet next = (generated, token, listener) -> replay.publishNext(token, listener);
+        return new PublishLoad(new Outlet[] {next}, Stamp.BYTES_MIN, inFlightMax, acks);
     }
 
     private static Outlet[] outlets(TargetClient client, List<String> channels) {

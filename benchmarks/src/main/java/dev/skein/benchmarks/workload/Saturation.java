@@ -41,6 +41,14 @@ final class Saturation implements Exercise {
         Measuring.letPass(settings.warmup());
     }
 
+    /** Lets the load run, and returns its rate of acknowledgements. */
+    double messagesPerSecond(Duration length) throws IOException {
+        long before = acks.ackedCount();
+        long startNanos = System.nanoTime();
+        Measuring.letPass(length);
+        return (acks.ackedCount() - before) / ((System.nanoTime() - startNanos) / 1e9);
+    }
+
     @Override
     public Figures measure() throws IOException {
         loads.forEach(load -> load.go(0));

@@ -1,6 +1,8 @@
 package dev.skein.benchmarks.workload;
 
+import dev.skein.local.traffic.Chat;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * How long and how much.
@@ -13,6 +15,7 @@ import java.time.Duration;
  * @param connections of the subscribers of fan-out
  * @param catchupMessages to be read from the start
  * @param failures in one run of failover
+ * @param chat recorded chat; empty: generated chat
  */
 public record Settings(
         Duration measure,
@@ -22,10 +25,24 @@ public record Settings(
         int clients,
         int connections,
         int catchupMessages,
-        int failures) {
+        int failures,
+        Optional<Chat> chat) {
 
     private static final int IN_FLIGHT_BYTES = 32 << 20;
     private static final int IN_FLIGHT_MESSAGES = 100_000;
+
+    Settings withoutWarmup() {
+        return new Settings(
+                measure,
+                Duration.ZERO,
+                ratePerSecond,
+                inFlightMax,
+                clients,
+                connections,
+                catchupMessages,
+                failures,
+                chat);
+    }
 
     /** Enough to keep every system busy, little enough to stay within each client's buffers. */
     int inFlightMax(int payloadBytes) {

@@ -10,6 +10,8 @@ public final class Workloads {
     private static final List<Workload> ALL = List.of(
             Throughput.throughput(),
             new Latency(),
+            new Nodes(),
+            new WarmUp(),
             Fanout.overConnections(),
             Fanout.overStreams(),
             Fanout.overSockets(),
@@ -21,6 +23,8 @@ public final class Workloads {
             Throughput.slowDisk(),
             new Overload(),
             new Regions(),
+            new WanChat(),
+            new WanIdle(),
             Failover.killing(),
             Failover.stopping(),
             new Idle(),

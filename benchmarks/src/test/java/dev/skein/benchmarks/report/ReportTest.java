@@ -17,6 +17,7 @@ class ReportTest {
 
     private static final String FSYNC = "fsync quorum";
     private static final String CACHE = "page cache";
+    private static final Conditions CONDITIONS = new Conditions("c1", false, false);
     private static final Shape SHAPE = Shape.of(100, 12, 1_000);
 
     @Test
@@ -80,7 +81,8 @@ class ReportTest {
                 ratios.stream()
                         .map(ratio -> ratio.values().get(Figure.MSGS_PER_SEC))
                         .toList());
-        String table = ResultTable.of(new BenchReport(List.of(few, more, most), ratios, "a machine", "a command"));
+        String table =
+                ResultTable.of(new BenchReport(List.of(few, more, most), ratios, "a machine", CONDITIONS, "a command"));
         assertTrue(table.contains("100,000 channels against 1,000"), table);
     }
 
@@ -90,7 +92,7 @@ class ReportTest {
         Row three = row("nodes", "skein", FSYNC, SHAPE.withRate(2_000), cpu(3, 1));
         Row nine = row("nodes", "skein", FSYNC, SHAPE.withRate(2_000).withNodes(9), cpu(4, 1));
         List<Row> rows = List.of(otherRate, three, nine);
-        String table = ResultTable.of(new BenchReport(rows, Ratio.within(rows), "a machine", "a command"));
+        String table = ResultTable.of(new BenchReport(rows, Ratio.within(rows), "a machine", CONDITIONS, "a command"));
         assertTrue(table.contains("against 3 nodes):  cpu x 1.25"), table);
     }
 
@@ -118,7 +120,7 @@ class ReportTest {
     void theJsonHasEveryAgreedNameInEveryRow(@TempDir Path folder) throws IOException {
         Row missing = Row.missing("throughput", "nats", "-", SHAPE, "not installed");
         Path file = folder.resolve("deeper").resolve("rows.json");
-        new BenchReport(List.of(missing), List.of(), "a machine", "a command").writeJson(file);
+        new BenchReport(List.of(missing), List.of(), "a machine", CONDITIONS, "a command").writeJson(file);
         JsonNode row = new ObjectMapper().readTree(file.toFile()).get("rows").get(0);
         for (String name : List.of(
                 "workload",
@@ -146,7 +148,7 @@ class ReportTest {
         List<Row> rows = List.of(
                 row("throughput", "skein", FSYNC, SHAPE, rate(12_345)),
                 Row.missing("throughput", "nats", "-", SHAPE, "not installed"));
-        String table = ResultTable.of(new BenchReport(rows, List.of(), "a machine", "a command"));
+        String table = ResultTable.of(new BenchReport(rows, List.of(), "a machine", CONDITIONS, "a command"));
         assertTrue(table.contains("12,345"), table);
         assertTrue(table.contains("not installed"), table);
         assertFalse(table.contains("p99 ms"), table);
@@ -157,7 +159,7 @@ class ReportTest {
         List<Row> rows = List.of(
                 row("throughput", "skein", FSYNC, SHAPE, rate(50)),
                 row("throughput", "kafka", CACHE, SHAPE, rate(100)));
-        String chart = BarChart.draw(new BenchReport(rows, List.of(), "a <machine>", "a command"));
+        String chart = BarChart.draw(new BenchReport(rows, List.of(), "a <machine>", CONDITIONS, "a command"));
         assertTrue(chart.contains("width='260.0'"), chart);
         assertTrue(chart.contains("width='520.0'"), chart);
         assertTrue(chart.contains("a &lt;machine>"), chart);

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 final class LossModel {
 
     /** Payload of one packet on an Ethernet path. */
-    private static final int PACKET_BYTES = 1_448;
+    static final int PACKET_BYTES = 1_448;
 
     /** Mean length of a bad spell, in packets. */
     private static final int BURST_PACKETS = 4;

@@ -24,6 +24,7 @@ final class Path {
     private long freeNanos;
 
     private long bytes;
+    private long packets;
     private long stalls;
 
     Path(Place from, Place to, PathSettings settings, RandomGenerator random) {
@@ -37,6 +38,7 @@ final class Path {
     /** When a chunk that enters now arrives. The order of arrivals is the delay line's business. */
     long arrivalNanos(long nowNanos, int chunkBytes) {
         bytes += chunkBytes;
+        packets += (chunkBytes + LossModel.PACKET_BYTES - 1) / LossModel.PACKET_BYTES;
         long stall = loss.stallNanos(chunkBytes, settings.lossFraction(), settings.delayNanos());
         if (stall > 0) {
             stalls++;
@@ -110,6 +112,15 @@ final class Path {
         long queuedBytes = conduits.stream().mapToLong(Conduit::queuedBytes).sum();
         long queuedParcels = conduits.stream().mapToLong(Conduit::queuedParcels).sum();
         return new PathReport(
-                from.name(), to.name(), settings, cut, conduits.size(), bytes, stalls, queuedBytes, queuedParcels);
+                from.name(),
+                to.name(),
+                settings,
+                cut,
+                conduits.size(),
+                bytes,
+                packets,
+                stalls,
+                queuedBytes,
+                queuedParcels);
     }
 }

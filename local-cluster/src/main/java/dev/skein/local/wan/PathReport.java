@@ -5,6 +5,7 @@ package dev.skein.local.wan;
  *
  * @param connections with this path in one of their directions
  * @param bytes that entered since the start
+ * @param packets that would carry these bytes over Ethernet; a lower bound, since one read may take several writes
  * @param stalls retransmission stalls since the start
  * @param queuedBytes on their way or held by a cut
  * @param queuedParcels chunks, connects and closes on their way or held
@@ -16,6 +17,7 @@ public record PathReport(
         boolean cut,
         int connections,
         long bytes,
+        long packets,
         long stalls,
         long queuedBytes,
         long queuedParcels) {}
