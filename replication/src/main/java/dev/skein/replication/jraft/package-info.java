@@ -50,6 +50,10 @@
  *       Assumes: timers are created inside {@code init}; a heartbeat is recognisable by its delay. Guard:
  *       {@code RaftTimersTest}, {@code ElectionTimerTest}, {@code HeartbeatSchedulerTest},
  *       {@code RaftLinksIT#anElectionTimerRunsFromAPushedCommitToo}.
+ *   <li>{@code PeriodicHeartbeat} sends the heartbeats of all groups from one thread, in one frame per peer. Assumes:
+ *       {@code Replicator.sendHeartbeat} without a closure is what the timer calls, from a lambda in {@code onError};
+ *       a successful heartbeat starts exactly one timer, in its callback, and only its term is read; a null timer is
+ *       not cancelled. Guard: {@code MergedHeartbeatsIT}.
  *   <li>Option getters return live values. Timeouts follow round trips and response times, and under overload last
  *       while the peers respond, up to 3 s. Busy links allow fewer requests in flight. Assumes: JRaft calls the getters
  *       at each use. Guard: {@code RaftLinksIT#aLeaderStaysThoughAnswersTakeLongerThanItsTimeout},
