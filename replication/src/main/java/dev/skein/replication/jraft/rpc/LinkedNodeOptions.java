@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class LinkedNodeOptions extends NodeOptions {
 
     private final RaftLinks links;
+    private final CommitNotices commitNotices;
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile @Nullable LiveTiming timing;
     private volatile LongConsumer whenSending = term -> {};
@@ -26,6 +27,7 @@ public final class LinkedNodeOptions extends NodeOptions {
 
     public LinkedNodeOptions(RaftLinks links) {
         this.links = links;
+        this.commitNotices = new CommitNotices(links::pushCommit);
         setAppendEntriesExecutors(links.responseExecutors());
         setDisableCli(true);
     }
@@ -40,6 +42,11 @@ public final class LinkedNodeOptions extends NodeOptions {
         this.timing = timing;
         BooleanSupplier mayStand = () -> links.disk().mayStand() && mayVote.getAsBoolean();
         return RaftTimers.withElections(timing, mayStand, links.answerTimes(), () -> node.init(this));
+    }
+
+    /** Tells this group's followers of its commits. */
+    public CommitNotices commitNotices() {
+        return commitNotices;
     }
 
     RaftLinks links() {

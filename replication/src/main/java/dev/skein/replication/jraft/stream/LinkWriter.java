@@ -45,7 +45,9 @@ final class LinkWriter {
 
     void push(CommitPush push) {
         queue.push(push);
-        drain.signal();
+        if (push.urgent()) {
+            drain.signal();
+        }
     }
 
     /** The stream can take more. */
