@@ -62,7 +62,7 @@ public record SkeinTarget(String name, SkeinJvm jvm, boolean toLeaders, String o
     private static final String REGION = "us";
 
     /** Jars of other systems' clients: servers run without them. */
-    private static final List<String> NOT_OURS = List.of("kafka-clients", "jnats", "bcprov");
+    private static final List<String> NOT_OURS = List.of("kafka-clients", "jnats");
 
     @Override
     public List<Durability> durabilities() {
