@@ -64,7 +64,7 @@ final class CompressionHandler extends ChannelDuplexHandler {
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         ByteBuf bytes = (ByteBuf) message;
         if (compressor == null && offered && peer == Peer.OTHER_REGION && sent.allowsFrame()) {
-            compressor = new Compressor();
+            compressor = new Compressor(System.nanoTime());
             metrics.connections().incrementAndGet();
             context.write(frameHeader(START, 0));
         }
@@ -126,7 +126,7 @@ final class CompressionHandler extends ChannelDuplexHandler {
         batch = null;
         ByteBuf output;
         try {
-            output = compressor.compress(input, context.alloc());
+            output = compressor.compress(input, context.alloc(), System.nanoTime());
             metrics.uncompressedSent().mark(input.readableBytes());
             metrics.compressedSent().mark(output.readableBytes());
         } catch (RuntimeException | OutOfMemoryError cause) {

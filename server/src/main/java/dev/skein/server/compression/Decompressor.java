@@ -29,7 +29,7 @@ final class Decompressor implements AutoCloseable {
     private final ByteBuf memory;
     private final ByteBuffer source;
     private final ByteBuffer target;
-    private final ZstdDirectBufferDecompressingStreamNoFinalizer zstd;
+    private ZstdDirectBufferDecompressingStreamNoFinalizer zstd;
     private boolean closed;
 
     Decompressor(ByteBufAllocator allocator) throws IOException {
@@ -37,8 +37,13 @@ final class Decompressor implements AutoCloseable {
         memory = allocator.directBuffer(SOURCE_BYTES + TARGET_BYTES);
         source = memory.nioBuffer(0, SOURCE_BYTES);
         target = memory.nioBuffer(SOURCE_BYTES, TARGET_BYTES);
-        zstd = new ZstdDirectBufferDecompressingStreamNoFinalizer(source);
-        zstd.setLongMax(WINDOW_LOG_MAX);
+        zstd = open(source);
+    }
+
+    private static ZstdDirectBufferDecompressingStreamNoFinalizer open(ByteBuffer source) throws IOException {
+        var stream = new ZstdDirectBufferDecompressingStreamNoFinalizer(source);
+        stream.setLongMax(WINDOW_LOG_MAX);
+        return stream;
     }
 
     /**
@@ -69,12 +74,12 @@ final class Decompressor implements AutoCloseable {
     }
 
     private int next() throws IOException {
-        int unread = source.remaining();
-        int length = zstd.read(target.clear());
-        if (length == 0 && unread > 0 && source.remaining() == unread) {
-            throw new IOException("compressed stream: ended (expected: open as long as the connection)");
+        if (!zstd.hasRemaining()) {
+            // The library reads no further once its input has ended together with a Zstandard frame.
+            zstd.close();
+            zstd = open(source);
         }
-        return length;
+        return zstd.read(target.clear());
     }
 
     @Override

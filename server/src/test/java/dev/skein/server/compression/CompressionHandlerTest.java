@@ -165,12 +165,14 @@ class CompressionHandlerTest {
     }
 
     @Test
-    void aStreamThatGoesOnAfterItsEndClosesTheConnection() {
+    void aZstandardFrameMayFollowAnother() {
         assertTrue(accepts(Zstd.compress(DATA)));
+        drain(caller.inboundMessages());
 
-        read(caller, DATA, 100);
+        byte[] two = Bytes.concat(Zstd.compress(DATA), Zstd.compress(SETTINGS));
 
-        assertFalse(caller.isOpen());
+        assertArrayEquals(Bytes.concat(DATA, SETTINGS), read(caller, two, 1_000));
+        assertArrayEquals(Bytes.concat(DATA, SETTINGS), read(caller, two, 1));
     }
 
     @Test
