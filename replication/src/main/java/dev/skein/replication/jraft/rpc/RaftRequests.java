@@ -156,8 +156,9 @@ final class RaftRequests {
         if (!disk.takesEntries() && holdsData(request) && !mayFreeSpace(frame, request)) {
             throw noRoom();
         }
+        CommitNotices notices = ((LinkedNodeOptions) node.getOptions()).commitNotices();
         FrameReply reply = new FrameReply(leader.toString(), response -> {
-            done.sendResponse(response);
+            done.sendResponse(notices.mark(response));
             appended(node, leader, request, response);
         });
         RpcRequestClosure closure = new RpcRequestClosure(reply);
