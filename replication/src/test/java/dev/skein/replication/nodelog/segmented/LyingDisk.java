@@ -3,6 +3,7 @@ package dev.skein.replication.nodelog.segmented;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.nodelog.datadir.AppendFile;
 import dev.skein.replication.nodelog.index.Segments;
+import dev.skein.replication.nodelog.segment.Frame;
 import dev.skein.replication.nodelog.segment.Positions;
 import dev.skein.replication.nodelog.segment.Segment;
 import java.io.IOException;
@@ -81,7 +82,10 @@ final class LyingDisk implements AppendFile {
 
     @Override
     public void write(ByteBuffer source, long offset) throws IOException {
-        written = offset + source.remaining();
+        boolean preallocation = Frame.skipZeros(source, source.position()) == source.limit();
+        if (!preallocation) {
+            written = offset + source.remaining();
+        }
         file.write(source, offset);
     }
 
