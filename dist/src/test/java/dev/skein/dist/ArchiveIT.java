@@ -27,6 +27,25 @@ class ArchiveIT {
     private static final String READY = "Skein is ready";
     private static final long MEBIBYTE = 1 << 20;
 
+    /** A runtime that prints its arguments, and stands in for training and assembly. It loads only an empty cache. */
+    private static final String STAND_IN_JAVA_25 =
+            """
+            set -e
+            mkdir -p new/bin
+            echo 'JAVA_VERSION="25.0.2"' > new/release
+            cat > new/bin/java << 'END'
+            #!/bin/bash
+            case "$*" in
+              *TrainingRun*) mkdir "${@: -3:1}" ;;
+              *AOTMode=create*) touch ../node.aot ;;
+              *AOTMode=on*) test ! -s new/cache/node-*.aot ;;
+              *) echo "$*" ;;
+            esac
+            END
+            chmod +x new/bin/java
+            export JAVA_HOME=$PWD/new SKEIN_CACHE=$PWD/new/cache
+            """;
+
     @TempDir
     static Path root;
 
@@ -175,9 +194,66 @@ class ArchiveIT {
                 skein --create-class-archives
                 export SKEIN_JAVA_OPTS=-Xlog:class+load
                 { skein dev --help; skein --version; } | grep -E 'dev.skein.*Main '
+                skein server --version | grep -E 'SkeinServerMain '
+                archive=$(echo ~/.cache/skein/classes-*/node.jsa)
+                grep -aq PeerLink "$archive" && echo "has the classes of replication"
+                chmod u+w "$archive"
+                dd if=/dev/zero of="$archive" bs=1048576 seek=1 count=8 conv=notrunc 2> /dev/null
+                skein server --version | grep -E 'SkeinServerMain ' | sed 's/^/corrupt: /'
                 """);
         assertTrue(loaded.contains("DevMain source: shared objects file"), loaded);
         assertTrue(loaded.contains("SkeinMain source: shared objects file"), loaded);
+        assertTrue(loaded.contains("SkeinServerMain source: shared objects file"), loaded);
+        assertTrue(loaded.contains("has the classes of replication"), loaded);
+        assertTrue(
+                Pattern.compile("corrupt: .*SkeinServerMain source: file:")
+                        .matcher(loaded)
+                        .find(),
+                loaded);
+    }
+
+    @Test
+    void onJava25AServerGetsTheAotCacheOfItsOwnRuntimeUnlessTheUserChoosesOne() throws IOException {
+        List<String> starts = installation
+                .run(
+                        0,
+                        STAND_IN_JAVA_25
+                                + """
+                        skein server
+                        skein --create-aot-cache > /dev/null
+                        skein server
+                        SKEIN_JAVA_OPTS=-Xshare:off skein server
+                        SKEIN_CACHE=off skein server
+                        echo 'JAVA_VERSION="25.0.3"' > new/release
+                        skein server
+                        echo 'JAVA_VERSION="25.0.2"' > new/release
+                        echo damage >> new/cache/node-*.aot
+                        skein server 2> /dev/null
+                        ls "$SKEIN_CACHE"
+                        """)
+                .lines()
+                .toList();
+        assertEquals(7, starts.size(), starts::toString);
+        assertTrue(starts.get(0).contains("-XX:+UseCompactObjectHeaders"), starts::toString);
+        assertEquals(
+                List.of(false, true, false, false, false, false),
+                starts.stream()
+                        .limit(6)
+                        .map(start -> start.contains("-XX:AOTCache="))
+                        .toList(),
+                starts::toString);
+        assertTrue(starts.get(6).matches("node-\\d+\\.aot"), starts::toString);
+    }
+
+    @Test
+    void namesWhatPreventsAnAotCache() throws IOException {
+        String old = installation.run(
+                1, STAND_IN_JAVA_25 + "echo 'JAVA_VERSION=\"21.0.1\"' > new/release; skein --create-aot-cache");
+        assertTrue(old.contains("version 21.0.1 (expected: Java 25 or later"), old);
+        String unwritable = installation.run(
+                1, STAND_IN_JAVA_25 + "export SKEIN_CACHE=new/release/cache; skein server; skein --create-aot-cache");
+        assertTrue(unwritable.contains("SkeinServerMain"), unwritable);
+        assertTrue(unwritable.contains("SKEIN_CACHE: new/release/cache (expected: a writable directory)"), unwritable);
     }
 
     private static String complete(String words) throws IOException {

@@ -90,9 +90,16 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
     /** The launcher's class data archive, if it has one. It fits the class paths of this installation only. */
     private static List<String> archiveFlags() {
         String archive = System.getProperty("skein.classes");
-        return archive == null
-                ? List.of()
-                : List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:disable", "-Xlog:all=error,cds=off:stderr");
+        if (archive == null) {
+            return List.of();
+        }
+        List<String> flags = new ArrayList<>(
+                List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:disable", "-Xlog:all=error,cds=off:stderr"));
+        if (Runtime.version().feature() >= 25) {
+            // The archive fits only the object layout that the launcher uses.
+            flags.add("-XX:+UseCompactObjectHeaders");
+        }
+        return flags;
     }
 
     /** The variables that every node needs. */
