@@ -9,11 +9,9 @@ import dev.skein.client.SkeinClientBuilder;
 import dev.skein.client.Worker;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
-import java.io.IOException;
+import dev.skein.client.groups.GroupStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 
 /** An ordered group with the default settings. The workers receive a confirmation for every message. */
 final class SkeinConsumerGroup implements ConsumerGroup {
@@ -21,9 +19,7 @@ final class SkeinConsumerGroup implements ConsumerGroup {
     private final String name;
     private final List<SkeinClient> clients = new ArrayList<>();
     private final List<Worker> workers = new ArrayList<>();
-    private final LongAdder handled = new LongAdder();
-    private final LongAdder confirmed = new LongAdder();
-    private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    private final ConsumerAcks acks = new ConsumerAcks();
 
     SkeinConsumerGroup(String name, SkeinClientBuilder builder) {
         this.name = name;
@@ -44,14 +40,7 @@ final class SkeinConsumerGroup implements ConsumerGroup {
     }
 
     private void handle(Delivery delivery) {
-        handled.increment();
-        delivery.acknowledge().whenComplete((none, cause) -> {
-            if (cause == null) {
-                confirmed.increment();
-            } else {
-                failure.complete(cause);
-            }
-        });
+        acks.add(delivery.acknowledge());
     }
 
     @Override
@@ -61,15 +50,18 @@ final class SkeinConsumerGroup implements ConsumerGroup {
 
     @Override
     public long handled() {
-        return handled.sum();
+        return acks.sent();
     }
 
     @Override
-    public long confirmed() throws IOException {
-        if (failure.isDone()) {
-            throw new IOException("an acknowledgement was not confirmed: " + failure.join(), failure.join());
-        }
-        return confirmed.sum();
+    public long confirmed() {
+        return acks.confirmed(this::hasNoLag);
+    }
+
+    private boolean hasNoLag() {
+        GroupStatus.Lag lag =
+                BlockingClient.await(clients.get(0).groups().describe(name)).lag();
+        return lag.messages() == 0 && !lag.estimated();
     }
 
     @Override
