@@ -2,9 +2,13 @@ package dev.skein.systemtests.tls;
 
 import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.skein.cli.SkeinCli;
 import dev.skein.client.ClientTls;
 import dev.skein.client.ConnectionEvent;
 import dev.skein.client.Deletion;
@@ -16,6 +20,7 @@ import dev.skein.client.Routes;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.client.SubscribeOptions;
+import dev.skein.client.Worker;
 import dev.skein.client.admin.AuditQuery;
 import dev.skein.client.admin.Capability;
 import dev.skein.client.admin.CreatedKey;
@@ -25,6 +30,8 @@ import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.BackupReport;
+import dev.skein.client.groups.GroupSpec;
+import dev.skein.client.groups.GroupStart;
 import dev.skein.local.process.Ports;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;
 import dev.skein.proto.admin.v1.AuditHoldings;
@@ -40,9 +47,14 @@ import dev.skein.server.startup.StartException;
 import dev.skein.systemtests.tls.Caller.Outcome;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +62,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -74,13 +87,19 @@ class GatewayNodesIT {
     private static SkeinServer storage;
     private static SkeinServer gateway;
     private static SkeinClient root;
+    private static HttpsReceiver trusted;
+    private static HttpsReceiver untrusted;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() throws IOException, GeneralSecurityException {
         nodes = new TlsNodes(directory, AUTHORITY, "us");
         AUTHORITY.server(GATEWAYS).write(directory, "gateways");
         access = "  access: {rootKey: \"" + Files.writeString(directory.resolve("root"), ROOT) + "\"}\n";
-        storage = SkeinServer.start(SkeinConfig.parse(nodes.text("us") + access, "test.yaml"));
+        trusted = new HttpsReceiver(AUTHORITY);
+        untrusted = new HttpsReceiver(new TestAuthority());
+        String webhooks = "  webhooks: {allow: ['%s', '%s'], trust: '%s'}\n"
+                .formatted(trusted.url(), untrusted.url(), nodes.trust());
+        storage = SkeinServer.start(SkeinConfig.parse(nodes.text("us") + access + webhooks, "test.yaml"));
         gateway = startGateway("gw-1", access);
         root = client(gateway, ROOT);
         root.admin()
@@ -93,6 +112,8 @@ class GatewayNodesIT {
         root.close();
         gateway.closeAtOnce();
         storage.closeAtOnce();
+        trusted.close();
+        untrusted.close();
     }
 
     @Test
@@ -170,6 +191,66 @@ class GatewayNodesIT {
     }
 
     @Test
+    void workersAtAGatewayAndAtAStorageNodeContinueOneGroup() {
+        root.groups()
+                .create(GroupSpec.of("jobs", "jobs.*"), GroupStart.earliest())
+                .join();
+        Capability jobs = new Capability("default:jobs.*", List.of(Permission.SUBSCRIBE));
+        String key = root.admin()
+                .createKey(new KeySpec("worker", List.of(jobs), Quota.unlimited(), Optional.empty()))
+                .join()
+                .text();
+        Set<String> sent = new HashSet<>();
+        Set<String> handled = ConcurrentHashMap.newKeySet();
+
+        for (SkeinServer node : List.of(gateway, storage)) {
+            try (SkeinClient client = client(node, key);
+                    Worker worker = client.consume(
+                            "jobs",
+                            1,
+                            delivery -> handled.add(delivery.message().text()))) {
+                worker.started().join();
+                sent.add(node.clientAddress());
+                root.publish("jobs.a", OutgoingMessage.of(node.clientAddress())).join();
+
+                eventually(() -> assertEquals(sent, handled));
+                eventually(() -> assertEquals(
+                        0, root.groups().describe("jobs").join().lag().messages()));
+            }
+        }
+    }
+
+    @Test
+    void aWebhookFromTheCommandLineIsSentOnlyToATrustedCertificate() throws Exception {
+        root.publish("hooked", OutgoingMessage.of("first")).join();
+        JsonNode created = skein("groups create hook --channels hooked --from earliest --dead-letter unsent"
+                + " --attempts-max 1 --webhook-batch 7 --webhook-timeout 20s --webhook-concurrency 2 --webhook "
+                + untrusted.url());
+        assertTrue(created.at("/webhook/secret").asText().startsWith("whsec_"));
+        eventually(() -> {
+            String letters = skein("history unsent").toString();
+            assertTrue(letters.contains("TLS failed"), letters);
+        });
+        assertEquals(List.of(), untrusted.requests);
+
+        String secret = "whsec_" + "B".repeat(32);
+        Path file = Files.writeString(directory.resolve("secret"), secret + "\n");
+        JsonNode updated = skein(
+                "groups update hook --webhook-batch 3 --webhook " + trusted.url() + " --webhook-secret-file " + file);
+        assertEquals(
+                "{\"url\":\"" + trusted.url() + "\",\"batchMessagesMax\":3,\"timeoutMs\":20000,\"concurrency\":2}",
+                updated.path("webhook").toString());
+
+        // The previous worker may still take a message, and make it a dead letter.
+        eventually(() -> {
+            root.publish("hooked", OutgoingMessage.of("later")).join();
+            assertFalse(trusted.requests.isEmpty());
+        });
+        assertTrue(trusted.requests.get(0).body().contains("later"));
+        assertTrue(trusted.requests.get(0).isSignedWith(secret));
+    }
+
+    @Test
     void theGatewaysCertificateOpensNoRpcOfStorageOrAdministration() throws Exception {
         Caller caller = new Caller(storage.peerAddress(), Credential.of("gateway", AUTHORITY.server(GATEWAYS)));
         Set<String> forGateways = Set.of("NodeService", "Gateways", "Gossip", "Discovery", "AuditCopies", "Leases");
@@ -205,6 +286,20 @@ class GatewayNodesIT {
         assertTrue(refused.getMessage().contains("node.access: missing"), refused::getMessage);
     }
 
+    /** Runs a command at the gateway, and returns the first value that it prints. */
+    private static JsonNode skein(String command) throws IOException {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        String options = " --json --timeout 30s --endpoints %s --tls-trust %s --api-key %s"
+                .formatted(gateway.clientAddress(), nodes.trust(), ROOT);
+        int exitCode = SkeinCli.commandLine()
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute((command + options).split(" "));
+        assertEquals(0, exitCode, err::toString);
+        return new ObjectMapper().readTree(out.toString());
+    }
+
     private static ExchangeRequest gossip(String node, String region, boolean isGateway) {
         return ExchangeRequest.newBuilder()
                 .setFrom(node)
@@ -238,6 +333,7 @@ class GatewayNodesIT {
         return SkeinClient.builder()
                 .endpoints(at.clientAddress())
                 .followRoutes(false)
+                .requestTimeout(Duration.ofSeconds(30))
                 .tls(ClientTls.trusting(nodes.trust()))
                 .credential(dev.skein.client.Credential.apiKey(key))
                 .build();
