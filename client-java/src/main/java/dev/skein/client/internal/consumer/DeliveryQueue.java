@@ -3,16 +3,15 @@ package dev.skein.client.internal.consumer;
 import dev.skein.client.ConsumeOptions;
 import dev.skein.client.internal.consumer.Lease.State;
 import dev.skein.client.internal.consumer.Settlement.Kind;
-import dev.skein.proto.client.v1.Deliveries;
-import dev.skein.proto.client.v1.Delivery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +23,16 @@ import org.jspecify.annotations.Nullable;
  * <p>In an ordered group, each channel with deliveries has a lane. Only the lane's head can be handled. The next one
  * becomes the head when the handler has returned and the head's lease has ended. Lanes span streams, so a redelivery
  * after a reconnect waits for the call that is still handling the lost lease.
+ *
+ * <p>Messages of a channel that arrived together are handled together. The server leases them as one, so the channel
+ * gets its next messages sooner, and its progress is stored once.
  */
 final class DeliveryQueue {
     /** A delivery that could be handled elsewhere is released after waiting so long for a busy handler. */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    /** A delivery that has waited so long gets a copy of its bytes. */
+    private static final long DETACH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A lease is extended after this fraction of it, which leaves time for a slow response. */
     private static final int EXTENSIONS_PER_LEASE = 3;
@@ -73,22 +78,24 @@ final class DeliveryQueue {
         this.prefetch = new Prefetch(options.prefetch(), clock.getAsLong());
     }
 
-    synchronized void add(StreamLeases stream, Deliveries frame) {
+    synchronized void add(List<Lease> arrived) {
         long now = clock.getAsLong();
-        for (Delivery delivery : frame.getDeliveriesList()) {
-            Lease lease = new Lease(stream, frame.getEpoch(), delivery, now);
-            if (stream.held.putIfAbsent(lease.id(), lease) != null) {
-                continue;
-            }
+        Lane lane = null;
+        for (Lease lease : arrived) {
+            lease.arrived(now);
+            lease.stream.add(lease);
             held++;
-            prefetch.received(delivery.getMessage().getBody().getPayload().size());
-            if (stream.ordered && !delivery.getChannel().isEmpty()) {
-                Lane lane = lanes.computeIfAbsent(delivery.getChannel(), Lane::new);
+            prefetch.received(lease.contentBytes);
+            if (lease.stream.ordered && !lease.channel.isEmpty()) {
+                // A lane without a head may have been removed.
+                if (lane == null || lane.head == null || !lane.channel.equals(lease.channel)) {
+                    lane = lanes.computeIfAbsent(lease.channel, Lane::new);
+                }
                 lease.lane = lane;
                 lane.followers.add(lease);
                 advance(lane, now);
             } else {
-                offer(lease, now);
+                offer(lease, false, now);
             }
         }
     }
@@ -185,12 +192,13 @@ final class DeliveryQueue {
     }
 
     synchronized void revoke(StreamLeases stream, List<Long> ids) {
-        lose(ids.stream().map(stream.held::get).filter(Objects::nonNull).toList());
+        Set<Long> revoked = new HashSet<>(ids);
+        lose(stream.held().stream().filter(lease -> revoked.contains(lease.id)).toList());
     }
 
     /** The stream has ended, and its leases with it. */
     synchronized void revokeAll(StreamLeases stream) {
-        lose(List.copyOf(stream.held.values()));
+        lose(stream.held());
     }
 
     /** Releases the stream's deliveries that the handler has not seen, each when it is the next of its channel. */
@@ -204,7 +212,7 @@ final class DeliveryQueue {
 
     /** Whether a draining stream has nothing more to send. */
     synchronized boolean isDrained(StreamLeases stream) {
-        return stream.unsent.isEmpty() && stream.held.values().stream().noneMatch(lease -> lease.state == State.ACTIVE);
+        return stream.unsent.isEmpty() && stream.held().stream().noneMatch(lease -> lease.state == State.ACTIVE);
     }
 
     synchronized boolean isHandling() {
@@ -219,7 +227,10 @@ final class DeliveryQueue {
     /** Releases the stream's deliveries that have waited too long, and extends the leases that are still needed. */
     synchronized void maintain(StreamLeases stream) {
         long now = clock.getAsLong();
-        for (Lease lease : List.copyOf(stream.held.values())) {
+        for (Lease lease : stream.held()) {
+            if (lease.state == State.WAITING && now - lease.sinceNanos >= DETACH_NANOS) {
+                lease.detachFromFrame();
+            }
             if (lease.state == State.WAITING && now - lease.sinceNanos >= WAIT_NANOS_MAX && isIndependent(lease)) {
                 ready.remove(lease);
                 release(lease);
@@ -256,7 +267,7 @@ final class DeliveryQueue {
             active -= lease.state == State.ACTIVE ? 1 : 0;
             held--;
             lease.state = State.ENDED;
-            lease.stream.held.remove(lease.id());
+            lease.stream.trim();
         }
     }
 
@@ -270,21 +281,27 @@ final class DeliveryQueue {
         if (lane.returning > 0 || (lane.head != null && (lane.head.running || lane.head.state != State.ENDED))) {
             return;
         }
+        Lease previous = lane.head;
         Lease next = lane.followers.poll();
         lane.head = next;
         if (next == null) {
             lanes.remove(lane.channel, lane);
         } else {
-            offer(next, now);
+            offer(next, previous != null && previous.stream == next.stream && previous.id + 1 == next.id, now);
         }
     }
 
-    private void offer(Lease lease, long now) {
+    /** @param continues whether it directly follows the delivery that has just been handled, and so keeps its turn */
+    private void offer(Lease lease, boolean continues, long now) {
         if (lease.stream.draining) {
             release(lease);
         } else {
             lease.sinceNanos = now;
-            ready.add(lease);
+            if (continues) {
+                ready.addFirst(lease);
+            } else {
+                ready.addLast(lease);
+            }
         }
     }
 

@@ -1,6 +1,10 @@
 package dev.skein.client.internal.consumer;
 
-import dev.skein.proto.client.v1.Delivery;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A delivery that the worker has received. The lock of {@link DeliveryQueue} guards the mutable fields. */
@@ -14,9 +18,22 @@ final class Lease {
         ENDED
     }
 
+    private static final byte[] NO_BYTES = {};
+
     final StreamLeases stream;
-    final long epoch;
-    final Delivery delivery;
+
+    // Set by DeliveriesReader, before the queue gets the lease.
+    long id;
+    long epoch;
+    String channel = "";
+    int deliveryCount;
+    boolean isGap;
+
+    /** Holds the encoded message or gap: at first the whole frame, and nothing once the handler has had it. */
+    private byte[] bytes;
+
+    int contentOffset;
+    int contentBytes;
 
     State state = State.WAITING;
 
@@ -35,16 +52,31 @@ final class Lease {
     /** When it must be assumed to have expired. */
     long deadlineNanos;
 
-    Lease(StreamLeases stream, long epoch, Delivery delivery, long nowNanos) {
+    Lease(StreamLeases stream, byte[] frame) {
         this.stream = stream;
-        this.epoch = epoch;
-        this.delivery = delivery;
-        this.sinceNanos = nowNanos;
-        this.extendedNanos = nowNanos;
-        this.deadlineNanos = nowNanos + stream.leaseNanos;
+        this.bytes = frame;
     }
 
-    long id() {
-        return delivery.getId();
+    void arrived(long nowNanos) {
+        sinceNanos = nowNanos;
+        extendedNanos = nowNanos;
+        deadlineNanos = nowNanos + stream.leaseNanos;
+    }
+
+    /** Copies the content, so that a lease that waits for long does not keep its whole frame in memory. */
+    void detachFromFrame() {
+        if (bytes.length > contentBytes) {
+            bytes = Arrays.copyOfRange(bytes, contentOffset, contentOffset + contentBytes);
+            contentOffset = 0;
+        }
+    }
+
+    /** Decodes the content. Called once, by the thread to which the queue has given the lease. */
+    <T> T takeContent(Parser<T> parser) throws InvalidProtocolBufferException {
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes, contentOffset, contentBytes)
+                .newCodedInput();
+        in.enableAliasing(true);
+        bytes = NO_BYTES;
+        return parser.parseFrom(in);
     }
 }

@@ -6,7 +6,6 @@ import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.internal.consumer.Settlement.Kind;
 import dev.skein.client.internal.core.Channel;
-import dev.skein.client.internal.core.MessageReader;
 import dev.skein.core.Checks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -29,10 +28,10 @@ final class LeasedDelivery implements Delivery {
     private boolean settled;
     private @Nullable Outputs outputs;
 
-    LeasedDelivery(RunningWorker worker, Lease lease) {
+    LeasedDelivery(RunningWorker worker, Lease lease, Message message) {
         this.worker = worker;
         this.lease = lease;
-        this.message = new MessageReader(lease.delivery.getChannel()).read(lease.epoch, lease.delivery.getMessage());
+        this.message = message;
     }
 
     @Override
@@ -42,7 +41,7 @@ final class LeasedDelivery implements Delivery {
 
     @Override
     public int deliveryCount() {
-        return lease.delivery.getDeliveryCount();
+        return lease.deliveryCount;
     }
 
     @Override

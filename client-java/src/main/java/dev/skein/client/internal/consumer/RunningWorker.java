@@ -10,8 +10,11 @@ import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
 import dev.skein.client.Worker;
 import dev.skein.client.internal.consumer.Settlement.Kind;
+import dev.skein.client.internal.core.MessageReader;
 import dev.skein.client.internal.core.Wire;
+import dev.skein.proto.client.v1.GroupGap;
 import dev.skein.proto.client.v1.JoinGroup;
+import dev.skein.proto.client.v1.StoredMessage;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -185,13 +188,14 @@ final class RunningWorker implements Worker {
     private void runHandler() {
         HANDLING.set(this);
         try {
+            MessageReader reader = new MessageReader("");
             int count = 0;
             for (Lease lease = queue.next(null, !stopping);
                     lease != null;
                     lease = queue.next(lease, !stopping && ++count < DELIVERIES_PER_TASK)) {
                 // The call before may have freed credit, also without settling anything.
                 requestFlush();
-                handle(lease);
+                handle(lease, reader);
             }
         } finally {
             HANDLING.remove();
@@ -200,15 +204,16 @@ final class RunningWorker implements Worker {
         startHandlers();
     }
 
-    private void handle(Lease lease) {
+    private void handle(Lease lease, MessageReader reader) {
         LeasedDelivery delivery = null;
         try {
-            if (lease.delivery.hasGap()) {
-                report(Wire.gap(lease.delivery.getChannel(), lease.epoch, lease.delivery.getGap()));
+            if (lease.isGap) {
+                report(Wire.gap(lease.channel, lease.epoch, lease.takeContent(GroupGap.parser())));
                 settle(Settlement.of(lease, Kind.ACKNOWLEDGE));
                 return;
             }
-            delivery = new LeasedDelivery(this, lease);
+            StoredMessage stored = lease.takeContent(StoredMessage.parser());
+            delivery = new LeasedDelivery(this, lease, reader.read(lease.channel, lease.epoch, stored));
             context.counters().messagesDelivered.increment();
             handler.handle(delivery);
             if (!options.manualAcknowledgement()) {

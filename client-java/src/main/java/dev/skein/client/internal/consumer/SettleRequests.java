@@ -34,7 +34,7 @@ final class SettleRequests {
     Settle begin(List<Settlement> settlements, long nowNanos) {
         Settle.Builder frame = Settle.newBuilder().setRequestId(++lastId);
         for (Settlement settlement : settlements) {
-            long id = settlement.lease().id();
+            long id = settlement.lease().id;
             switch (settlement.kind()) {
                 case ACKNOWLEDGE -> frame.addAcknowledge(id);
                 case REJECT -> frame.addReject(rejection(settlement));
@@ -74,12 +74,12 @@ final class SettleRequests {
             Lease lease = settlement.lease();
             if (settlement.returnsMessage()) {
                 queue.returned(lease);
-            } else if (settlement.kind() == Kind.EXTEND && failures.apply(lease.id()) == null) {
+            } else if (settlement.kind() == Kind.EXTEND && failures.apply(lease.id) == null) {
                 queue.extended(lease, request.sentNanos);
             }
         }
         callbacks.execute(() -> request.settlements.forEach(settlement -> {
-            SkeinException failure = failures.apply(settlement.lease().id());
+            SkeinException failure = failures.apply(settlement.lease().id);
             if (failure == null) {
                 settlement.result().complete(null);
             } else {
@@ -91,7 +91,7 @@ final class SettleRequests {
     private static Rejection rejection(Settlement settlement) {
         String reason = settlement.reason();
         Rejection.Builder rejection = Rejection.newBuilder()
-                .setId(settlement.lease().id())
+                .setId(settlement.lease().id)
                 .setReason(reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
         if (settlement.delay() != null) {
             rejection.setDelayMs((int) settlement.delay().toMillis());

@@ -1,10 +1,10 @@
 package dev.skein.client.internal.consumer;
 
 import dev.skein.proto.client.v1.GroupJoined;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** The leases of one stream, which alone can settle them. The lock of {@link DeliveryQueue} guards the state. */
@@ -13,8 +13,8 @@ final class StreamLeases {
     final boolean ordered;
     final long leaseNanos;
 
-    /** Those that have not ended, by id, in the order of their arrival. */
-    final Map<Long, Lease> held = new LinkedHashMap<>();
+    /** In the order of their arrival. Ended ones are removed at once only from the front. */
+    private final Deque<Lease> leases = new ArrayDeque<>();
 
     /** Settlements for the next frame. */
     List<Settlement> unsent = new ArrayList<>();
@@ -26,5 +26,22 @@ final class StreamLeases {
         this.groupId = joined.getGroupId();
         this.ordered = !joined.getUnordered();
         this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(joined.getLeaseMs());
+    }
+
+    void add(Lease lease) {
+        leases.add(lease);
+    }
+
+    /** Call it when a lease has ended. */
+    void trim() {
+        while (!leases.isEmpty() && leases.element().state == Lease.State.ENDED) {
+            leases.remove();
+        }
+    }
+
+    /** A copy of the leases that have not ended, in the order of their arrival. */
+    List<Lease> held() {
+        leases.removeIf(lease -> lease.state == Lease.State.ENDED);
+        return new ArrayList<>(leases);
     }
 }

@@ -6,7 +6,6 @@ import dev.skein.client.internal.core.Counters;
 import dev.skein.client.internal.core.StreamLink;
 import dev.skein.client.internal.core.Timers;
 import dev.skein.proto.client.v1.ConsumeRequest;
-import dev.skein.proto.client.v1.ConsumeResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -21,7 +20,7 @@ import java.util.random.RandomGenerator;
  * @param callbacks completes the application's futures
  * @param random for the jitter of reconnects
  * @param counters the client's statistics
- * @param streams opens Consume streams
+ * @param streams opens Consume streams, whose responses are still encoded
  * @param publisher publishes one message to a channel
  */
 public record WorkerContext(
@@ -31,5 +30,5 @@ public record WorkerContext(
         Executor callbacks,
         RandomGenerator random,
         Counters counters,
-        StreamLink.Opener<ConsumeRequest, ConsumeResponse> streams,
+        StreamLink.Opener<ConsumeRequest, byte[]> streams,
         BiFunction<String, OutgoingMessage, CompletableFuture<Receipt>> publisher) {}

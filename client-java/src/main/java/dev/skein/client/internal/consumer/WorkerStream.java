@@ -1,5 +1,6 @@
 package dev.skein.client.internal.consumer;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
 import dev.skein.client.internal.core.Heartbeat;
@@ -8,6 +9,7 @@ import dev.skein.client.internal.core.Timers;
 import dev.skein.proto.client.v1.ConsumeRequest;
 import dev.skein.proto.client.v1.ConsumeResponse;
 import dev.skein.proto.client.v1.Credit;
+import dev.skein.proto.client.v1.Deliveries;
 import dev.skein.proto.client.v1.GoAway;
 import dev.skein.proto.client.v1.GroupJoined;
 import dev.skein.proto.client.v1.JoinGroup;
@@ -17,8 +19,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One Consume stream: its credit, settlements and heartbeat. It belongs to the loop. */
-final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
+final class WorkerStream implements StreamLink.Events<byte[]> {
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Stands for a frame whose deliveries were read separately. */
+    private static final ConsumeResponse DELIVERIES = ConsumeResponse.newBuilder()
+            .setDeliveries(Deliveries.getDefaultInstance())
+            .build();
 
     private final String endpoint;
     private final Timers timers;
@@ -69,7 +76,16 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
     }
 
     @Override
-    public void frame(ConsumeResponse frame) {
+    public void frame(byte[] frame) {
+        try {
+            List<Lease> delivered = joined == null ? List.of() : DeliveriesReader.read(frame, joined.leases);
+            receive(delivered.isEmpty() ? ConsumeResponse.parseFrom(frame) : DELIVERIES, delivered);
+        } catch (InvalidProtocolBufferException malformed) {
+            abort(new SkeinException(Reason.INTERNAL, endpoint + ": the node sent a malformed frame", false));
+        }
+    }
+
+    private void receive(ConsumeResponse frame, List<Lease> delivered) {
         Joined stream = joined;
         if (stream == null) {
             if (frame.hasJoined()) {
@@ -81,8 +97,8 @@ final class WorkerStream implements StreamLink.Events<ConsumeResponse> {
         suspect = false;
         switch (frame.getFrameCase()) {
             case DELIVERIES -> {
-                credit = Math.max(0, credit - frame.getDeliveries().getDeliveriesCount());
-                queue.add(stream.leases, frame.getDeliveries());
+                credit = Math.max(0, credit - delivered.size());
+                queue.add(delivered);
             }
             case SETTLED -> requests.answered(frame.getSettled());
             case REVOKED -> queue.revoke(stream.leases, frame.getRevoked().getIdsList());

@@ -26,9 +26,11 @@ public final class DedicatedStream<Q, R> extends ClientCall.Listener<R> implemen
         this.events = events;
     }
 
-    public static <Q, R> Opener<Q, R> opener(Transport transport, MethodDescriptor<Q, R> method, Executor loop) {
+    /** Opens streams whose responses are left to the receiver to decode. */
+    public static <Q> Opener<Q, byte[]> opener(Transport transport, MethodDescriptor<Q, ?> method, Executor loop) {
+        MethodDescriptor<Q, byte[]> encoded = Responses.encoded(method);
         return (endpoint, events) -> {
-            DedicatedStream<Q, R> stream = new DedicatedStream<>(transport.open(endpoint), method, loop, events);
+            DedicatedStream<Q, byte[]> stream = new DedicatedStream<>(transport.open(endpoint), encoded, loop, events);
             stream.call.start(stream, new Metadata());
             stream.call.request(1);
             return stream;

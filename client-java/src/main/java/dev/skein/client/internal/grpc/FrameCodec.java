@@ -1,8 +1,5 @@
 package dev.skein.client.internal.grpc;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import dev.skein.client.internal.core.SectionFrame;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.MessagingGrpc;
@@ -10,14 +7,11 @@ import dev.skein.proto.client.v1.ServerFrame;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class FrameCodec {
 
     static final MethodDescriptor<Outgoing, ServerFrame> SESSION = MessagingGrpc.getSessionMethod().toBuilder(
-                    new ToServer(), new FromServer())
+                    new ToServer(), Responses.aliased(ServerFrame.parser()))
             .build();
 
     private FrameCodec() {}
@@ -79,43 +73,6 @@ final class FrameCodec {
         public Outgoing parse(InputStream bytes) {
             throw new UnsupportedOperationException("a client reads no frames of clients");
         }
-    }
-
-    private static final class FromServer implements MethodDescriptor.Marshaller<ServerFrame> {
-
-        @Override
-        public InputStream stream(ServerFrame frame) {
-            throw new UnsupportedOperationException("a client sends no frames of servers");
-        }
-
-        @Override
-        public ServerFrame parse(InputStream bytes) {
-            try {
-                // Nobody else has this array, so the frame may refer to it instead of copying each payload out of it.
-                CodedInputStream in =
-                        UnsafeByteOperations.unsafeWrap(allOf(bytes)).newCodedInput();
-                in.enableAliasing(true);
-                ServerFrame frame = ServerFrame.parseFrom(in);
-                in.checkLastTagWas(0);
-                return frame;
-            } catch (InvalidProtocolBufferException malformed) {
-                throw Status.INTERNAL
-                        .withDescription("the node sent a malformed frame")
-                        .withCause(malformed)
-                        .asRuntimeException();
-            } catch (IOException impossible) {
-                throw new UncheckedIOException(impossible);
-            }
-        }
-    }
-
-    private static byte[] allOf(InputStream bytes) throws IOException {
-        if (!(bytes instanceof KnownLength)) {
-            return bytes.readAllBytes();
-        }
-        byte[] all = new byte[bytes.available()];
-        int read = bytes.readNBytes(all, 0, all.length);
-        return read == all.length ? all : Arrays.copyOf(all, read);
     }
 
     /** Drained by the transport; read byte by byte only by one that doesn't know how to drain. */

@@ -5,6 +5,7 @@ import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
 import dev.skein.client.internal.core.Failures;
 import dev.skein.client.internal.core.Timers;
+import dev.skein.client.internal.grpc.Responses;
 import dev.skein.core.Backoff;
 import dev.skein.proto.client.v1.PatternsGrpc;
 import dev.skein.proto.client.v1.SubscribePatternRequest;
@@ -14,6 +15,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Map;
@@ -31,6 +33,8 @@ import org.slf4j.LoggerFactory;
  */
 final class PatternStream {
     private static final Logger LOG = LoggerFactory.getLogger(PatternStream.class);
+    private static final MethodDescriptor<SubscribePatternRequest, SubscribePatternResponse> METHOD =
+            Responses.aliased(PatternsGrpc.getSubscribePatternMethod(), SubscribePatternResponse.parser());
 
     private final SubscribePatternRequest request;
     private final RunningPatternSubscription subscription;
@@ -159,7 +163,7 @@ final class PatternStream {
         private boolean requested;
 
         Call(Channel channel) {
-            this.stream = channel.newCall(PatternsGrpc.getSubscribePatternMethod(), CallOptions.DEFAULT);
+            this.stream = channel.newCall(METHOD, CallOptions.DEFAULT);
         }
 
         @Override

@@ -101,7 +101,7 @@ final class ScriptedWorker {
         nanos += time.toNanos();
     }
 
-    private Stream open(String endpoint, StreamLink.Events<ConsumeResponse> events) {
+    private Stream open(String endpoint, StreamLink.Events<byte[]> events) {
         streams.add(new Stream(endpoint, events));
         return stream();
     }
@@ -114,7 +114,7 @@ final class ScriptedWorker {
 
     final class Stream implements StreamLink<ConsumeRequest> {
         final String endpoint;
-        final Events<ConsumeResponse> events;
+        final Events<byte[]> events;
         final List<Settle> settles = new ArrayList<>();
         long credit;
         boolean finished;
@@ -122,7 +122,7 @@ final class ScriptedWorker {
         private long lastId;
         private int confirmed;
 
-        private Stream(String endpoint, Events<ConsumeResponse> events) {
+        private Stream(String endpoint, Events<byte[]> events) {
             this.endpoint = endpoint;
             this.events = events;
         }
@@ -159,7 +159,7 @@ final class ScriptedWorker {
         }
 
         void receive(ConsumeResponse.Builder frame) {
-            events.frame(frame.build());
+            events.frame(frame.build().toByteArray());
             run();
         }
 

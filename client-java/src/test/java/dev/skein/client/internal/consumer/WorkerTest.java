@@ -28,11 +28,33 @@ class WorkerTest {
     @Test
     void acknowledgesOnReturnInOneFrame() {
         ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
-        test.stream().deliver("a1", "a2", "b1");
+        test.stream().deliver("a1", "a2", "b1", "a3");
 
-        assertEquals(List.of("a1", "b1", "a2"), test.handled());
+        assertEquals(List.of("a1", "a2", "b1", "a3"), test.handled());
         assertEquals(1, test.stream().settles.size());
-        assertEquals(List.of(1L, 3L, 2L), test.stream().sent(Settle::getAcknowledgeList));
+        assertEquals(List.of(1L, 2L, 3L, 4L), test.stream().sent(Settle::getAcknowledgeList));
+    }
+
+    @Test
+    void aDeliveryKeepsItsContentWhileItWaits() {
+        ScriptedWorker test = new ScriptedWorker(MANUAL, delivery -> {});
+        test.stream().deliver("a1", "a2", "b3");
+        test.pass(Duration.ofSeconds(2));
+
+        test.deliveries.get(0).acknowledge();
+        test.run();
+
+        assertEquals(List.of("a1", "b3", "a2"), test.handled());
+        assertEquals(1, test.deliveries.get(2).message().position().epoch());
+    }
+
+    @Test
+    void aMalformedFrameEndsTheStream() {
+        ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
+
+        test.stream().events.frame(new byte[] {0x12, 0x7f});
+
+        assertTrue(test.stream().closed);
     }
 
     @Test
