@@ -12,7 +12,6 @@ import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.consumer.Lease;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,7 +21,8 @@ public final class DeliveryBatch {
     private static final int BYTES_MAX = 512 << 10;
 
     private final long epoch;
-    private final List<Item> items = new ArrayList<>();
+    private final List<Run> runs = new ArrayList<>();
+    private int count;
     private int bytes;
 
     private DeliveryBatch(long epoch) {
@@ -35,23 +35,29 @@ public final class DeliveryBatch {
         List<DeliveryBatch> batches = new ArrayList<>();
         long id = firstId;
         for (Lease lease : leases) {
-            ByteString channel = ByteString.copyFrom(lease.channel(), StandardCharsets.UTF_8);
-            boolean gap = lease.gap().isPresent();
-            int field = gap ? Delivery.GAP_FIELD_NUMBER : Delivery.MESSAGE_FIELD_NUMBER;
-            for (int i = 0; i < lease.credit(); i++) {
-                ByteString content = gap
-                        ? encode(lease.gap().orElseThrow(), shard)
-                        : lease.messages().get(i).encoded();
-                Item item = new Item(id++, channel, i == 0 ? lease.deliveryCount() : 1, field, content);
-                open(batches, lease.epoch()).add(item);
+            ByteString[] contents = contents(lease, shard);
+            for (int from = 0; from < contents.length; ) {
+                from = open(batches, lease.epoch()).add(new Run(lease, id, contents, from));
             }
+            id += contents.length;
         }
         return batches;
     }
 
+    private static ByteString[] contents(Lease lease, int shard) {
+        if (lease.gap().isPresent()) {
+            return new ByteString[] {encode(lease.gap().get(), shard)};
+        }
+        ByteString[] messages = new ByteString[lease.messages().size()];
+        for (int i = 0; i < messages.length; i++) {
+            messages[i] = lease.messages().get(i).encoded();
+        }
+        return messages;
+    }
+
     /** The number of deliveries. */
     public int count() {
-        return items.size();
+        return count;
     }
 
     /** The serialised {@code ConsumeResponse}. */
@@ -62,8 +68,8 @@ public final class DeliveryBatch {
             out.writeTag(ConsumeResponse.DELIVERIES_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
             out.writeUInt32NoTag(bytes);
             out.writeUInt64(Deliveries.EPOCH_FIELD_NUMBER, epoch);
-            for (Item item : items) {
-                item.writeTo(out);
+            for (Run run : runs) {
+                run.writeTo(out);
             }
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -94,9 +100,14 @@ public final class DeliveryBatch {
         return last;
     }
 
-    private void add(Item item) {
-        items.add(item);
-        bytes += delimitedSize(item.size());
+    /** Extends a run until its lease ends or the frame is full, and returns where it ends. */
+    private int add(Run run) {
+        runs.add(run);
+        do {
+            bytes += delimitedSize(run.size(run.to++));
+            count++;
+        } while (run.to < run.contents.length && bytes < BYTES_MAX);
+        return run.to;
     }
 
     private static ByteString encode(HistoryGap gap, int shard) {
@@ -114,21 +125,57 @@ public final class DeliveryBatch {
         return 1 + CodedOutputStream.computeUInt32SizeNoTag(length) + length;
     }
 
-    private record Item(long id, ByteString channel, int deliveryCount, int contentField, ByteString content) {
-        int size() {
-            return CodedOutputStream.computeUInt64Size(Delivery.ID_FIELD_NUMBER, id)
-                    + delimitedSize(channel.size())
-                    + CodedOutputStream.computeUInt32Size(Delivery.DELIVERY_COUNT_FIELD_NUMBER, deliveryCount)
-                    + delimitedSize(content.size());
+    /** The deliveries of one lease in one frame. */
+    private static final class Run {
+        private final long leaseFirstId;
+        private final ByteString[] contents;
+        private final int contentField;
+        private final int from;
+        private int to;
+
+        /** The encoded channel and delivery count: of the lease's first delivery, and of the others. */
+        private final byte[] firstFields;
+
+        private final byte[] laterFields;
+
+        Run(Lease lease, long leaseFirstId, ByteString[] contents, int from) {
+            this.leaseFirstId = leaseFirstId;
+            this.contents = contents;
+            this.contentField = lease.gap().isPresent() ? Delivery.GAP_FIELD_NUMBER : Delivery.MESSAGE_FIELD_NUMBER;
+            this.from = from;
+            this.to = from;
+            this.laterFields = fields(lease.channel(), 1);
+            this.firstFields =
+                    lease.deliveryCount() == 1 ? laterFields : fields(lease.channel(), lease.deliveryCount());
+        }
+
+        private static byte[] fields(String channel, int deliveryCount) {
+            return Delivery.newBuilder()
+                    .setChannel(channel)
+                    .setDeliveryCount(deliveryCount)
+                    .build()
+                    .toByteArray();
+        }
+
+        private byte[] fields(int at) {
+            return at == 0 ? firstFields : laterFields;
+        }
+
+        int size(int at) {
+            return 1
+                    + CodedOutputStream.computeUInt64SizeNoTag(leaseFirstId + at)
+                    + fields(at).length
+                    + delimitedSize(contents[at].size());
         }
 
         void writeTo(CodedOutputStream out) throws IOException {
-            out.writeTag(Deliveries.DELIVERIES_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-            out.writeUInt32NoTag(size());
-            out.writeUInt64(Delivery.ID_FIELD_NUMBER, id);
-            out.writeBytes(Delivery.CHANNEL_FIELD_NUMBER, channel);
-            out.writeUInt32(Delivery.DELIVERY_COUNT_FIELD_NUMBER, deliveryCount);
-            out.writeBytes(contentField, content);
+            for (int at = from; at < to; at++) {
+                out.writeTag(Deliveries.DELIVERIES_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+                out.writeUInt32NoTag(size(at));
+                out.writeUInt64(Delivery.ID_FIELD_NUMBER, leaseFirstId + at);
+                out.writeRawBytes(fields(at));
+                out.writeBytes(contentField, contents[at]);
+            }
         }
     }
 }

@@ -8,7 +8,6 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.consumer.Ack;
 import dev.skein.replication.consumer.AckResult;
 import dev.skein.replication.consumer.Lease;
-import dev.skein.replication.consumer.LeasedMessage;
 import dev.skein.replication.consumer.ShardWorker;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -145,13 +144,18 @@ final class LeaseTable {
     private void acknowledge(Settle request, PendingSettle pending) {
         // For each lease, how many of its messages the frame acknowledges, counted from the lease's first.
         Map<Held, Integer> through = new LinkedHashMap<>();
-        Held lease = null;
         for (int i = 0; i < request.getAcknowledgeCount(); i++) {
             long id = request.getAcknowledge(i);
-            lease = lease != null && lease.contains(id) ? lease : find(id);
+            Held lease = find(id);
             if (lease == null) {
                 pending.fail(id, Reason.REASON_LEASE_EXPIRED);
             } else {
+                // Consecutive ids of one lease need only the last.
+                while (i + 1 < request.getAcknowledgeCount()
+                        && request.getAcknowledge(i + 1) == id + 1
+                        && lease.contains(id + 1)) {
+                    id = request.getAcknowledge(++i);
+                }
                 through.merge(lease, (int) (id - lease.firstId) + 1, Math::max);
             }
         }
@@ -285,9 +289,12 @@ final class LeaseTable {
             this.from = from;
             this.id = lease.id();
             this.firstId = firstId;
-            this.serials = lease.gap().isPresent()
-                    ? new long[] {lease.lastSerial()}
-                    : lease.messages().stream().mapToLong(LeasedMessage::serial).toArray();
+            this.serials = new long[lease.credit()];
+            for (int i = 0; i < serials.length; i++) {
+                serials[i] = lease.gap().isPresent()
+                        ? lease.lastSerial()
+                        : lease.messages().get(i).serial();
+            }
             this.kept = serials.length;
         }
 
