@@ -45,7 +45,7 @@ final class Dispatcher {
     }
 
     /** These bound a turn, so that acknowledgements and other groups do not wait. */
-    private static final int PAGES_PER_TURN_MAX = 4;
+    private static final int PAGES_PER_TURN_MAX = 2;
 
     private static final int READS_PER_TURN_MAX = 64;
 

@@ -25,6 +25,9 @@ final class GroupLog {
 
     private static final int PAGE_BYTES = 256 << 10;
 
+    /** Each page of a scan opens a view of the store, and looks up its first entry again. */
+    private static final int SCAN_BYTES = 1 << 20;
+
     /** Bounds a read by serial, whose entries also hold the messages of other channels. */
     private static final int LOG_BYTES_MAX = 4 << 20;
 
@@ -62,8 +65,9 @@ final class GroupLog {
     }
 
     ScanPage scan(ShardPosition from, int eventsMax) {
-        return scanner.scanRecent(spec.channels(), from, eventsMax, PAGE_BYTES)
-                .orElseGet(() -> scanner.scan(spec.channels(), from, eventsMax, PAGE_BYTES));
+        int bytesMax = (int) Math.min(SCAN_BYTES, Math.max(PAGE_BYTES, bufferBytesMax() / 4));
+        return scanner.scanRecent(spec.channels(), from, eventsMax, bytesMax)
+                .orElseGet(() -> scanner.scan(spec.channels(), from, eventsMax, bytesMax));
     }
 
     ShardScanner.Count count(ShardPosition from, int runsMax) {

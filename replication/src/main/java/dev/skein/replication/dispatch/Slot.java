@@ -1,7 +1,7 @@
 package dev.skein.replication.dispatch;
 
+import com.google.protobuf.ByteString;
 import dev.skein.proto.replication.v1.MessageRetry;
-import dev.skein.replication.TailMessage;
 import org.jspecify.annotations.Nullable;
 
 /** A message that a dispatcher has read and that is not done. A channel's slots form a list in serial order. */
@@ -27,7 +27,9 @@ final class Slot {
 
     /** Only until the first delivery. A redelivery reads the message again, and so honours deletions. */
     @Nullable
-    TailMessage message;
+    ByteString encoded;
+
+    long expiresMillis;
 
     int bytes;
 

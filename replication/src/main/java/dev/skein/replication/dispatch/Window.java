@@ -1,5 +1,6 @@
 package dev.skein.replication.dispatch;
 
+import com.google.protobuf.ByteString;
 import dev.skein.proto.replication.v1.ChannelProgress;
 import dev.skein.proto.replication.v1.MessageRetry;
 import dev.skein.replication.ChannelPage;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Window {
 
-    static final int PAGE_MESSAGES = 1_024;
+    static final int PAGE_MESSAGES = 4_096;
 
     /** A channel with this part of a full buffer is hot. Reading it by serial costs little more than the scan. */
     private static final int HOT_SHARE = 4;
@@ -137,13 +138,18 @@ final class Window {
             channel.held++;
             onStoredFailure.accept(slot);
         } else if (slot != null) {
-            slot.message = message;
-            slot.bytes = message.encoded().size();
-            bufferedMessages++;
-            bufferedBytes += slot.bytes;
+            buffer(slot, message);
             channel.waiting.add(slot);
         }
         return slot;
+    }
+
+    private void buffer(Slot slot, TailMessage message) {
+        slot.encoded = message.encoded();
+        slot.expiresMillis = message.expiresMillis();
+        slot.bytes = message.encoded().size();
+        bufferedMessages++;
+        bufferedBytes += slot.bytes;
     }
 
     /** Reads the next messages of a channel that is behind, but none that the scan has yet to pass. */
@@ -218,18 +224,21 @@ final class Window {
         long bytes = 0;
         while (slots.size() < max && bytes < DispatchLimits.LEASE_BYTES_MAX && !channel.waiting.isEmpty()) {
             Slot slot = channel.waiting.remove();
-            TailMessage message = slot.message == null ? log.message(channel.name, slot.serial) : slot.message;
-            if (message == null || nowMillis >= message.expiresMillis()) {
+            TailMessage reread = slot.encoded == null ? log.message(channel.name, slot.serial) : null;
+            if (reread != null) {
+                buffer(slot, reread);
+            }
+            ByteString encoded = slot.encoded;
+            if (encoded == null || nowMillis >= slot.expiresMillis) {
                 skip(slot);
                 continue;
             }
             unbuffer(slot);
-            slot.bytes = message.encoded().size();
             slot.state = Slot.State.LEASED;
             channel.held++;
             bytes += slot.bytes;
             slots.add(slot);
-            messages.add(new LeasedMessage(slot.serial, slot.timeMillis, message.encoded()));
+            messages.add(new LeasedMessage(slot.serial, slot.timeMillis, encoded));
             if (slot.retry != null) {
                 break;
             }
@@ -258,8 +267,8 @@ final class Window {
     }
 
     private void unbuffer(Slot slot) {
-        if (slot.message != null) {
-            slot.message = null;
+        if (slot.encoded != null) {
+            slot.encoded = null;
             bufferedMessages--;
             bufferedBytes -= slot.bytes;
         }

@@ -169,9 +169,11 @@ class ShardScanTest {
         assertEquals(16_500, first.next().shardSerial());
         assertEquals(List.of("needle"), describe(scanAll(ROOMS, first.next(), 10)));
 
-        ShardScanner.Count some = scanner().count(ALL, ShardPosition.START, 600);
-        ShardScanner.Count rest = scanner().count(ALL, some.next(), Integer.MAX_VALUE);
-        assertEquals(List.of(1_000L, 19_001L), List.of(some.messages(), rest.messages()));
+        ChannelPattern others = ChannelPattern.parse("default:other*");
+        ShardScanner.Count some = scanner().count(others, ShardPosition.START, 600);
+        ShardScanner.Count rest = scanner().count(others, some.next(), Integer.MAX_VALUE);
+        assertEquals(List.of(1_000L, 19_000L), List.of(some.messages(), rest.messages()));
+        assertEquals(20_001, scanner().count(ALL, ShardPosition.START, 600).messages(), "a namespace in one step");
         assertEquals(Reason.REASON_NO_REPLICA, refusal(ShardPosition.START));
     }
 
@@ -246,7 +248,12 @@ class ShardScanTest {
         assertEquals(List.of(), matching(pattern, passed, published.size()));
         long messages =
                 events.stream().filter(ScanEvent.Message.class::isInstance).count();
-        assertTrue(scanner().count(pattern, from, Integer.MAX_VALUE).messages() >= messages);
+        long counted = scanner().count(pattern, from, Integer.MAX_VALUE).messages();
+        assertTrue(counted >= messages);
+        ShardScanner.Count step = scanner().count(pattern, from, 1);
+        if (step.atEnd()) {
+            assertEquals(counted, step.messages(), "counted by subtraction");
+        }
         return events;
     }
 

@@ -93,12 +93,29 @@ final class LogIndexReader {
                 runsSeen += row.runs().size();
                 if (runsSeen >= runsMax) {
                     ShardPosition next = after(Keys.number(rows.key()), row, from);
+                    if (messages > 0 && hasEveryMessageAfter(pattern, next)) {
+                        long rest = progress.shardSerial - next.shardSerial();
+                        return new ShardScanner.Count(messages + rest, oldestMillis, end(progress), true);
+                    }
                     return new ShardScanner.Count(messages, oldestMillis, next, false);
                 }
             }
         }
         ShardPosition next = from.shardSerial() > progress.shardSerial ? from : end(progress);
         return new ShardScanner.Count(messages, oldestMillis, next, true);
+    }
+
+    /**
+     * Whether every later shard serial is a readable, matching message, so that a backlog of any length is counted by a
+     * subtraction. The pattern must have matched a message, which shows that it is of the shard's namespace.
+     */
+    private boolean hasEveryMessageAfter(ChannelPattern pattern, ShardPosition position) {
+        boolean wholeShard = pattern.isEvery() || pattern.prefix().equals(pattern.namespace() + ":");
+        return wholeShard
+                && !progress.hasGaps
+                && progress.ancestors.isEmpty()
+                && position.shardSerial() >= progress.importedSerial
+                && !new TrimHorizon(view, progress, pattern).mayReach(position);
     }
 
     private static long readableAfter(IndexedRun run, long shardSerial) {

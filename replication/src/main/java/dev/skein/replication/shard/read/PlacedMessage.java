@@ -3,11 +3,10 @@ package dev.skein.replication.shard.read;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.replication.TailMessage;
 import dev.skein.replication.shard.row.MessageFields;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 
 /**
  * A message and its place, before it is encoded for subscribers.
@@ -41,51 +40,62 @@ public record PlacedMessage(
 
     /** The same for who knows {@link #expiresMillis} already. */
     TailMessage encode(long expires) {
+        // As generated code writes it: in the order of the fields, without those that are empty.
         byte[] bytes = new byte[encodedSize()];
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-        try {
-            write(out);
-            out.checkNoSpaceLeft();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        int at = number(bytes, 0, StoredMessage.SERIAL_FIELD_NUMBER, serial);
+        at = number(bytes, at, StoredMessage.SHARD_SERIAL_FIELD_NUMBER, shardSerial);
+        at = number(bytes, at, StoredMessage.TIME_MS_FIELD_NUMBER, timeMillis);
+        at = producer.isEmpty() ? at : delimited(bytes, at, StoredMessage.PRODUCER_FIELD_NUMBER, producer);
+        at = number(bytes, at, StoredMessage.SEQUENCE_FIELD_NUMBER, sequence);
+        at = number(bytes, at, StoredMessage.EPHEMERAL_FIELD_NUMBER, ephemeral ? 1 : 0);
+        delimited(bytes, at, StoredMessage.BODY_FIELD_NUMBER, body);
         return new TailMessage(serial, timeMillis, ephemeral, UnsafeByteOperations.unsafeWrap(bytes), expires);
     }
 
+    /** Every field's number is below 16, so its tag is one byte. */
     private int encodedSize() {
-        return number(StoredMessage.SERIAL_FIELD_NUMBER, serial)
-                + number(StoredMessage.SHARD_SERIAL_FIELD_NUMBER, shardSerial)
-                + number(StoredMessage.TIME_MS_FIELD_NUMBER, timeMillis)
-                + (producer.isEmpty()
-                        ? 0
-                        : CodedOutputStream.computeBytesSize(StoredMessage.PRODUCER_FIELD_NUMBER, producer))
-                + number(StoredMessage.SEQUENCE_FIELD_NUMBER, sequence)
-                + (ephemeral ? CodedOutputStream.computeBoolSize(StoredMessage.EPHEMERAL_FIELD_NUMBER, true) : 0)
-                + CodedOutputStream.computeBytesSize(StoredMessage.BODY_FIELD_NUMBER, body);
+        return numberSize(serial)
+                + numberSize(shardSerial)
+                + numberSize(timeMillis)
+                + (producer.isEmpty() ? 0 : delimitedSize(producer.size()))
+                + numberSize(sequence)
+                + (ephemeral ? 2 : 0)
+                + delimitedSize(body.size());
     }
 
-    /** As generated code writes it: in the order of the fields, without those that are empty. */
-    private void write(CodedOutputStream out) throws IOException {
-        number(out, StoredMessage.SERIAL_FIELD_NUMBER, serial);
-        number(out, StoredMessage.SHARD_SERIAL_FIELD_NUMBER, shardSerial);
-        number(out, StoredMessage.TIME_MS_FIELD_NUMBER, timeMillis);
-        if (!producer.isEmpty()) {
-            out.writeBytes(StoredMessage.PRODUCER_FIELD_NUMBER, producer);
-        }
-        number(out, StoredMessage.SEQUENCE_FIELD_NUMBER, sequence);
-        if (ephemeral) {
-            out.writeBool(StoredMessage.EPHEMERAL_FIELD_NUMBER, true);
-        }
-        out.writeBytes(StoredMessage.BODY_FIELD_NUMBER, body);
+    private static int numberSize(long value) {
+        return value == 0 ? 0 : 1 + CodedOutputStream.computeUInt64SizeNoTag(value);
     }
 
-    private static int number(int field, long value) {
-        return value == 0 ? 0 : CodedOutputStream.computeUInt64Size(field, value);
+    private static int delimitedSize(int length) {
+        return 1 + CodedOutputStream.computeUInt32SizeNoTag(length) + length;
     }
 
-    private static void number(CodedOutputStream out, int field, long value) throws IOException {
-        if (value != 0) {
-            out.writeUInt64(field, value);
+    // These write at an offset and return the next one. A CodedOutputStream for each message costs more than its copy.
+
+    private static int number(byte[] bytes, int at, int field, long value) {
+        if (value == 0) {
+            return at;
         }
+        bytes[at] = (byte) (field << 3 | WireFormat.WIRETYPE_VARINT);
+        return varint(bytes, at + 1, value);
+    }
+
+    private static int delimited(byte[] bytes, int at, int field, ByteString value) {
+        bytes[at] = (byte) (field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        int length = value.size();
+        int from = varint(bytes, at + 1, length);
+        value.copyTo(bytes, from);
+        return from + length;
+    }
+
+    private static int varint(byte[] bytes, int from, long value) {
+        int at = from;
+        long rest = value;
+        for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+            bytes[at++] = (byte) (rest | 0x80);
+        }
+        bytes[at] = (byte) rest;
+        return at + 1;
     }
 }

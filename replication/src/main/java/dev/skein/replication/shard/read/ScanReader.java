@@ -3,7 +3,6 @@ package dev.skein.replication.shard.read;
 import dev.skein.core.ChannelPattern;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.replication.ScanPage;
-import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.Slice;
@@ -35,15 +34,11 @@ final class ScanReader {
     private static final int RUNS_MAX = 16_384;
     private static final long LOG_BYTES_MAX = 8 << 20;
 
-    /** A pattern with more channels in the shard is assumed to have lost messages in every hole. */
-    private static final int HEADS_MAX = 1_024;
-
     /** Runs of other channels that are looked up before reading the heads pays off. */
     private static final int OTHER_RUNS_MAX = 256;
 
-    private static final long UNKNOWN = -1;
-
     private final StoreReader view;
+    private final TrimHorizon trimmed;
     private final Progress progress;
     private final StoredEntries entries;
     private final ChannelPattern pattern;
@@ -54,7 +49,6 @@ final class ScanReader {
     private long runsSeen;
     private long otherRuns;
     private long logBytes;
-    private long trimmedMillis = UNKNOWN;
 
     // The entry that was last read from the log.
     private long loadedIndex;
@@ -62,6 +56,7 @@ final class ScanReader {
 
     ScanReader(StoreReader view, Progress progress, StoredEntries entries, ChannelPattern pattern, ScanCollector page) {
         this.view = view;
+        this.trimmed = new TrimHorizon(view, progress, pattern);
         this.progress = progress;
         this.entries = entries;
         this.pattern = pattern;
@@ -210,35 +205,8 @@ final class ScanReader {
         }
     }
 
-    /** Whether a matching message after the page's position may have been trimmed. */
     private boolean mayHaveLostMessages() {
-        if (trimmedMillis == UNKNOWN) {
-            trimmedMillis = newestTrimmedMillis();
-        }
-        // Restored messages are not in the order of their times.
-        long since = page.shardSerial() < progress.importedSerial
-                ? 0
-                : page.position().timeMillis();
-        return trimmedMillis > 0 && trimmedMillis >= since;
-    }
-
-    /** No trimmed matching message is newer than this; 0 if none was trimmed. */
-    private long newestTrimmedMillis() {
-        long newest = progress.serialFloor == 0 ? 0 : Math.max(1, progress.floorTime);
-        try (Cursor heads = view.ascending(Keys.heads(pattern.prefix()), Keys.end(Keys.HEADS))) {
-            for (int seen = 0; heads.next(); seen++) {
-                String channel = Keys.headChannel(heads.key());
-                if (!pattern.covers(channel)) {
-                    break;
-                }
-                if (seen == HEADS_MAX) {
-                    return Long.MAX_VALUE;
-                }
-                ChannelHead head = ChannelHead.readWithoutRuns(channel, heads.value());
-                newest = Math.max(newest, head.firstSerial > 1 ? Math.max(1, head.trimmedTime) : 0);
-            }
-        }
-        return newest;
+        return trimmed.mayReach(page.position());
     }
 
     private Optional<StoredEntry> entry(long at) {

@@ -74,7 +74,10 @@ public final class RowReader {
     }
 
     public String text() {
-        return bytes().toString(StandardCharsets.UTF_8);
+        int length = count(1);
+        String value = new String(bytes, at, length, StandardCharsets.UTF_8);
+        at += length;
+        return value;
     }
 
     private byte take() {
