@@ -22,6 +22,9 @@ final class JsonFields {
     static SortedSet<String> of(ProbedCluster cluster) throws IOException {
         JsonFields json = new JsonFields(cluster);
         json.messaging();
+        if (ProbedCluster.HAS_GROUPS) {
+            json.groups();
+        }
         json.administration();
         json.drain();
         return json.fields;
@@ -38,6 +41,21 @@ final class JsonFields {
         run("subscribe", "--from-serial=1", "--until-caught-up", "chat:a");
         run("channels", "chat");
         run("dump", "chat/0");
+    }
+
+    private void groups() throws IOException {
+        run("subscribe", "--pattern", "--from-serial=1", "--until-caught-up", "chat:*");
+        run("groups create", "--channels=chat:*", "--from=earliest", "workers");
+        run("consume", "--count=1", "workers");
+        run("groups pause", "workers");
+        run("groups reset", "--from=earliest", "--yes", "workers");
+        run("groups resume", "workers");
+        // Paused, so that it sends nothing.
+        run("groups create", "--channels=chat:*", "--paused", "--webhook=" + ProbedCluster.WEBHOOK_URL, "hook");
+        run("groups update", "--webhook-batch=1", "hook");
+        run("groups list");
+        run("groups describe", "hook");
+        run("groups delete", "--yes", "hook");
     }
 
     private void administration() throws IOException {

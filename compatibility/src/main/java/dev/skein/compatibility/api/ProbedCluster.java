@@ -20,6 +20,16 @@ import java.util.stream.Stream;
 
 /** Three real nodes on loopback with every optional part enabled: TLS, access control, the edge and metrics. */
 final class ProbedCluster implements AutoCloseable {
+    /** False on a checkout from before consumer groups. */
+    static final boolean HAS_GROUPS = SkeinCli.commandLine().getSubcommands().containsKey("groups");
+
+    // Fixed ports, next to the fixtures': this class also runs on earlier checkouts, whose port finder differs.
+    // Test JVMs run side by side, so each has its own.
+    private static final int PORT = 10881 + 6 * Integer.getInteger("skein.test.fork", 0);
+
+    /** A URL that the nodes allow. It names a port of this cluster, and nothing should be sent to it. */
+    static final String WEBHOOK_URL = "https://127.0.0.1:" + PORT + "/hook";
+
     private static final String ROOT_KEY = "root.this-secret-opens-only-the-probed-cluster";
     private static final String CONFIGURATION =
             """
@@ -56,12 +66,10 @@ final class ProbedCluster implements AutoCloseable {
     static ProbedCluster start(Path directory) throws IOException {
         Files.writeString(directory.resolve("root.key"), ROOT_KEY);
         cli("certificates --cluster=probed --node=us/a --node=us/b --node=us/c", "--directory=" + directory);
-        // Fixed ports, next to the fixtures': this class also runs on earlier checkouts, whose port finder differs.
-        // Test JVMs run side by side, so each has its own.
-        int port = 10881 + 6 * Integer.getInteger("skein.test.fork", 0);
-        String template = CONFIGURATION.formatted(port, port + 1, port + 2, port + 3, port + 4, port + 5);
+        String webhooks = HAS_GROUPS ? "  webhooks: {allow: ['" + WEBHOOK_URL + "']}\n" : "";
+        String template = CONFIGURATION.formatted(PORT, PORT + 1, PORT + 2, PORT + 3, PORT + 4, PORT + 5);
         List<CompletableFuture<SkeinServer>> starting = Stream.of("a", "b", "c")
-                .map(id -> (id.equals("c") ? template + EDGE_TLS : template).replace("$ID", id))
+                .map(id -> (template + (id.equals("c") ? EDGE_TLS : "") + webhooks).replace("$ID", id))
                 .map(text -> SkeinConfig.parse(text.replace("$DIR", directory.toString()), "probed.yaml"))
                 .map(config -> CompletableFuture.supplyAsync(
                         () -> SkeinServer.start(config), task -> new Thread(task, "probed-node").start()))
