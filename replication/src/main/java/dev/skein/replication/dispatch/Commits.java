@@ -25,6 +25,14 @@ final class Commits {
     /** While a commit is in flight, acknowledgements gather for this long. */
     private static final long SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /**
+     * After a commit of so many acknowledgements the next ones gather for longer, even with none in flight. Only their
+     * confirmations wait, not further deliveries, and each commit costs every replica a write of the same rows.
+     */
+    private static final int BULK_ACKNOWLEDGEMENTS = 256;
+
+    private static final long BULK_SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
     /** Changes that nobody waits for are stored this often at most. */
     private static final long LAZY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -44,6 +52,7 @@ final class Commits {
     private List<Runnable> waiting = new ArrayList<>();
     private ConsumerAdvance.Builder next = ConsumerAdvance.newBuilder();
     private boolean urgent;
+    private boolean lastWasBulk;
     private long version;
     private long nextVersion;
     private long floorShardSerial;
@@ -86,13 +95,24 @@ final class Commits {
         if (inFlight.size() >= IN_FLIGHT_MAX || !(urgent || isWorthStoring())) {
             return Long.MAX_VALUE;
         }
-        long due = urgent ? (inFlight.isEmpty() ? nowNanos : lastNanos + SPACING_NANOS) : lastNanos + LAZY_NANOS;
+        long due = lastNanos + spacingNanos();
         if (nowNanos < due) {
             return due;
         }
         lastNanos = nowNanos;
+        lastWasBulk = next.getAcknowledged() >= BULK_ACKNOWLEDGEMENTS;
         commit(window.rows.takeChanges(window.position()));
         return Long.MAX_VALUE;
+    }
+
+    private long spacingNanos() {
+        if (!urgent) {
+            return LAZY_NANOS;
+        }
+        if (lastWasBulk) {
+            return BULK_SPACING_NANOS;
+        }
+        return inFlight.isEmpty() ? 0 : SPACING_NANOS;
     }
 
     private boolean isWorthStoring() {

@@ -73,6 +73,26 @@ class DispatcherTest {
     }
 
     @Test
+    void acknowledgementsGatherAfterALargeCommitWhileDeliveryGoesOn() {
+        shard.define(group(true, 0));
+        shard.publish(500, "room");
+        TestWorker worker = shard.worker(10_000);
+        worker.acknowledgeAll();
+        long entries = shard.entries();
+        for (int i = 0; i < 3; i++) {
+            shard.publish(1, "room");
+            shard.settle();
+            assertEquals(1, worker.acknowledgeAll());
+        }
+        assertEquals(1, worker.confirmed.size());
+
+        shard.run(40);
+
+        assertEquals(4, worker.confirmed.size());
+        assertEquals(entries + 3 + 1, shard.entries(), "three publishes and one commit");
+    }
+
+    @Test
     void aLostCommitConfirmsNothingAndVoidsTheCommitsBehindIt() {
         TestWorker worker = workerWith(group(true, 0), 2);
         Lease lease = worker.take();
@@ -319,10 +339,12 @@ class DispatcherTest {
         int consumed = 0;
         while (!fast.leases.isEmpty()) {
             consumed += fast.acknowledgeAll();
+            shard.run(40);
             assertEquals(3, shard.status().rows());
         }
         assertEquals(100_000 - 3, consumed);
         slow.acknowledgeAll();
+        shard.run(40);
         assertEquals(0, shard.status().rows());
     }
 
