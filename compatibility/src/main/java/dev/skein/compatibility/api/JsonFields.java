@@ -44,7 +44,7 @@ final class JsonFields {
     }
 
     private void groups() throws IOException {
-        run("subscribe", "--pattern", "--from-serial=1", "--until-caught-up", "chat:*");
+        run("subscribe --pattern", "--from-serial=1", "--until-caught-up", "chat:*");
         run("groups create", "--channels=chat:*", "--from=earliest", "workers");
         run("consume", "--count=1", "workers");
         run("groups pause", "workers");
