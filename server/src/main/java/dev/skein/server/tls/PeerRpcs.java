@@ -59,12 +59,11 @@ final class PeerRpcs {
                 all,
                 MembershipGrpc.getProposeMethod(),
                 PeerRpc.joining(Says.of(ProposeRequest.class, propose -> ownCommand(propose)), Says.NOTHING));
-        put(
-                all,
-                GossipGrpc.getExchangeMethod(),
-                PeerRpc.members(
-                        Says.of(ExchangeRequest.class, PeerRpcs::gossip),
-                        Says.of(ExchangeResponse.class, answer -> List.of(Claim.node("from", answer.getFrom())))));
+        PeerRpc gossip = PeerRpc.members(
+                Says.of(ExchangeRequest.class, PeerRpcs::gossip),
+                Says.of(ExchangeResponse.class, answer -> List.of(Claim.node("from", answer.getFrom()))));
+        put(all, GossipGrpc.getExchangeMethod(), gossip);
+        put(all, GossipGrpc.getExchangeStreamMethod(), gossip);
         put(
                 all,
                 NodeServiceGrpc.getProposeControlMethod(),
