@@ -19,14 +19,11 @@ final class FloorFollower implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FloorFollower.class);
 
+    /** Rest between two syncs of the floor. Lower: less that a lost tail can hide. Higher: fewer small syncs beside the log's. */
+    private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     /** How long something may be synced and not under the floor while the log goes on. */
     static final long LAG_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
-
-    /**
-     * From the start of one sync of the floor to the next. Lower: less that a lost tail can hide. Higher: fewer syncs
-     * beside the log's. The other half of the permitted lag is left for the sync itself.
-     */
-    private static final long PERIOD_NANOS = LAG_NANOS_MAX / 2;
 
     /** The floor: used by this object's thread, and by its owner before and after. */
     interface Mark extends AutoCloseable {
@@ -105,7 +102,7 @@ final class FloorFollower implements AutoCloseable {
                 long began = time.nanoTime();
                 floor.raise(next.get());
                 reached(next.get(), began);
-                rest(began);
+                rest();
             }
         } catch (IOException failed) {
             LOG.error("node log: the floor cannot be written", failed);
@@ -131,9 +128,9 @@ final class FloorFollower implements AutoCloseable {
         notifyAll();
     }
 
-    private void rest(long beganNanos) {
+    private void rest() {
         if (!closing) {
-            LockSupport.parkNanos(beganNanos + PERIOD_NANOS - time.nanoTime());
+            LockSupport.parkNanos(REST_NANOS);
         }
     }
 
