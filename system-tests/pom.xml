@@ -14,7 +14,7 @@
   <properties>
     <test.forks>2</test.forks>
     <installation>${maven.multiModuleProjectDirectory}/dist/target/skein</installation>
-    <class.archive>${project.build.directory}/server.jsa</class.archive>
+    <class.archive>${project.build.directory}/node.jsa</class.archive>
   </properties>
 
   <dependencies>
@@ -65,7 +65,7 @@
                   <env key="SKEIN_CACHE" value="${cache}"/>
                   <arg value="--create-class-archives"/>
                 </exec>
-                <move tofile="${class.archive}"><fileset dir="${cache}" includes="*/server.jsa"/></move>
+                <move tofile="${class.archive}"><fileset dir="${cache}" includes="*/node.jsa"/></move>
               </target>
             </configuration>
           </execution>
