@@ -127,7 +127,8 @@ public final class BenchMain implements Callable<Integer> {
             split = ",",
             paramLabel = "N",
             description =
-                    "Messages a second of workloads with a fixed rate (2000). Latency runs each of several (2000,200); other workloads take the first.")
+                    "Messages a second of workloads with a fixed rate (2000). Latency runs each of several (2000,200);"
+                            + " other workloads take the first.")
     private List<Integer> rates = List.of();
 
     @Option(

@@ -51,7 +51,8 @@ public record Ratio(Row ours, Row theirs, Map<Figure, Double> values) {
     }
 
     /**
-     * Rows of one system against each other: a variant of it against itself, more channels against the fewest, and more nodes against three.
+     * Rows of one system against each other: a variant of it against itself, more channels against the fewest, and
+     * more nodes against three.
      */
     public static List<Ratio> within(List<Row> rows) {
         List<Ratio> ratios = new ArrayList<>();

@@ -23,7 +23,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Skein: one region with a node in each zone, as server processes that talk to each other directly, without the WAN emulator.
+ * Skein: one region with a node in each zone, as server processes that talk to each other directly, without the
+ * WAN emulator.
  *
  * @param name of Skein, or of Skein with something changed
  * @param toLeaders whether the client publishes straight to the leaders
