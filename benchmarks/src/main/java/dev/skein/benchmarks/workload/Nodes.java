@@ -20,9 +20,10 @@ final class Nodes implements OwnWorkload {
         return "CPU time per message at a fixed rate, with 3 and with 9 storage nodes in one region";
     }
 
+    /** The rate must leave CPU time unused. On a saturated machine both clusters take all of it, and seem equal. */
     @Override
     public List<Shape> shapes() {
-        Shape three = Shape.of(100, 12, 100).withRate(2_000);
+        Shape three = Shape.of(100, 12, 100).withRate(500);
         return List.of(three, three.withNodes(9));
     }
 
