@@ -66,7 +66,9 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
                                     .setSpec(spec)
                                     .setStart(start)
                                     .setPaused(request.getPaused()))))
-                    .thenApply(committed -> created(spec));
+                    .thenApply(committed -> created(spec))
+                    // A shard reports what retention removes only once it has started the group.
+                    .thenCompose(group -> groups.awaitLeaders(group).thenApply(started -> group));
         });
     }
 
