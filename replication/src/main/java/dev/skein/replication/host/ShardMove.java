@@ -61,8 +61,10 @@ final class ShardMove {
         MemberStage present = new MemberStage(status.voters(), status.learners());
         MemberStage stage = present.towards(wanted, this::reaches, member -> isComplete(member, status, now));
         boolean copying = !stage.voters().equals(wanted.voters());
-        Optional<NodeId> leader = choice.apply(candidates(present, copying));
-        if (!copying && leader.isPresent() && isRetiring() && mayWaitForTransfer(now)) {
+        List<String> candidates = candidates(present, copying);
+        Optional<NodeId> leader = choice.apply(candidates);
+        // For some seconds after a node has joined, no candidate is fit. Waiting costs less than an election.
+        if (!copying && !candidates.isEmpty() && isRetiring() && mayWaitForTransfer(now)) {
             stage = present.copying(wanted, learner -> true);
         }
         switching = !copying && !stage.hasSameMembers(present);
