@@ -9,25 +9,17 @@ import dev.skein.router.gossip.Outgoing;
 import dev.skein.wire.Errors;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Carries the core's exchanges over gRPC: as single calls at first and after any failure, and on a stream once a peer
- * has offered one. Lives on the router's thread; gRPC's callbacks only post to it.
- */
+/** Carries the core's exchanges over gRPC. Lives on the router's thread; gRPC's callbacks only post to it. */
 final class GossipCalls {
 
     /** Refusals are logged at most this often: they repeat with every round. */
     private static final long LOG_NANOS = Duration.ofSeconds(30).toNanos();
-
-    /** Open streams. Reached: other peers get single calls. */
-    private static final int STREAMS_MAX = 64;
 
     private static final Logger log = LoggerFactory.getLogger(GossipCalls.class);
 
@@ -36,8 +28,6 @@ final class GossipCalls {
     private final RouterSeams seams;
     private final RouterMetrics metrics;
     private final Duration timeout;
-    private final Map<String, GossipStream> streams = new HashMap<>();
-    private boolean leaving;
     private boolean refusalLogged;
     private long refusalLoggedNanos;
 
@@ -49,18 +39,12 @@ final class GossipCalls {
         this.timeout = timeout;
     }
 
-    /** Called at every turn, also without exchanges. */
     void begin(List<Outgoing> exchanges) {
-        long now = seams.time().nanoTime();
-        streams.values().removeIf(stream -> stream.expire(now));
         exchanges.forEach(exchange -> send(exchange, timeout, () -> {}));
     }
 
     /** Sends the last exchanges and tells when all have ended, one way or the other. */
     void farewell(List<Outgoing> exchanges, Duration goodbye, Runnable done) {
-        leaving = true;
-        streams.values().forEach(GossipStream::close);
-        streams.clear();
         int[] left = {exchanges.size()};
         if (exchanges.isEmpty()) {
             done.run();
@@ -76,32 +60,13 @@ final class GossipCalls {
 
     private void send(Outgoing exchange, Duration deadline, Runnable ended) {
         metrics.exchanges.mark();
-        Answer answer = new Answer(exchange, ended);
-        GossipStream stream = streams.get(exchange.address());
         try {
-            if (stream != null && stream.isFree()) {
-                stream.send(exchange.request(), deadline, answer);
-            } else {
-                stub(exchange.address())
-                        .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)
-                        .exchange(exchange.request(), answer);
-            }
+            GossipGrpc.newStub(seams.channels().apply(exchange.address()))
+                    .withExecutor(Runnable::run)
+                    .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                    .exchange(exchange.request(), new Answer(exchange, ended));
         } catch (RuntimeException noChannel) {
             failed(exchange, noChannel, ended);
-        }
-    }
-
-    private GossipGrpc.GossipStub stub(String address) {
-        return GossipGrpc.newStub(seams.channels().apply(address)).withExecutor(Runnable::run);
-    }
-
-    private void openStream(String address) {
-        try {
-            if (!leaving && streams.size() < STREAMS_MAX) {
-                streams.computeIfAbsent(address, peer -> new GossipStream(stub(peer), loop, seams.time()));
-            }
-        } catch (RuntimeException noChannel) {
-            log.debug("No gossip stream to {}: {}", address, noChannel.getMessage());
         }
     }
 
@@ -125,13 +90,13 @@ final class GossipCalls {
         ended.run();
     }
 
-    /** The peer's answer: to a single call on a gRPC thread, from a stream on the router's. */
-    private final class Answer implements StreamObserver<ExchangeResponse>, GossipStream.Outcome {
+    /** The peer's answer, on a gRPC thread. */
+    private final class Answer implements StreamObserver<ExchangeResponse> {
         private final Outgoing exchange;
         private final Runnable ended;
         private final long sentNanos = seams.time().nanoTime();
         private @Nullable ExchangeResponse response;
-        private long receivedNanos;
+        private long rttNanos;
 
         Answer(Outgoing exchange, Runnable ended) {
             this.exchange = exchange;
@@ -140,13 +105,13 @@ final class GossipCalls {
 
         @Override
         public void onNext(ExchangeResponse newResponse) {
-            receivedNanos = seams.time().nanoTime();
+            rttNanos = seams.time().nanoTime() - sentNanos;
             response = newResponse;
         }
 
         @Override
         public void onError(Throwable cause) {
-            loop.post(() -> failed(cause));
+            loop.post(() -> failed(exchange, cause, ended));
         }
 
         @Override
@@ -156,21 +121,10 @@ final class GossipCalls {
                 onError(new IllegalStateException("the peer ended the exchange without an answer"));
                 return;
             }
-            loop.post(() -> answered(complete, receivedNanos));
-        }
-
-        @Override
-        public void answered(ExchangeResponse answer, long atNanos) {
-            core.onResponse(exchange, answer, atNanos - sentNanos, seams.time().nanoTime());
-            if (answer.getStreams()) {
-                openStream(exchange.address());
-            }
-            ended.run();
-        }
-
-        @Override
-        public void failed(Throwable cause) {
-            GossipCalls.this.failed(exchange, cause, ended);
+            loop.post(() -> {
+                core.onResponse(exchange, complete, rttNanos, seams.time().nanoTime());
+                ended.run();
+            });
         }
     }
 }

@@ -51,7 +51,6 @@ final class LoopbackNode implements AutoCloseable {
     /** Falls silent without a goodbye. */
     void crash() {
         crashed = true;
-        channels.close();
         server.shutdownNow();
     }
 

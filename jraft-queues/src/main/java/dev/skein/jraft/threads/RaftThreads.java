@@ -25,10 +25,6 @@ public final class RaftThreads implements Executor {
 
     static final long STUCK_MILLIS = 10;
     static final int THREADS_MAX = 256;
-
-    /** Tasks that one thread takes on before a second one is woken: enough for one append to each of four followers. */
-    static final int TASKS_PER_WAKE_UP = 4;
-
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** JRaft's registries are the process's, and so are its threads. */
@@ -45,9 +41,6 @@ public final class RaftThreads implements Executor {
     private final ArrayDeque<Worker> resting = new ArrayDeque<>();
     private final List<Worker> awake = new ArrayList<>();
     private int started;
-
-    /** Workers that were woken and have not looked at the queue yet. */
-    private int waking;
 
     RaftThreads(String name, int enough) {
         this.name = name;
@@ -89,8 +82,8 @@ public final class RaftThreads implements Executor {
     }
 
     private boolean isWanted() {
-        boolean oneWillLook = waking > 0 || (Thread.currentThread() instanceof Worker worker && worker.isOf(this));
-        return !(oneWillLook && waiting.size() <= TASKS_PER_WAKE_UP) && hasRoom();
+        boolean ownWillDo = waiting.size() == 1 && Thread.currentThread() instanceof Worker worker && worker.isOf(this);
+        return !ownWillDo && hasRoom();
     }
 
     /** Whether fewer threads are at work than should be. */
@@ -111,7 +104,6 @@ public final class RaftThreads implements Executor {
         Worker woken = rested != null ? rested : new Worker(++started);
         woken.takenNanos = System.nanoTime();
         awake.add(woken);
-        waking++;
         return woken;
     }
 
@@ -147,7 +139,6 @@ public final class RaftThreads implements Executor {
                 LOG.error("cannot start another Raft thread; continuing with the existing ones", noThread);
                 synchronized (RaftThreads.this) {
                     awake.remove(this);
-                    waking--;
                 }
             }
         }
@@ -156,7 +147,7 @@ public final class RaftThreads implements Executor {
         public void run() {
             do {
                 called = false;
-                for (Runnable task = first(); task != null; task = next()) {
+                for (Runnable task = next(); task != null; task = next()) {
                     run(task);
                 }
             } while (rest());
@@ -169,13 +160,6 @@ public final class RaftThreads implements Executor {
                 task.run();
             } catch (RuntimeException | Error defect) {
                 LOG.error("a step of a Raft group failed", defect);
-            }
-        }
-
-        private Runnable first() {
-            synchronized (RaftThreads.this) {
-                waking--;
-                return next();
             }
         }
 

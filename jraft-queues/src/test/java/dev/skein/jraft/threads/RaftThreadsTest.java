@@ -58,25 +58,6 @@ class RaftThreadsTest {
     }
 
     @Test
-    void theAppendsToFourFollowersWakeNoSecondThread() throws Exception {
-        Set<Thread> seen = ConcurrentHashMap.newKeySet();
-        CountDownLatch done = new CountDownLatch(RaftThreads.TASKS_PER_WAKE_UP);
-        RaftThreads own = new RaftThreads("four-followers", 2);
-
-        own.execute(() -> {
-            for (int i = 0; i < RaftThreads.TASKS_PER_WAKE_UP; i++) {
-                own.execute(done::countDown);
-            }
-        });
-        done.await();
-
-        Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().startsWith("four-followers"))
-                .forEach(seen::add);
-        assertEquals(1, seen.size());
-    }
-
-    @Test
     void stepsThatWaitForEachOtherAreLetInOneAfterTheOther() throws Exception {
         int steps = 20;
         CountDownLatch together = new CountDownLatch(steps);

@@ -50,11 +50,6 @@ public interface GroupMachine {
         return 0;
     }
 
-    /** Whether commits should reach this replica at once, and not only within a heartbeat. Any thread; never blocks. */
-    default boolean awaitsCommits() {
-        return true;
-    }
-
     /** What belongs to this group's snapshots besides their own files. Any thread. */
     default Optional<SnapshotParts> snapshotParts() {
         return Optional.empty();

@@ -80,9 +80,6 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     /** Longer than the log takes to notice that a replica lags. */
     private static final long JOINING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Covers the moments between two polls of a pattern subscription, during which it watches nothing. */
-    private static final long WATCHED_NANOS = TimeUnit.SECONDS.toNanos(5);
-
     private final ShardId shard;
     private final ShardMachine machine;
     private final MessageArchive archive;
@@ -107,7 +104,6 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     private volatile Optional<String> fenced = Optional.empty();
     private volatile boolean closed;
     private volatile boolean unsupported;
-    private volatile long watchedUntilNanos;
     // A replica that was added to a running group counts as behind until it has caught up, or subscriptions would move
     // to it and wait. Owned by the host's thread.
     private boolean joining;
@@ -134,7 +130,6 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         this.machine = machine;
         this.archive = archive;
         this.time = environment.time();
-        this.watchedUntilNanos = time.nanoTime();
         this.clock = environment.clock();
         this.self = environment.self();
         this.disk = environment.disk();
@@ -608,15 +603,6 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     @Override
     public Optional<SnapshotParts> snapshotParts() {
         return snapshots.parts();
-    }
-
-    @Override
-    public boolean awaitsCommits() {
-        long now = time.nanoTime();
-        if (machine.isWatched()) {
-            watchedUntilNanos = now + WATCHED_NANOS;
-        }
-        return now - watchedUntilNanos < 0;
     }
 
     /** Size of the last snapshot, without index files. */

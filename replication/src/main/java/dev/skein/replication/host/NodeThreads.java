@@ -1,6 +1,5 @@
 package dev.skein.replication.host;
 
-import dev.skein.core.Ticks;
 import dev.skein.replication.catchup.Backfiller;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +103,7 @@ final class NodeThreads implements AutoCloseable {
                 LOG.error(failure, failed);
             }
         };
-        Ticks.repeat(host, firstMillis, pauseMillis, guarded);
+        host.scheduleWithFixedDelay(guarded, firstMillis, pauseMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Whether the node stops: whoever takes long gives up. */

@@ -31,9 +31,6 @@
  *       Assumes: an empty append advances the commit index; any voter may start an election. Guard:
  *       {@code PushedCommitTest}, {@code RaftLinksIT#followersApplyAPushedCommitAtOnce},
  *       {@code RaftLinksIT#anHeirStandsAsSoonAsItHasEverythingThatItsLeaderHas}.
- *   <li>{@code CommitNotices} lets a follower without subscribers ask for its commits to be piggybacked. Assumes:
- *       field 1000 of an append's response is unused; a leader confirms a read by a heartbeat to every voter. Guard:
- *       {@code CommitNoticesTest}, {@code CommitNoticesIT}.
  *   <li>{@code RaftLinks.standFirst} injects {@code TimeoutNow} for term 0, so that a new shard's first voter stands at
  *       once. Assumes: a replica in a later term ignores it. Guard: {@code FirstElectionIT}.
  *   <li>{@code LinkedNodeOptions.whenSending} lets a new leader propose before its first commit. Assumes: only leaders
@@ -53,10 +50,6 @@
  *       Assumes: timers are created inside {@code init}; a heartbeat is recognisable by its delay. Guard:
  *       {@code RaftTimersTest}, {@code ElectionTimerTest}, {@code HeartbeatSchedulerTest},
  *       {@code RaftLinksIT#anElectionTimerRunsFromAPushedCommitToo}.
- *   <li>{@code PeriodicHeartbeat} sends the heartbeats of all groups from one thread, in one frame per peer. Assumes:
- *       {@code Replicator.sendHeartbeat} without a closure is what the timer calls, from a lambda in {@code onError};
- *       a successful heartbeat starts exactly one timer, in its callback, and only its term is read; a null timer is
- *       not cancelled. Guard: {@code MergedHeartbeatsIT}.
  *   <li>Option getters return live values. Timeouts follow round trips and response times, and under overload last
  *       while the peers respond, up to 3 s. Busy links allow fewer requests in flight. Assumes: JRaft calls the getters
  *       at each use. Guard: {@code RaftLinksIT#aLeaderStaysThoughAnswersTakeLongerThanItsTimeout},

@@ -338,11 +338,6 @@ public final class ShardMachine implements AutoCloseable {
         return watches.add(channel, listener);
     }
 
-    /** Whether anybody follows a channel, a pattern or a channel's members on this replica. Takes no lock. */
-    public boolean isWatched() {
-        return !followers.isEmpty() || scanner.isWatched() || !watches.isEmpty();
-    }
-
     /** The progress of consumer groups. */
     public ConsumerReader consumers() {
         return consumers;

@@ -75,8 +75,7 @@ final class Samples {
     }
 
     private double gauge(String name) {
-        return metrics.getMetrics().get(name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number
-                ? number.doubleValue()
-                : 0;
+        Gauge<?> gauge = metrics.getGauges().get(name);
+        return gauge != null && gauge.getValue() instanceof Number number ? number.doubleValue() : 0;
     }
 }

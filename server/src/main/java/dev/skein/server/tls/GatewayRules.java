@@ -29,7 +29,6 @@ final class GatewayRules {
     private static final Set<String> CALLED_BY_GATEWAYS = names(
             DiscoveryGrpc.getDiscoverMethod(),
             GossipGrpc.getExchangeMethod(),
-            GossipGrpc.getExchangeStreamMethod(),
             GatewaysGrpc.getWatchControlMethod(),
             GatewaysGrpc.getRelayMethod(),
             NodeServiceGrpc.getForwardMethod(),
@@ -50,7 +49,6 @@ final class GatewayRules {
 
     private static final Set<String> SERVED_BY_GATEWAYS = names(
             GossipGrpc.getExchangeMethod(),
-            GossipGrpc.getExchangeStreamMethod(),
             NodeServiceGrpc.getEmulateMethod(),
             NodeServiceGrpc.getSteerSessionsMethod(),
             NodeServiceGrpc.getDescribeEdgeMethod(),

@@ -2,7 +2,6 @@ package dev.skein.server.tls;
 
 import dev.skein.core.tls.PeerIdentity;
 import dev.skein.proto.error.v1.Reason;
-import dev.skein.proto.gossip.v1.GossipGrpc;
 import dev.skein.wire.Errors;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCallListener;
@@ -25,9 +24,6 @@ import javax.net.ssl.SSLSession;
  * says of itself must be what its certificate says.
  */
 final class PeerGuard implements ServerInterceptor {
-
-    private static final String GOSSIP_STREAM =
-            GossipGrpc.getExchangeStreamMethod().getFullMethodName();
 
     private final PeerRules rules;
     private final Consumer<String> refused;
@@ -54,19 +50,17 @@ final class PeerGuard implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Optional<PeerIdentity> peer = peer(call.getAttributes());
         Optional<PeerRpc> rpc = PeerRpcs.of(call.getMethodDescriptor());
-        Optional<String> problem = problemCalling(peer, call.getMethodDescriptor());
+        boolean gateway = peer.filter(PeerGuard::isGateway).isPresent();
+        Optional<String> problem = gateway
+                ? rules.problemAsNode(peer.orElseThrow())
+                        .or(() -> GatewayRules.problemCalling(call.getMethodDescriptor()))
+                : problem(peer, rpc, call.getMethodDescriptor());
         if (problem.isPresent()) {
             refuse(call, peer, problem.get());
             return new ServerCall.Listener<>() {};
         }
         return new ClaimListener<>(
                 call, next.startCall(call, headers), peer.orElseThrow(), rpc.orElse(PeerRpc.ANONYMOUS));
-    }
-
-    private Optional<String> problemCalling(Optional<PeerIdentity> peer, MethodDescriptor<?, ?> method) {
-        return peer.filter(PeerGuard::isGateway).isPresent()
-                ? rules.problemAsNode(peer.orElseThrow()).or(() -> GatewayRules.problemCalling(method))
-                : problem(peer, PeerRpcs.of(method), method);
     }
 
     static boolean isGateway(PeerIdentity peer) {
@@ -122,7 +116,7 @@ final class PeerGuard implements ServerInterceptor {
 
         @Override
         public void onMessage(Q message) {
-            Optional<String> lie = over ? Optional.empty() : problemNow().or(() -> lie(message));
+            Optional<String> lie = over ? Optional.empty() : lie(message);
             if (lie.isPresent()) {
                 service.onCancel();
                 over = true;
@@ -130,14 +124,6 @@ final class PeerGuard implements ServerInterceptor {
             } else {
                 super.onMessage(message);
             }
-        }
-
-        /** Each exchange on a gossip stream is checked like a call, so that a removed node is refused at once. */
-        private Optional<String> problemNow() {
-            MethodDescriptor<Q, A> method = call.getMethodDescriptor();
-            return method.getFullMethodName().equals(GOSSIP_STREAM)
-                    ? problemCalling(Optional.of(peer), method)
-                    : Optional.empty();
         }
 
         private Optional<String> lie(Q message) {

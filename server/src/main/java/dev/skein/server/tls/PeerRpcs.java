@@ -59,11 +59,12 @@ final class PeerRpcs {
                 all,
                 MembershipGrpc.getProposeMethod(),
                 PeerRpc.joining(Says.of(ProposeRequest.class, propose -> ownCommand(propose)), Says.NOTHING));
-        PeerRpc gossip = PeerRpc.members(
-                Says.of(ExchangeRequest.class, PeerRpcs::gossip),
-                Says.of(ExchangeResponse.class, answer -> List.of(Claim.node("from", answer.getFrom()))));
-        put(all, GossipGrpc.getExchangeMethod(), gossip);
-        put(all, GossipGrpc.getExchangeStreamMethod(), gossip);
+        put(
+                all,
+                GossipGrpc.getExchangeMethod(),
+                PeerRpc.members(
+                        Says.of(ExchangeRequest.class, PeerRpcs::gossip),
+                        Says.of(ExchangeResponse.class, answer -> List.of(Claim.node("from", answer.getFrom())))));
         put(
                 all,
                 NodeServiceGrpc.getProposeControlMethod(),

@@ -33,7 +33,6 @@ final class Claims {
     static Map<String, MessageLite> honest(String region, String node) {
         return Map.of(
                 GossipGrpc.getExchangeMethod().getFullMethodName(), exchange(node, node, region),
-                GossipGrpc.getExchangeStreamMethod().getFullMethodName(), exchange(node, node, region),
                 MembershipGrpc.getJoinMethod().getFullMethodName(), join(node),
                 MembershipGrpc.getProposeMethod().getFullMethodName(), propose(draining(node)));
     }
@@ -45,7 +44,6 @@ final class Claims {
                 new Lie(GossipGrpc.getExchangeMethod(), exchange(other, self, "")),
                 new Lie(GossipGrpc.getExchangeMethod(), exchange(self, other, "")),
                 new Lie(GossipGrpc.getExchangeMethod(), exchange(self, self, elsewhere)),
-                new Lie(GossipGrpc.getExchangeStreamMethod(), exchange(other, self, "")),
                 new Lie(MembershipGrpc.getJoinMethod(), join(other)),
                 new Lie(MembershipGrpc.getProposeMethod(), propose(register(other, ""))),
                 new Lie(MembershipGrpc.getProposeMethod(), propose(register(self, elsewhere))),

@@ -13,7 +13,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
-import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.replication.disk.DiskFitness;
@@ -22,7 +21,6 @@ import dev.skein.replication.jraft.patch.AnswerFilter;
 import dev.skein.replication.jraft.patch.SnapshotOffers;
 import dev.skein.replication.jraft.patch.TermGuard;
 import dev.skein.replication.jraft.patch.VotersLogs;
-import dev.skein.replication.jraft.stream.PeerLink;
 import dev.skein.replication.jraft.stream.RaftMessage;
 import java.util.Objects;
 import java.util.Optional;
@@ -118,24 +116,8 @@ final class LinkRpcClient implements RpcClient {
         if (message.isEmpty()) {
             throw new RemotingException("unexpected request " + request.getClass());
         }
-        PeerLink link = links().link(RaftPeers.node(endpoint));
-        InvokeCallback filtered = filter(request).before(callback);
-        long patienceMillis = patience(message.get(), timeoutMs);
-        if (request instanceof AppendEntriesRequest append
-                && RaftMessage.isHeartbeat(append)
-                && PeriodicHeartbeat.isBeingSent()) {
-            link.heartbeat(new PeriodicHeartbeat(
-                    message.get(), append.getTerm(), patienceMillis, filtered, replicator(append)));
-        } else {
-            link.invoke(message.get(), filtered, patienceMillis);
-        }
-    }
-
-    /** Who sends a request; null for a replicator that is not in the group yet, or that has outlived its term. */
-    private @Nullable ThreadId replicator(AppendEntriesRequest append) {
-        ReplicatorGroup group = replicators;
-        ThreadId present = group == null ? null : group.getReplicator(RaftPeers.parse(append.getPeerId()));
-        return append.getTerm() == bound().sendingTerm() ? present : null;
+        links().link(RaftPeers.node(endpoint))
+                .invoke(message.get(), filter(request).before(callback), patience(message.get(), timeoutMs));
     }
 
     private AnswerFilter filter(Object request) {
@@ -144,7 +126,7 @@ final class LinkRpcClient implements RpcClient {
         }
         TermGuard guard = new TermGuard(request, links().disk());
         return request instanceof AppendEntriesRequest append && !RaftMessage.isHeartbeat(append)
-                ? offers.filter(append).then(guard).then(bound().commitNotices().filter(append))
+                ? offers.filter(append).then(guard)
                 : guard;
     }
 

@@ -18,21 +18,18 @@ final class LinkService extends RaftLinkGrpc.RaftLinkImplBase {
 
     private final LinkSetup setup;
     private final RaftRequests requests;
-    private final LocalFollowers followers;
     private final InboundLinks links;
     private final AtomicInteger fetches = new AtomicInteger();
 
-    LinkService(LinkSetup setup, RaftRequests requests, LocalFollowers followers, InboundLinks links) {
+    LinkService(LinkSetup setup, RaftRequests requests, InboundLinks links) {
         this.setup = setup;
         this.requests = requests;
-        this.followers = followers;
         this.links = links;
     }
 
     @Override
     public StreamObserver<LinkFrames> link(StreamObserver<LinkFrames> responses) {
-        return new InboundLink(
-                setup, (ServerCallStreamObserver<LinkFrames>) responses, requests::dispatch, followers, links);
+        return new InboundLink(setup, (ServerCallStreamObserver<LinkFrames>) responses, requests::dispatch, links);
     }
 
     @Override

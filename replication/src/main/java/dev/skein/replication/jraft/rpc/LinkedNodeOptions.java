@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class LinkedNodeOptions extends NodeOptions {
 
     private final RaftLinks links;
-    private final CommitNotices commitNotices;
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile @Nullable LiveTiming timing;
     private volatile LongConsumer whenSending = term -> {};
@@ -27,7 +26,6 @@ public final class LinkedNodeOptions extends NodeOptions {
 
     public LinkedNodeOptions(RaftLinks links) {
         this.links = links;
-        this.commitNotices = new CommitNotices(links::pushCommit);
         setAppendEntriesExecutors(links.responseExecutors());
         setDisableCli(true);
     }
@@ -42,11 +40,6 @@ public final class LinkedNodeOptions extends NodeOptions {
         this.timing = timing;
         BooleanSupplier mayStand = () -> links.disk().mayStand() && mayVote.getAsBoolean();
         return RaftTimers.withElections(timing, mayStand, links.answerTimes(), () -> node.init(this));
-    }
-
-    /** Tells this group's followers of its commits. */
-    public CommitNotices commitNotices() {
-        return commitNotices;
     }
 
     RaftLinks links() {

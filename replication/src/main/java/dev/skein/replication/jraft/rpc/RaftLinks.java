@@ -5,7 +5,6 @@ import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import dev.skein.core.NodeId;
-import dev.skein.core.Ticks;
 import dev.skein.jraft.threads.RaftThreads;
 import dev.skein.proto.replication.v1.FetchEntriesRequest;
 import dev.skein.proto.replication.v1.HandOver;
@@ -32,6 +31,7 @@ import dev.skein.replication.jraft.stream.SerialLanes;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.Status;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,9 +84,8 @@ public final class RaftLinks implements AutoCloseable {
         LinkMetrics metrics = new LinkMetrics(environment.metrics());
         metrics.answerMillis(answerTimes::typicalMillis);
         setup = new LinkSetup(config, environment, threads, metrics, answerTimes, () -> unheard, () -> fence);
-        SenderGate gate = new SenderGate(environment.time());
-        requests = new RaftRequests(setup, gate);
-        service = new LinkService(setup, requests, new LocalFollowers(self(), gate, environment.disk()), inbound);
+        requests = new RaftRequests(setup, new SenderGate(environment.time()));
+        service = new LinkService(setup, requests, inbound);
         tickedNanos = environment.time().nanoTime();
     }
 
@@ -113,8 +112,8 @@ public final class RaftLinks implements AutoCloseable {
     /** Lets Raft nodes of this process start. */
     public void start() {
         NodeManager.getInstance().addAddress(RaftPeers.endpoint(setup.config().self()));
-        Ticks.repeat(threads.timer, TICK_MILLIS, TICK_MILLIS, this::tick);
-        Ticks.repeat(threads.timer, RELIEF_MILLIS, RELIEF_MILLIS, RaftLinks::relieve);
+        threads.timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        threads.timer.scheduleWithFixedDelay(RaftLinks::relieve, RELIEF_MILLIS, RELIEF_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static void relieve() {
@@ -236,10 +235,22 @@ public final class RaftLinks implements AutoCloseable {
         return setup.answerTimes();
     }
 
-    /** Tells a follower of a commit before the next heartbeat does. Never waits; what can't be sent is dropped. */
-    public void pushCommit(CommitPush push) {
-        if (setup.disk().mayLead()) {
-            link(RaftPeers.node(push.follower())).push(push);
+    /**
+     * Tells followers that everything up to an index is committed, so that they apply it now and not at the next heartbeat. Never
+     * waits; what can't be sent is dropped.
+     *
+     * @param leader this node's name in the group
+     * @param term the leader's term
+     * @param index committed by the leader, with the term of that entry
+     */
+    public void pushCommit(
+            String group, PeerId leader, long term, long index, long indexTerm, Collection<PeerId> followers) {
+        boolean silent = !setup.disk().mayLead();
+        for (PeerId follower : followers) {
+            if (!silent && !follower.equals(leader)) {
+                PeerLink link = link(RaftPeers.node(follower));
+                link.push(new CommitPush(group, leader, follower, term, index, indexTerm));
+            }
         }
     }
 

@@ -156,9 +156,8 @@ final class RaftRequests {
         if (!disk.takesEntries() && holdsData(request) && !mayFreeSpace(frame, request)) {
             throw noRoom();
         }
-        CommitNotices notices = ((LinkedNodeOptions) node.getOptions()).commitNotices();
         FrameReply reply = new FrameReply(leader.toString(), response -> {
-            done.sendResponse(notices.mark(response));
+            done.sendResponse(response);
             appended(node, leader, request, response);
         });
         RpcRequestClosure closure = new RpcRequestClosure(reply);

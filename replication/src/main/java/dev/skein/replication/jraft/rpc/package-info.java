@@ -20,19 +20,14 @@
  * all daemons:
  *
  * <ul>
- *   <li>{@code link-timer}, 1, never blocks: call timeouts, pings, reconnecting.
- *   <li>{@code link-control}, 4, may block for one fsync (votes): votes, single heartbeats, ReadIndex, TimeoutNow,
- *       connecting.
+ *   <li>{@code link-timer}, 1, never blocks: call timeouts, pings, reconnecting, held heartbeats.
+ *   <li>{@code link-control}, 4, may block for one fsync (votes): votes, heartbeats, ReadIndex, TimeoutNow, connecting.
  *   <li>{@code link-install}, up to 4, blocks for a whole snapshot download: InstallSnapshot.
  *   <li>{@code link-disk}, up to 2, blocks on disk: GetFile and both ends of FetchEntries.
  * </ul>
  *
  * <p>AppendEntries, commit pushes and responses run on the process's {@link dev.skein.jraft.threads.RaftThreads}, in
  * lanes that keep their order.
- *
- * <p>Periodic heartbeats are sent, handled and completed on the process's {@code raft-heartbeat} thread, in one frame
- * per peer and round; start with {@code PeriodicHeartbeat}. Only the frame is shared: each heartbeat comes from its
- * group's leader and is checked by its follower, so every failure is noticed as with single ones.
  *
  * <p>gRPC's own threads, event loops included, only queue: they never run Raft code.
  */

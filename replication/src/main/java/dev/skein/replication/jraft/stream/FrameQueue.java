@@ -3,7 +3,6 @@ package dev.skein.replication.jraft.stream;
 import dev.skein.proto.replication.v1.LinkFrame;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,12 +57,8 @@ final class FrameQueue {
     synchronized List<LinkFrame> poll(int bytesMax) {
         List<LinkFrame> batch = new ArrayList<>();
         long room = drain(control, bytesMax, batch);
-        int firstPush = batch.size();
         room = drainPushes(room, batch);
-        int pushed = batch.size() - firstPush;
         drain(data, room, batch);
-        // Pushes go last: a publisher waits for the appends, and the receiver handles frames in order.
-        Collections.rotate(batch.subList(firstPush, batch.size()), -pushed);
         return batch;
     }
 

@@ -6,7 +6,6 @@ import com.google.protobuf.Message;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
-import dev.skein.jraft.threads.RaftThreads;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.LinkFrames;
 import dev.skein.proto.replication.v1.LinkHello;
@@ -30,7 +29,6 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
     private final LinkSetup setup;
     private final ServerCallStreamObserver<LinkFrames> responses;
     private final BiConsumer<InboundLink, LinkFrame> requests;
-    private final HeartbeatReceiver heartbeats;
     private final InboundLinks links;
     private final ByteBudget budget = new ByteBudget(LinkLimits.INBOUND_BYTES_MAX);
     private volatile Executor eventLoop;
@@ -43,12 +41,10 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
             LinkSetup setup,
             ServerCallStreamObserver<LinkFrames> responses,
             BiConsumer<InboundLink, LinkFrame> requests,
-            HeartbeatReceiver.Followers followers,
             InboundLinks links) {
         this.setup = setup;
         this.responses = responses;
         this.requests = requests;
-        this.heartbeats = new HeartbeatReceiver(this, followers, RaftThreads.heartbeats());
         this.links = links;
         this.eventLoop = setup.environment().eventLoop().get();
         responses.setOnReadyHandler(this::ready);
@@ -115,9 +111,9 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
             return false;
         }
         responses.onNext(LinkFrames.newBuilder()
-                .setHello(OutgoingStream.hello(setup.config()).toBuilder().setMergedHeartbeats(true))
+                .setHello(OutgoingStream.hello(setup.config()))
                 .build());
-        writer = new LinkWriter(responses, eventLoop, setup, metrics(), this::broken);
+        writer = new LinkWriter(responses, eventLoop, setup, 0, metrics(), this::broken);
         return true;
     }
 
@@ -131,12 +127,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         return node;
     }
 
-    /** Any thread may pass a single heartbeat. */
-    void handle(LinkFrame frame) {
-        if (frame.getKind() == LinkFrame.Kind.HEARTBEATS) {
-            heartbeats.receive(frame);
-            return;
-        }
+    private void handle(LinkFrame frame) {
         if (frame.getKind() == LinkFrame.Kind.PING) {
             reply(frame, RaftResponses.error(RaftError.SUCCESS, ""));
             return;
@@ -153,36 +144,23 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
         }
     }
 
-    void busy(LinkFrame frame) {
+    private void busy(LinkFrame frame) {
         refused();
         reply(frame, RaftResponses.error(RaftError.EBUSY, "too many pending requests"));
     }
 
     /** Answers a request, from any thread; a push has no answer. */
     public void reply(LinkFrame request, Message response) {
-        if (request.getCallId() != 0) {
-            send(RaftResponses.frame(request.getCallId(), response));
-        }
-    }
-
-    void send(LinkFrame response) {
         LinkWriter current = writer;
-        if (current != null && !closed && !current.send(response)) {
+        if (request.getCallId() == 0 || current == null || closed) {
+            return;
+        }
+        if (!current.send(RaftResponses.frame(request.getCallId(), response))) {
             // A peer that takes no responses: without its answer a call would only time out, so make that visible.
             broken(Status.RESOURCE_EXHAUSTED
                     .withDescription("responses pile up")
                     .asRuntimeException());
         }
-    }
-
-    /** Admits merged heartbeats; false when too much is pending. */
-    boolean reserve(int heartbeats) {
-        return budget.take((long) heartbeats * LinkLimits.FRAME_OVERHEAD_BYTES);
-    }
-
-    /** One merged heartbeat was handled. */
-    void unreserve() {
-        budget.giveBack(LinkLimits.FRAME_OVERHEAD_BYTES);
     }
 
     /** A request left the waiting room. */

@@ -36,14 +36,5 @@ public final class LinkLimits {
     /** Links from other nodes. A cluster has fewer nodes than this. Reached: RESOURCE_EXHAUSTED. */
     static final int INBOUND_LINKS_MAX = 256;
 
-    /** Heartbeats that both ends of a stream remember. Reached: the sender starts again with the first slot. */
-    static final int HEARTBEAT_SLOTS_MAX = 1_024;
-
-    /** Bytes of a merged heartbeat; the longest names fit. Reached: it is sent as a single one. */
-    static final int HEARTBEAT_BYTES_MAX = 400;
-
-    /** Heartbeats in one frame, which then is small enough for the control queue. Reached: another frame follows. */
-    static final int HEARTBEATS_PER_FRAME_MAX = 64;
-
     private LinkLimits() {}
 }

@@ -5,11 +5,14 @@ import dev.skein.proto.replication.v1.LinkFrames;
 import io.grpc.stub.CallStreamObserver;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * The only writer of one stream's frames. Whatever waits is sent in one message as soon as the stream is ready.
- * It writes on the connection's event loop. The hello is sent before the writer starts.
+ * The only writer of one stream's frames. Whatever waits is sent in one message as soon as the stream is ready; a heartbeat on
+ * an idle stream waits a moment for others. It writes on the connection's event loop. The hello is sent before the writer starts.
  */
 final class LinkWriter {
 
@@ -17,18 +20,22 @@ final class LinkWriter {
     private final FrameQueue queue =
             new FrameQueue(LinkLimits.CONTROL_QUEUE_BYTES_MAX, LinkLimits.DATA_QUEUE_BYTES_MAX);
     private final LinkSetup setup;
+    private final long heartbeatHoldNanos;
     private final LinkMetrics.Peer metrics;
     private final Consumer<Throwable> onFailure;
     private final SerialTask drain;
+    private final AtomicBoolean holding = new AtomicBoolean();
 
     LinkWriter(
             CallStreamObserver<LinkFrames> stream,
             Executor eventLoop,
             LinkSetup setup,
+            long heartbeatHoldNanos,
             LinkMetrics.Peer metrics,
             Consumer<Throwable> onFailure) {
         this.stream = stream;
         this.setup = setup;
+        this.heartbeatHoldNanos = heartbeatHoldNanos;
         this.metrics = metrics;
         this.onFailure = onFailure;
         this.drain = new SerialTask(eventLoop, this::drain);
@@ -39,15 +46,17 @@ final class LinkWriter {
         if (!queue.offer(frame)) {
             return false;
         }
-        drain.signal();
+        if (frame.getKind() == LinkFrame.Kind.HEARTBEAT) {
+            hold();
+        } else {
+            drain.signal();
+        }
         return true;
     }
 
     void push(CommitPush push) {
         queue.push(push);
-        if (push.urgent()) {
-            drain.signal();
-        }
+        drain.signal();
     }
 
     /** The stream can take more. */
@@ -57,6 +66,23 @@ final class LinkWriter {
 
     long queuedBytes() {
         return queue.bytes();
+    }
+
+    private void hold() {
+        if (heartbeatHoldNanos == 0) {
+            drain.signal();
+        } else if (holding.compareAndSet(false, true)) {
+            try {
+                setup.threads().timer.schedule(this::release, heartbeatHoldNanos, TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException e) {
+                holding.set(false);
+            }
+        }
+    }
+
+    private void release() {
+        holding.set(false);
+        drain.signal();
     }
 
     private void drain() {

@@ -8,7 +8,6 @@ import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.core.ProtocolVersions;
 import dev.skein.core.TimeSource;
-import dev.skein.jraft.threads.RaftThreads;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.LinkFrames;
 import dev.skein.proto.replication.v1.LinkHello;
@@ -67,9 +66,6 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     private volatile boolean reluctant;
     private volatile @Nullable ClientCallStreamObserver<LinkFrames> requests;
     private volatile @Nullable LinkWriter writer;
-
-    /** Null while the stream is not open, and with a peer of an earlier release. */
-    private volatile @Nullable HeartbeatSender heartbeats;
 
     /** @param patienceMillis from starting to connect to the peer's hello */
     OutgoingStream(
@@ -151,16 +147,6 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         }
     }
 
-    /** Like {@link #call}, in one frame with the other heartbeats of the round if the peer takes such frames. */
-    void heartbeat(Heartbeat heartbeat) throws RemotingException {
-        HeartbeatSender merged = heartbeats;
-        if (merged != null && HeartbeatSender.fits(heartbeat)) {
-            merged.add(heartbeat);
-        } else {
-            call(heartbeat.message(), heartbeat, heartbeat.timeoutMillis());
-        }
-    }
-
     /** Queues a frame that has no answer; lost when the queue is full. */
     void tell(LinkFrame frame) {
         LinkWriter current = writer;
@@ -192,18 +178,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         reluctant = message.getReluctant();
         owner.said(heardNanos, message.getUnheardList());
         metrics.received(message.getFramesCount(), message.getSerializedSize());
-        message.getFramesList().forEach(this::answer);
-    }
-
-    private void answer(LinkFrame response) {
-        if (response.getKind() == LinkFrame.Kind.HEARTBEATS_ACCEPTED) {
-            List<Heartbeat> accepted = calls.accepted(response);
-            // Queued by the thread itself, so that it is woken once.
-            Executor thread = RaftThreads.heartbeats();
-            thread.execute(() -> accepted.forEach(heartbeat -> thread.execute(heartbeat::accepted)));
-        } else {
-            calls.answer(response);
-        }
+        message.getFramesList().forEach(calls::answer);
     }
 
     private void open(LinkFrames message) {
@@ -220,12 +195,13 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
             end(e);
             return;
         }
-        LinkWriter opened =
-                new LinkWriter(Objects.requireNonNull(requests), eventLoops.get(), setup, metrics, this::end);
-        writer = opened;
-        if (hello.getMergedHeartbeats()) {
-            heartbeats = new HeartbeatSender(calls, opened::send, RaftThreads.heartbeats());
-        }
+        writer = new LinkWriter(
+                Objects.requireNonNull(requests),
+                eventLoops.get(),
+                setup,
+                config.heartbeatHold().toNanos(),
+                metrics,
+                this::end);
         open = true;
         owner.opened(this, hello);
     }

@@ -110,31 +110,19 @@ public final class PeerLink implements OutgoingStream.Owner {
      * @throws RemotingException at once when the link is down or full
      */
     public void invoke(RaftMessage message, InvokeCallback callback, long timeoutMs) throws RemotingException {
-        try {
-            wantedStream().call(message, callback, timeoutMs);
-        } catch (RemotingException e) {
-            metrics.invocationFailed();
-            throw e;
-        }
-    }
-
-    /** Like {@link #invoke}, together with the other heartbeats of the round. */
-    public void heartbeat(Heartbeat heartbeat) throws RemotingException {
-        try {
-            wantedStream().heartbeat(heartbeat);
-        } catch (RemotingException e) {
-            metrics.invocationFailed();
-            throw e;
-        }
-    }
-
-    private OutgoingStream wantedStream() throws RemotingException {
         OutgoingStream stream = up;
-        want();
         if (stream == null) {
+            want();
+            metrics.invocationFailed();
             throw down;
         }
-        return stream;
+        wantedNanos = setup.time().nanoTime();
+        try {
+            stream.call(message, callback, timeoutMs);
+        } catch (RemotingException e) {
+            metrics.invocationFailed();
+            throw e;
+        }
     }
 
     /** Tells the peer of a commit; lost when the link is down, since the next append or heartbeat tells it anyway. */

@@ -6,11 +6,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.replication.jraft.AnswerTimes;
-import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -71,56 +67,6 @@ final class PendingCalls {
             throw cause;
         }
         return id;
-    }
-
-    /**
-     * Registers heartbeats under consecutive ids, also when the stream has ended: see {@link #isOpen}. Their number
-     * needs no limit, because a replicator has one at a time.
-     *
-     * @return the first id
-     */
-    long addHeartbeats(List<Heartbeat> heartbeats) {
-        long firstId = nextId.getAndAdd(heartbeats.size());
-        long now = times.askedNanos();
-        long id = firstId;
-        for (Heartbeat heartbeat : heartbeats) {
-            long deadline = now + TimeUnit.MILLISECONDS.toNanos(heartbeat.timeoutMillis());
-            calls.put(id++, new Call(LinkFrame.Kind.HEARTBEAT, heartbeat, now, deadline));
-        }
-        return firstId;
-    }
-
-    /** If false, calls that were registered just before may have missed the end of the stream. */
-    boolean isOpen() {
-        return ended == null;
-    }
-
-    /** Fails consecutive calls whose frame was not sent. */
-    void failUnsent(long firstId, int count) {
-        RemotingException cause = new RemotingException("link to " + peer + " is down or full", null, false, false);
-        for (long id = firstId; id < firstId + count; id++) {
-            Call call = calls.remove(id);
-            if (call != null) {
-                fail(call, cause);
-            }
-        }
-    }
-
-    /** Ends the calls that a {@code HEARTBEATS_ACCEPTED} frame answers. The caller must tell their heartbeats. */
-    List<Heartbeat> accepted(LinkFrame response) {
-        List<Heartbeat> accepted = new ArrayList<>();
-        BitSet bits = BitSet.valueOf(response.getBody().asReadOnlyByteBuffer());
-        for (int bit = bits.nextSetBit(0); bit >= 0; bit = bits.nextSetBit(bit + 1)) {
-            long id = response.getCallId() + bit;
-            Call call = calls.get(id);
-            if (call != null && call.callback instanceof Heartbeat heartbeat && calls.remove(id) != null) {
-                times.answered(call.askedNanos);
-                accepted.add(heartbeat);
-            } else {
-                Optional.ofNullable(givenUp.remove(id)).ifPresent(times::answered);
-            }
-        }
-        return accepted;
     }
 
     /** Forgets a call whose frame was not sent; false when the call has ended meanwhile. */

@@ -12,7 +12,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.skein.proto.replication.v1.LinkFrame;
-import org.jspecify.annotations.Nullable;
 
 /** Which response answers which kind of request, and how responses stand in frames. */
 public final class RaftResponses {
@@ -33,14 +32,6 @@ public final class RaftResponses {
             case READ_INDEX -> ReadIndexResponse.parseFrom(body);
             default -> ErrorResponse.parseFrom(body);
         };
-    }
-
-    /** Whether a response to a heartbeat says that the follower is in the leader's term and has its entries. */
-    public static boolean accepts(@Nullable Object response, long term) {
-        return response instanceof AppendEntriesResponse append
-                && append.getSuccess()
-                && append.getTerm() == term
-                && !append.hasErrorResponse();
     }
 
     public static ErrorResponse error(RaftError error, String text) {

@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import dev.skein.core.NodeId;
-import dev.skein.core.Ticks;
 import dev.skein.replication.ElectionTiming;
 import dev.skein.replication.LiveTiming;
 import dev.skein.replication.jraft.AnswerTimes;
@@ -33,8 +32,6 @@ public final class ElectionTimer extends GroupTimer {
     private final LiveTiming timing;
     /** How often a timer that is held back looks again. */
     static final long HELD_BACK_NANOS = 100_000_000L;
-
-    private static final long LOOK_NANOS = 250_000_000L;
 
     private final LongSupplier nanoTime;
     private final BooleanSupplier mayStand;
@@ -67,7 +64,7 @@ public final class ElectionTimer extends GroupTimer {
             ScheduledExecutorService threads,
             BooleanSupplier mayStand,
             AnswerTimes answers) {
-        ElectionTimer timer = new ElectionTimer(node, timing, threads, Ticks::nanos, mayStand, answers);
+        ElectionTimer timer = new ElectionTimer(node, timing, threads, System::nanoTime, mayStand, answers);
         TIMERS.put(node, timer);
         return timer;
     }
@@ -128,16 +125,7 @@ public final class ElectionTimer extends GroupTimer {
         ElectionTiming present = timing.now();
         // The spread and the patience follow the grace period too, so that the voters stand in their usual order.
         long afterGraceNanos = afterTimeoutNanos(present, delayNanos);
-        return nextLookNanos(Math.max(silenceNanos(present, delayNanos), graceNanos + afterGraceNanos) - silentNanos);
-    }
-
-    /**
-     * All timers look early, at common moments. By then a heartbeat has usually moved the deadline again, so only a
-     * timer that is about to fire needs a wake-up of its own.
-     */
-    private long nextLookNanos(long leftNanos) {
-        long earlyNanos = leftNanos - Math.floorMod(nanoTime.getAsLong() + leftNanos, LOOK_NANOS);
-        return earlyNanos > 0 ? earlyNanos : leftNanos;
+        return Math.max(silenceNanos(present, delayNanos), graceNanos + afterGraceNanos) - silentNanos;
     }
 
     @Override

@@ -1,14 +1,12 @@
 package dev.skein.replication.jraft.timer;
 
 import com.alipay.sofa.jraft.core.Scheduler;
-import dev.skein.core.Ticks;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules JRaft's heartbeats so that those of all groups leave at the same moments, the multiples of their interval: they then
@@ -18,44 +16,32 @@ import org.jspecify.annotations.Nullable;
  * @param timer only tells when it is time
  * @param threads send: that may wait for the lock of a follower's replicator, which is held while old entries are read for it, and no other heartbeat may
  *     wait with it
- * @param rounds run the tasks that replace JRaft's timers
  * @param intervalsNanos of the heartbeats of all groups, a handful; all other delays are kept as they are
  */
 record HeartbeatScheduler(
-        ScheduledExecutorService timer,
-        Executor threads,
-        HeartbeatRounds rounds,
-        Set<Long> intervalsNanos,
-        LongSupplier nanoTime)
+        ScheduledExecutorService timer, Executor threads, Set<Long> intervalsNanos, LongSupplier nanoTime)
         implements Scheduler {
 
     /** JRaft's delays are an interval less the milliseconds that have passed meanwhile; more than this is another kind of timer. */
     private static final long PASSED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** What is to run in place of the timer that JRaft starts next on this thread. */
-    static final ThreadLocal<@Nullable Runnable> REPLACEMENT = new ThreadLocal<>();
-
-    /** Returns null for a replaced timer: JRaft then cancels nothing, and a stopped replicator ignores the task. */
     @Override
-    public @Nullable ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
-        long now = nanoTime.getAsLong();
-        long firstNanos = firstNanos(unit.toNanos(delay), now);
-        Runnable replacement = REPLACEMENT.get();
-        if (replacement == null) {
-            return timer.schedule(() -> threads.execute(command), firstNanos, TimeUnit.NANOSECONDS);
-        }
-        REPLACEMENT.set(null);
-        rounds.add(replacement, now, firstNanos);
-        return null;
+    public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
+        return timer.schedule(() -> threads.execute(command), firstNanos(unit.toNanos(delay)), TimeUnit.NANOSECONDS);
     }
 
-    long firstNanos(long delayNanos, long nowNanos) {
+    long firstNanos(long delayNanos) {
         for (long interval : intervalsNanos) {
             if (delayNanos <= interval && delayNanos > interval - PASSED_NANOS_MAX) {
-                return Ticks.untilNextNanos(interval, nowNanos);
+                return untilNextNanos(interval, nanoTime.getAsLong());
             }
         }
         return delayNanos;
+    }
+
+    /** The time until the next multiple of an interval. */
+    static long untilNextNanos(long intervalNanos, long nowNanos) {
+        return intervalNanos - Math.floorMod(nowNanos, intervalNanos);
     }
 
     @Override

@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import dev.skein.core.Ticks;
 import dev.skein.jraft.threads.RaftThreads;
 import dev.skein.replication.ElectionTiming;
 import dev.skein.replication.LiveTiming;
@@ -39,30 +38,18 @@ public final class RaftTimers implements RaftTimerFactory {
 
     private static final ScheduledThreadPoolExecutor HEARTBEATS = executor("raft-heartbeat-timer-", HEARTBEAT_THREADS);
 
-    private static final HeartbeatRounds ROUNDS = new HeartbeatRounds(HEARTBEATS, RaftThreads.heartbeats());
-
     /** As many as there are settings of timeouts in the process. */
     private static final Set<Long> HEARTBEATS_NANOS = ConcurrentHashMap.newKeySet();
 
     /** JRaft asks for a replica's timers while it is initialised, and passes only a name. */
     private static final ThreadLocal<@Nullable Elections> STARTING = new ThreadLocal<>();
 
+    /** Counted from the start of the process, so that the nodes of one machine don't all send at once. */
+    private static final long STARTED_NANOS = System.nanoTime();
+
     /** Groups that are started from now on may send heartbeats this often; they are sent at common moments. */
     public static void heartbeatEvery(int millis) {
         HEARTBEATS_NANOS.add(TimeUnit.MILLISECONDS.toNanos(millis));
-    }
-
-    /**
-     * Runs JRaft's callback for a successful periodic heartbeat. The only timer that it starts is that of the next
-     * heartbeat; when that is due, {@code next} runs in its place, on the heartbeat thread.
-     */
-    public static void replaceHeartbeatTimer(Runnable next, Runnable callback) {
-        HeartbeatScheduler.REPLACEMENT.set(next);
-        try {
-            callback.run();
-        } finally {
-            HeartbeatScheduler.REPLACEMENT.set(null);
-        }
     }
 
     /** When a replica asks for votes. */
@@ -129,7 +116,7 @@ public final class RaftTimers implements RaftTimerFactory {
         return new GroupTimer(ELECTIONS) {
             @Override
             long firstNanos(long delayNanos) {
-                return Ticks.untilNextNanos(delayNanos, Ticks.nanos());
+                return HeartbeatScheduler.untilNextNanos(delayNanos, nanosSinceStart());
             }
         };
     }
@@ -141,7 +128,8 @@ public final class RaftTimers implements RaftTimerFactory {
 
     @Override
     public Scheduler getRaftScheduler(boolean shared, int workers, String name) {
-        return new HeartbeatScheduler(HEARTBEATS, RaftThreads.heartbeats(), ROUNDS, HEARTBEATS_NANOS, Ticks::nanos);
+        return new HeartbeatScheduler(
+                HEARTBEATS, RaftThreads.heartbeats(), HEARTBEATS_NANOS, RaftTimers::nanosSinceStart);
     }
 
     @Override
@@ -152,6 +140,10 @@ public final class RaftTimers implements RaftTimerFactory {
     @Override
     public Scheduler createScheduler(int workers, String name) {
         return getRaftScheduler(true, workers, name);
+    }
+
+    private static long nanosSinceStart() {
+        return System.nanoTime() - STARTED_NANOS;
     }
 
     private static ScheduledThreadPoolExecutor executor(String name, int threads) {

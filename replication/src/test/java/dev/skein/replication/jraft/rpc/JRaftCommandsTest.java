@@ -50,8 +50,6 @@ class JRaftCommandsTest {
                         LinkFrame.Kind.RESPONSE,
                         LinkFrame.Kind.ERROR_RESPONSE,
                         LinkFrame.Kind.HAND_OVER,
-                        LinkFrame.Kind.HEARTBEATS,
-                        LinkFrame.Kind.HEARTBEATS_ACCEPTED,
                         LinkFrame.Kind.UNRECOGNIZED),
                 EnumSet.allOf(LinkFrame.Kind.class));
     }

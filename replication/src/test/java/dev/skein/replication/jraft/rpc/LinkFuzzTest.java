@@ -136,10 +136,8 @@ final class LinkFuzzTest {
                 new AnswerTimes(environment.time()::nanoTime, node -> OptionalLong.empty()),
                 List::of,
                 () -> (node, incarnation) -> false);
-        SenderGate gate = new SenderGate(environment.time());
-        RaftRequests requests = new RaftRequests(setup, gate);
-        LocalFollowers followers = new LocalFollowers(RaftPeers.peer(SELF, 1), gate, DiskFitness.WELL);
-        return new InboundLink(setup, answers, requests::dispatch, followers, new InboundLinks(node -> {}));
+        RaftRequests requests = new RaftRequests(setup, new SenderGate(environment.time()));
+        return new InboundLink(setup, answers, requests::dispatch, new InboundLinks(node -> {}));
     }
 
     private static LinkHello hello() {

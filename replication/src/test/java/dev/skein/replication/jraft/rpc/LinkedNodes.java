@@ -9,29 +9,19 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.codahale.metrics.MetricRegistry;
-import com.google.protobuf.Message;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
-import dev.skein.proto.replication.v1.LinkFrames;
-import dev.skein.proto.replication.v1.LinkHello;
 import dev.skein.replication.ElectionTiming;
 import dev.skein.replication.LiveTiming;
 import dev.skein.replication.RaftTiming;
 import dev.skein.replication.jraft.stream.EntrySource;
 import dev.skein.replication.jraft.stream.LinkConfig;
 import dev.skein.replication.jraft.stream.LinkEnvironment;
-import dev.skein.replication.jraft.stream.RaftMessage;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Server;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
@@ -50,7 +40,6 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Several nodes with real links in one JVM; every ordered pair has a wire that can be cut. */
@@ -78,19 +67,19 @@ final class LinkedNodes implements AutoCloseable {
         final Map<String, NodeImpl> replicas = new LinkedHashMap<>();
         final Map<String, RecordingMachine> machines = new LinkedHashMap<>();
         final SwitchedDisk disk = new SwitchedDisk();
-
-        /** Called with the group before a replica handles a heartbeat. */
-        volatile Consumer<String> onHeartbeat = group -> {};
-
-        /** False: its hello is that of a release without merged heartbeats. */
-        volatile boolean announcesMerging = true;
-
         private final Server server;
 
         Member(NodeId id, String cluster, EntrySource entries) throws IOException {
             this.id = id;
+            LinkConfig defaults = LinkConfig.of(cluster, id, 1);
             LinkConfig config = new LinkConfig(
-                    cluster, id, 1, Duration.ofSeconds(2), Duration.ofMillis(300), Duration.ofMillis(1_500));
+                    cluster,
+                    id,
+                    1,
+                    defaults.heartbeatHold(),
+                    Duration.ofSeconds(2),
+                    Duration.ofMillis(300),
+                    Duration.ofMillis(1_500));
             links = new RaftLinks(
                     config,
                     new LinkEnvironment(
@@ -106,30 +95,8 @@ final class LinkedNodes implements AutoCloseable {
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .maxInboundMessageSize(Limits.GRPC_MESSAGE_BYTES_MAX);
             links.services().forEach(builder::addService);
-            server = builder.intercept(new Hellos()).build().start();
+            server = builder.build().start();
             links.start();
-        }
-
-        private final class Hellos implements ServerInterceptor {
-            @Override
-            public <Q, R> ServerCall.Listener<Q> interceptCall(
-                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-                ServerCall<Q, R> earlier = new SimpleForwardingServerCall<>(call) {
-                    @Override
-                    @SuppressWarnings("unchecked")
-                    public void sendMessage(R message) {
-                        if (message instanceof LinkFrames frames && frames.hasHello()) {
-                            LinkHello.Builder hello =
-                                    frames.getHello().toBuilder().clearMergedHeartbeats();
-                            super.sendMessage(
-                                    (R) frames.toBuilder().setHello(hello).build());
-                        } else {
-                            super.sendMessage(message);
-                        }
-                    }
-                };
-                return next.startCall(announcesMerging ? call : earlier, headers);
-            }
         }
 
         private Optional<String> address(NodeId peer) {
@@ -238,15 +205,7 @@ final class LinkedNodes implements AutoCloseable {
             options.setRaftOptions(raftOptions(heartbeatFactor));
             options.setRpcProcessorThreadPoolSize(3);
             options.setRpcDefaultTimeout(2_000);
-            NodeImpl node = new NodeImpl(group, member.peer()) {
-                @Override
-                public Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
-                    if (RaftMessage.isHeartbeat(request)) {
-                        member.onHeartbeat.accept(group);
-                    }
-                    return super.handleAppendEntriesRequest(request, done);
-                }
-            };
+            NodeImpl node = new NodeImpl(group, member.peer());
             LiveTiming timing = LiveTiming.fixed(new RaftTiming(electionTimeoutMs, 200, 2));
             member.replicas.put(group, node);
             member.machines.put(group, machine);

@@ -15,12 +15,8 @@ final class HeartbeatSchedulerTest {
 
     private long nowMillis;
     private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(0);
-    private final HeartbeatScheduler scheduler = new HeartbeatScheduler(
-            threads,
-            Runnable::run,
-            new HeartbeatRounds(threads, Runnable::run),
-            Set.of(millis(250), millis(430)),
-            () -> millis(nowMillis));
+    private final HeartbeatScheduler scheduler =
+            new HeartbeatScheduler(threads, Runnable::run, Set.of(millis(250), millis(430)), () -> millis(nowMillis));
 
     @AfterEach
     void close() {
@@ -46,7 +42,7 @@ final class HeartbeatSchedulerTest {
 
     private long firstNanos(long delayMillis, long now) {
         nowMillis = now;
-        return scheduler.firstNanos(millis(delayMillis), millis(now));
+        return scheduler.firstNanos(millis(delayMillis));
     }
 
     private static long millis(long millis) {
