@@ -54,7 +54,7 @@ skein_build() {
       -pl dist,system-tests,benchmarks -am package < /dev/null 2>&1 | sed $'s/\e\\[0m//g' >&2 || exit 1
     touch "$skein_jar"
     rm -rf "$skein_root/.skein/cache"
-    "$skein_launcher" --create-class-archives || true
+    env -u SKEIN_MAIN -u SKEIN_CLASSPATH "$skein_launcher" --create-class-archives || true
   ) 9> "$skein_root/.skein/build.lock" || skein_fail "the build failed; see the lines above"
 }
 
