@@ -21,10 +21,7 @@ public record ElectionTiming(int timeoutMillis, int spreadMillis, int patienceMi
     /** What JRaft is to take for the spread. */
     public static final int DRAWN_SPREAD_MILLIS = 3_000;
 
-    /** The part of the spread, one in this many, that is waited in any case. */
-    private static final int LEAST_PART = 4;
-
-    /** The part of the random rest that who has no rival still waits, so that a node's groups don't all stand in one moment. */
+    /** The part of the spread that who has no rival still waits, so that a node's groups don't all stand in one moment. */
     private static final int ALONE_PART = 8;
 
     /** The wait between two requests for votes that JRaft means by a delay, in nanoseconds. */
@@ -35,20 +32,15 @@ public record ElectionTiming(int timeoutMillis, int spreadMillis, int patienceMi
     }
 
     /**
-     * The silence before the first request for votes that JRaft means by a delay, in nanoseconds. Never less than the timeout and a
-     * part of the spread: a voter farther from the leader heard it a little later, and refuses who asks while it still counts the
-     * leader as alive, which costs another timeout.
+     * The silence before the first request for votes that JRaft means by a delay, in nanoseconds.
      *
      * @param alone nobody else stands at first, so that there is no need to leave it to chance who does
      */
     public long electionNanos(long delayNanos, boolean alone) {
         long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         long randomNanos = voteNanos(delayNanos) - timeoutNanos;
-        long leastNanos = TimeUnit.MILLISECONDS.toNanos(spreadMillis) / LEAST_PART;
-        long restNanos = randomNanos * (LEAST_PART - 1) / LEAST_PART;
         return timeoutNanos
-                + leastNanos
-                + (alone ? restNanos / ALONE_PART : restNanos)
+                + (alone ? randomNanos / ALONE_PART : randomNanos)
                 + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
     }
 }

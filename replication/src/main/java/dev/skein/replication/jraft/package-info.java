@@ -20,6 +20,9 @@
  *   <li>{@code VotersLogs} adds the voter's last entry to its vote, and answers the new leader's first probe locally.
  *       Assumes: response field 1000 is unused; a voter's log is on disk, and only the winner changes it. Guard:
  *       {@code VotersLogsTest}.
+ *   <li>{@code EarlyPreVotes} delays a pre-vote until the voter's own timeout. Assumes: a refusal changes no state;
+ *       the leader counts as alive for {@code getElectionTimeoutMs}. Guard:
+ *       {@code RaftLinksIT#aPreVoteShortlyBeforeTheVotersOwnTimeoutIsGranted}.
  *   <li>{@code SnapshotOffers} hides a log mismatch that overlaps a snapshot offer, after which JRaft would never offer
  *       again. Assumes: a failed call restarts replication. Guard: {@code SnapshotOffersTest}.
  *   <li>{@code TermGuard} hides higher terms from a leader whose disk is stalled. Assumes: a leader steps down without

@@ -47,7 +47,7 @@ public final class MeasuredTiming {
         int least =
                 Math.min(spansRegions ? limits.getRegionTimeoutMs() : limits.getZoneTimeoutMs(), TIMEOUT_MILLIS_MAX);
         int timeout = Math.max(configured.electionTimeoutMillis(), Math.max(least, measured));
-        // A quarter of the spread covers the voter that receives the leader's last heartbeat later than the others.
+        // Candidates that start within a round trip of each other split the vote.
         int spread = Math.max(configured.electionSpreadMillis(), Math.min(roundTrip, MEASURED_TIMEOUT_MILLIS_MAX));
         return new RaftTiming(timeout, spread, configured.heartbeatDivisor());
     }

@@ -53,6 +53,7 @@ final class RaftRequests {
     private final LinkThreads threads;
     private final SenderGate gate;
     private final DiskFitness disk;
+    private final EarlyPreVotes earlyPreVotes;
 
     /** What is known of each local replica's commits; goes with the replica. */
     private final Map<Node, PushedCommit> pushedCommits = Collections.synchronizedMap(new WeakHashMap<>());
@@ -78,6 +79,7 @@ final class RaftRequests {
         this.threads = setup.threads();
         this.disk = setup.disk();
         this.gate = gate;
+        this.earlyPreVotes = new EarlyPreVotes(threads);
     }
 
     /** Queues a request for the thread that may handle it. Never waits. */
@@ -103,7 +105,7 @@ final class RaftRequests {
             case HEARTBEAT ->
                 threads.controlLanes.execute(group, () -> run(link, frame, d -> heartbeat(link, frame, d)));
             case PRE_VOTE_OR_VOTE ->
-                threads.controlLanes.execute(group, () -> run(link, frame, d -> vote(link, frame)));
+                threads.controlLanes.execute(group, () -> run(link, frame, d -> vote(link, frame, d)));
             case TIMEOUT_NOW ->
                 threads.controlLanes.execute(group, () -> run(link, frame, d -> timeoutNow(link, frame, d)));
             case READ_INDEX ->
@@ -264,12 +266,13 @@ final class RaftRequests {
         return response;
     }
 
-    private @Nullable Message vote(InboundLink link, LinkFrame frame) throws Refused, IOException {
+    private @Nullable Message vote(InboundLink link, LinkFrame frame, RpcRequestClosure done)
+            throws Refused, IOException {
         RequestVoteRequest request = RequestVoteRequest.parseFrom(frame.getBody());
         NodeImpl node = node(frame, request.getPeerId());
         PeerId candidate = sender(link, request.getServerId());
         if (request.getPreVote()) {
-            return node.handlePreVoteRequest(request);
+            return earlyPreVotes.handle(node, request, done);
         }
         if (!gate.admitsCandidate(node, candidate)) {
             throw stranger(candidate, frame);

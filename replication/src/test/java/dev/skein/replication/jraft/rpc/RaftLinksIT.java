@@ -14,6 +14,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import com.lmax.disruptor.dsl.Disruptor;
 import dev.skein.core.NodeId;
@@ -408,6 +409,27 @@ class RaftLinksIT {
     }
 
     @Test
+    void aPreVoteShortlyBeforeTheVotersOwnTimeoutIsGranted() throws Exception {
+        try (LinkedNodes nodes = LinkedNodes.three().connected()) {
+            LinkedNodes.Member leader = nodes.member(0);
+            LinkedNodes.Member candidate = nodes.member(1);
+            LinkedNodes.Member voter = nodes.member(2);
+            nodes.onlyVotes(leader).group("g", 3_000, 30).elect(leader, "g");
+            eventually(
+                    "it follows", () -> leader.peer().equals(voter.replica("g").getLeaderId()));
+            RaftMessage preVote = vote(candidate, voter.peer(), 1_000, true);
+            assertFalse(((RequestVoteResponse) invoke(candidate, voter, preVote)).getGranted());
+
+            leader.wires.values().forEach(WireProxy::silence);
+            eventually(
+                    "most of the timeout has passed",
+                    () -> ElectionTimer.silentNanos(voter.replica("g")) > TimeUnit.SECONDS.toNanos(2));
+
+            assertTrue(((RequestVoteResponse) invoke(candidate, voter, preVote)).getGranted());
+        }
+    }
+
+    @Test
     void aRequestInAnothersNameIsRefused() throws Exception {
         try (LinkedNodes nodes = LinkedNodes.three().connected().group("g", QUIET, 5)) {
             LinkedNodes.Member liar = nodes.member(0);
@@ -491,6 +513,10 @@ class RaftLinksIT {
     }
 
     private static RaftMessage vote(LinkedNodes.Member candidate, PeerId voter, long term) {
+        return vote(candidate, voter, term, false);
+    }
+
+    private static RaftMessage vote(LinkedNodes.Member candidate, PeerId voter, long term, boolean preVote) {
         return RaftMessage.of(RequestVoteRequest.newBuilder()
                         .setGroupId("g")
                         .setServerId(candidate.peer().toString())
@@ -498,7 +524,7 @@ class RaftLinksIT {
                         .setTerm(term)
                         .setLastLogIndex(1_000_000)
                         .setLastLogTerm(term - 1)
-                        .setPreVote(false)
+                        .setPreVote(preVote)
                         .build())
                 .orElseThrow();
     }

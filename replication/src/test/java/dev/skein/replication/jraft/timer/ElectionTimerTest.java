@@ -114,8 +114,8 @@ final class ElectionTimerTest {
     void whatJRaftDrawsIsBroughtToTheRealSpread() {
         ElectionTiming timing = new ElectionTiming(1_000, 200, 0, Set.of());
         long most = 1_000 + ElectionTiming.DRAWN_SPREAD_MILLIS;
-        assertEquals(1_050, electionMillis(timing, 1_000, false), "a quarter of the spread is always waited");
-        assertEquals(1_125, electionMillis(timing, 1_000 + ElectionTiming.DRAWN_SPREAD_MILLIS / 2, false));
+        assertEquals(1_000, electionMillis(timing, 1_000, false));
+        assertEquals(1_100, electionMillis(timing, 1_000 + ElectionTiming.DRAWN_SPREAD_MILLIS / 2, false));
         assertEquals(1_200, electionMillis(timing, most, false));
         assertEquals(1_200, TimeUnit.NANOSECONDS.toMillis(timing.voteNanos(TimeUnit.MILLISECONDS.toNanos(most))));
     }
@@ -123,8 +123,8 @@ final class ElectionTimerTest {
     @Test
     void whoHasNoRivalLeavesNothingToChance() {
         ElectionTiming timing = new ElectionTiming(1_000, 160, 0, Set.of());
-        assertEquals(1_040, electionMillis(timing, 1_000, true), "the farther voter still counts the leader as alive");
-        assertEquals(1_055, electionMillis(timing, 1_000 + ElectionTiming.DRAWN_SPREAD_MILLIS, true));
+        assertEquals(1_000, electionMillis(timing, 1_000, true));
+        assertEquals(1_020, electionMillis(timing, 1_000 + ElectionTiming.DRAWN_SPREAD_MILLIS, true));
     }
 
     @Test
@@ -137,7 +137,7 @@ final class ElectionTimerTest {
         assertEquals(1, fired, "the timer had been set before it was known who leads");
 
         mine.newTimeout(timeout -> fired++, delay, TimeUnit.MILLISECONDS);
-        threads.advance(1_054);
+        threads.advance(1_019);
         assertEquals(1, fired);
         threads.advance(1);
         assertEquals(2, fired);
