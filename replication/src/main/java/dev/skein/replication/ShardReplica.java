@@ -62,6 +62,11 @@ public interface ShardReplica {
     /** The leader as this replica knows it, this node included. */
     Optional<NodeId> leader();
 
+    /** The candidate that this replica has just voted for. It holds publishes until its election is decided. */
+    default Optional<NodeId> votedFor() {
+        return Optional.empty();
+    }
+
     /**
      * Proposes a publish. The section must have passed the limits of {@link dev.skein.core.Limits}; its channels must be
      * the shard's, written with their namespace. Sections of one caller thread are proposed in the order of the calls.

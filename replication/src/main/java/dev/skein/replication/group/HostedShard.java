@@ -185,6 +185,12 @@ public final class HostedShard implements ShardReplica, GroupMachine {
     }
 
     @Override
+    public Optional<NodeId> votedFor() {
+        ShardLog attached = log;
+        return attached == null ? Optional.empty() : attached.votedFor();
+    }
+
+    @Override
     public boolean isFenced() {
         return fenced.isPresent();
     }
@@ -237,8 +243,16 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         if (refused.isPresent() && proposer.isOpen()) {
             whenDone.accept(new PublishOutcome.Refused(refused.get()));
         } else {
+            if (refused.isEmpty() && !proposer.isOpen() && isCandidate()) {
+                proposer.awaitElection(this::notLeading);
+            }
             proposer.publish(section, whenDone, this::notLeading);
         }
+    }
+
+    private boolean isCandidate() {
+        ShardLog attached = log;
+        return attached != null && !stopped() && hasState() && attached.status().role() == ReplicaRole.CANDIDATE;
     }
 
     // A leader that refuses publishes for lack of space still deletes, which frees some.

@@ -61,6 +61,9 @@ final class Proposer {
     /** Removals and imports in flight. Reached: they are refused as OVERLOADED. */
     private static final int COMMANDS_IN_FLIGHT_MAX = 256;
 
+    /** Voters forward publishes right behind their votes, so a winning candidate needs only a part of this. */
+    private static final long ELECTION_WAIT_MILLIS = 200;
+
     private static final long ANY_TERM = -1;
 
     private final Supplier<ShardLog> log;
@@ -81,6 +84,9 @@ final class Proposer {
     private int bareInFlight;
 
     private boolean lingering;
+    /** Publishes are queued although the proposer is closed. */
+    private boolean awaitsElection;
+
     private long lastProposedNanos;
     // The term in which this replica leads and has its policy in force; 0 while it may not propose publishes.
     private long term;
@@ -112,6 +118,19 @@ final class Proposer {
             presenceInFlight = 0;
             commandsInFlight = 0;
             bareInFlight = 0;
+            awaitsElection = false;
+            if (!queue.isEmpty()) {
+                // The caller may be the apply thread.
+                linger(0);
+            }
+        }
+    }
+
+    /** Queues publishes while this replica is a candidate. Unless the proposer opens soon, they are refused. */
+    synchronized void awaitElection(Supplier<Error> whenLost) {
+        if (term == 0 && !awaitsElection) {
+            awaitsElection = true;
+            timer.schedule(() -> close(0, whenLost.get()), ELECTION_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -128,6 +147,7 @@ final class Proposer {
                 return;
             }
             term = 0;
+            awaitsElection = false;
             refused = new ArrayList<>(queue);
             queue.clear();
             unapplied.giveBack(queueBytes);
@@ -149,7 +169,7 @@ final class Proposer {
         int bytes = section.size();
         Error refusal = null;
         synchronized (this) {
-            if (term == 0) {
+            if (term == 0 && !awaitsElection) {
                 refusal = whenClosed.get();
             } else if (queueBytes + bytes > Limits.PROPOSE_QUEUE_BYTES_MAX
                     || queue.size() >= Limits.PROPOSE_QUEUE_PUBLISHES_MAX) {
@@ -173,7 +193,10 @@ final class Proposer {
 
     /** Whether more would only wait. With nothing in flight nobody would learn that it is over. */
     private boolean isLate() {
-        return inFlight > 0 && unapplied.taken() > BUSY_BYTES && spacing.delayMillis() > Limits.COMMIT_DELAY_MS_MAX;
+        return term != 0
+                && inFlight > 0
+                && unapplied.taken() > BUSY_BYTES
+                && spacing.delayMillis() > Limits.COMMIT_DELAY_MS_MAX;
     }
 
     /** Proposes a new policy ahead of everything queued, whether or not the proposer is open. */
@@ -286,7 +309,7 @@ final class Proposer {
     }
 
     private void proposeWhatMayGo() {
-        while (!queue.isEmpty() && inFlight < Limits.ENTRIES_IN_FLIGHT_MAX) {
+        while (term != 0 && !queue.isEmpty() && inFlight < Limits.ENTRIES_IN_FLIGHT_MAX) {
             if (inFlight > 0 && queueBytes < GATHER_BYTES) {
                 long left = spacing.next(lastProposedNanos) - time.nanoTime();
                 if (left > 0) {
@@ -354,9 +377,7 @@ final class Proposer {
 
     private synchronized void afterLinger() {
         lingering = false;
-        if (term != 0) {
-            proposeWhatMayGo();
-        }
+        proposeWhatMayGo();
     }
 
     private synchronized void finished(ProposedEntry entry) {

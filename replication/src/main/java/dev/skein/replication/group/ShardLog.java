@@ -57,6 +57,11 @@ public interface ShardLog extends AutoCloseable {
     /** How long nobody has been heard whom this replica follows; without meaning while it leads. */
     long silentNanos();
 
+    /** The candidate that this replica has just voted for; empty once that election must be over. */
+    default Optional<NodeId> votedFor() {
+        return Optional.empty();
+    }
+
     /**
      * An acknowledgement.
      *

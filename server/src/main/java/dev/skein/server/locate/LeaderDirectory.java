@@ -58,9 +58,20 @@ public final class LeaderDirectory {
         return hinted.isPresent() ? hinted : neighbours.leaderOf(shard).filter(node -> !denied(shard, node));
     }
 
+    /**
+     * The leader, or else the candidate that the local replica has just voted for. Publishes that follow the vote
+     * arrive one round trip before those that wait for the winner's first append.
+     */
+    public Optional<NodeId> leaderOrCandidate(ShardId shard) {
+        return leaderOf(shard).or(() -> replication
+                .replica(shard)
+                .flatMap(ShardReplica::votedFor)
+                .filter(node -> !denied(shard, node)));
+    }
+
     /** Where to send next: the leader, or else one of the replicas in turn; empty when it is better to wait. */
     public Optional<NodeId> target(ShardId shard) {
-        Optional<NodeId> leader = leaderOf(shard);
+        Optional<NodeId> leader = leaderOrCandidate(shard);
         if (leader.isPresent() || hears(shard)) {
             return leader;
         }

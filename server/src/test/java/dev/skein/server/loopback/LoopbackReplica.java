@@ -167,6 +167,11 @@ public final class LoopbackReplica implements ShardReplica {
     }
 
     @Override
+    public Optional<NodeId> votedFor() {
+        return group.candidate();
+    }
+
+    @Override
     public Optional<NodeId> leader() {
         return group.leader();
     }

@@ -40,6 +40,7 @@ public final class LoopbackShard implements AutoCloseable {
     private final List<ByteString> entries = new ArrayList<>();
 
     private volatile @Nullable NodeId leader;
+    private volatile @Nullable NodeId candidate;
     private volatile int answersToLose;
     private volatile int publishesToLose;
     private volatile boolean holding;
@@ -64,6 +65,16 @@ public final class LoopbackShard implements AutoCloseable {
     /** Who leads from now on; null: nobody. */
     public void leader(@Nullable NodeId node) {
         leader = node;
+    }
+
+    /** The replicas vote for a node, and have no leader. */
+    public void vote(NodeId node) {
+        leader = null;
+        candidate = node;
+    }
+
+    Optional<NodeId> candidate() {
+        return Optional.ofNullable(candidate);
     }
 
     public Optional<NodeId> leader() {

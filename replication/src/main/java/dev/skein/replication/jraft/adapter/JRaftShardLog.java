@@ -381,6 +381,11 @@ public final class JRaftShardLog implements ShardLog {
     }
 
     @Override
+    public Optional<NodeId> votedFor() {
+        return node.votedFor();
+    }
+
+    @Override
     public long silentNanos() {
         return ElectionTimer.silentNanos(node);
     }

@@ -13,8 +13,13 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
+import dev.skein.core.NodeId;
+import dev.skein.replication.jraft.RaftPeers;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group's Raft node that can be looked at without waiting, and that takes no more entries than it can apply. JRaft holds the node's lock while it writes terms and votes, and nearly every
@@ -38,6 +43,9 @@ public final class GroupNode extends NodeImpl {
     private final Unapplied unapplied = new Unapplied();
     private final CatchUp catchUp = new CatchUp(System.nanoTime());
     private volatile Sight last = new Sight(new Configuration(), 0, 0, 0);
+    private volatile @Nullable Vote lastVote;
+
+    private record Vote(NodeId candidate, long nanos) {}
 
     /**
      * A node at one moment.
@@ -108,10 +116,21 @@ public final class GroupNode extends NodeImpl {
             return NO_VOTE;
         }
         Message response = super.handleRequestVoteRequest(request);
+        if (!(response instanceof RequestVoteResponse vote && vote.getGranted())) {
+            return response;
+        }
+        lastVote = new Vote(RaftPeers.node(RaftPeers.parse(request.getServerId())), System.nanoTime());
         LogId end = stored.get();
-        return response instanceof RequestVoteResponse vote && vote.getGranted() && end.getTerm() > 0
-                ? VotersLogs.withLast(vote, end)
-                : response;
+        return end.getTerm() > 0 ? VotersLogs.withLast(vote, end) : response;
+    }
+
+    /** The candidate that got this replica's vote, for as long as an election may take. Takes no lock. */
+    public Optional<NodeId> votedFor() {
+        Vote vote = lastVote;
+        long electionNanos = TimeUnit.MILLISECONDS.toNanos(getOptions().getElectionTimeoutMs());
+        return vote != null && System.nanoTime() - vote.nanos < electionNanos
+                ? Optional.of(vote.candidate)
+                : Optional.empty();
     }
 
     /** Whether there is room for a request's entries; they count from then on. */

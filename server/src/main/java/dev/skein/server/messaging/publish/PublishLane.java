@@ -234,7 +234,7 @@ final class PublishLane {
     }
 
     private void recallFromOldLeader(long now) {
-        Optional<NodeId> leader = leaders.leaderOf(shard);
+        Optional<NodeId> leader = leaders.leaderOrCandidate(shard);
         if (leader.isEmpty() || leader.get().equals(soleTarget)) {
             return;
         }

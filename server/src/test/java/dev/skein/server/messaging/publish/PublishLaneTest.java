@@ -81,6 +81,24 @@ class PublishLaneTest {
     }
 
     @Test
+    void sendsToTheCandidateThatGotTheLocalVote() {
+        try (LoopbackShard shard = new LoopbackShard(SHARD)) {
+            shard.addReplica(SELF);
+            shard.leader(OLD);
+            lane = lane(List.of(shard));
+            submit(1);
+            loop.advance(700);
+
+            shard.vote(NEW);
+            lane.tick();
+            loop.advance(1);
+            submit(2);
+
+            assertEquals(List.of("1@old", "1@new", "2@new"), wire.sent);
+        }
+    }
+
+    @Test
     void followsTheHintAtOnce() {
         submit(1);
         wire.refuse(1, Reason.REASON_NOT_LEADER, Map.of("leader", "new"));
