@@ -30,13 +30,16 @@ import java.util.stream.IntStream;
  */
 public final class PatternSubscription {
 
-    private static final int PAGE_BYTES = 256 << 10;
-    private static final int PAGES_IN_FLIGHT_MAX = 4;
+    /** Each page reads the heads of its channels again, so small pages are expensive. */
+    private static final int PAGE_BYTES = 1 << 20;
+
+    private static final int PAGES_IN_FLIGHT_MAX = 2;
 
     /** The long polls of all shards share this, down to {@link #POLL_BYTES_MIN} each. */
     private static final int POLL_BYTES_TOTAL = 1 << 20;
 
     private static final int POLL_BYTES_MIN = 1 << 10;
+    private static final int POLL_BYTES_MAX = 256 << 10;
 
     /** Also how often the position passes messages that do not match. */
     private static final int WAIT_MILLIS = 1_000;
@@ -78,7 +81,7 @@ public final class PatternSubscription {
                 : IntStream.of(ChannelHash.shardOf(pattern.prefix(), namespace.shards()));
         shards = numbers.mapToObj(number -> new Shard(new ShardId(namespace.name(), number)))
                 .toList();
-        pollBytes = Math.max(POLL_BYTES_MIN, Math.min(PAGE_BYTES, POLL_BYTES_TOTAL / shards.size()));
+        pollBytes = Math.max(POLL_BYTES_MIN, Math.min(POLL_BYTES_MAX, POLL_BYTES_TOTAL / shards.size()));
         catchingUp = shards.size();
     }
 

@@ -2,7 +2,6 @@ package dev.skein.server.messaging.fanout;
 
 import dev.skein.server.loop.Loop;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -21,7 +20,7 @@ public final class Pump {
     private final Set<Subscription> runnable = new LinkedHashSet<>();
 
     /** Subscriptions that have to read first, and wait for others to have read. */
-    private final Set<Subscription> toRead = new LinkedHashSet<>();
+    private final ReadQueue<Subscription> toRead = new ReadQueue<>(Subscription::shard);
 
     /** Those whose turn to read has come; each is runnable, and a read is kept for it. */
     private final Set<Subscription> called = new HashSet<>();
@@ -82,10 +81,8 @@ public final class Pump {
 
     /** As many of those who wait for a read as may read now. Of some the ring has what they want by then, so others are called after each turn. */
     private void callReaders() {
-        Iterator<Subscription> waiting = toRead.iterator();
-        while (hasFreeRead() && waiting.hasNext()) {
-            Subscription next = waiting.next();
-            waiting.remove();
+        while (hasFreeRead() && !toRead.isEmpty()) {
+            Subscription next = toRead.take();
             called.add(next);
             runnable.add(next);
         }

@@ -41,7 +41,7 @@ public final class Subscription {
     private static final Backoff PAUSES = Backoff.withoutJitter(Duration.ofMillis(50), Duration.ofSeconds(1));
 
     /** Subscriptions that catch up together go through the log in steps of this size, and so find its entries still in memory. */
-    private static final long PAGE_LOG_BYTES_MAX = 2 << 20;
+    private static final long PAGE_LOG_BYTES_MAX = 8 << 20;
 
     private final Parts parts;
     private final Loop loop;
@@ -101,6 +101,10 @@ public final class Subscription {
     /** The channel, with its namespace. */
     public String channel() {
         return channel.full();
+    }
+
+    ShardId shard() {
+        return shard;
     }
 
     /** Allows more messages. */
