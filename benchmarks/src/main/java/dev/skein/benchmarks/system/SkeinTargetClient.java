@@ -62,7 +62,8 @@ final class SkeinTargetClient implements TargetClient {
         };
         SubscribeOptions start =
                 from == From.BEGINNING ? SubscribeOptions.fromSerial(1) : SubscribeOptions.fromLatest();
-        SubscribeOptions options = start.withBufferedMessages(Math.max(64, BUFFERED_MESSAGES / channels.size()));
+        SubscribeOptions options = start.withBufferedMessages(
+                Math.max(SubscribeOptions.BUFFERED_MESSAGES_DEFAULT, BUFFERED_MESSAGES / channels.size()));
         List<Subscription> subscriptions = new ArrayList<>();
         for (String channel : channels) {
             subscriptions.add(client.subscribe(name(channel), options, listener));

@@ -49,7 +49,12 @@ record Catchup(boolean byPattern) implements Workload {
 
     @Override
     public Exercise open(RunningTarget target, Shape shape, Settings settings) throws IOException {
-        return new Reading(target, shape, byPattern, fill(target, shape, settings));
+        Reading reading = new Reading(target, shape, byPattern, fill(target, shape, settings));
+        long warmNanos = System.nanoTime() + settings.warmup().toNanos();
+        while (warmNanos - System.nanoTime() > 0) {
+            reading.measure();
+        }
+        return reading;
     }
 
     /** Publishes the backlog, and returns its messages. */
