@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.skein.core.Ticks;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.DiskReport;
 import dev.skein.replication.DiskReport.Condition;
@@ -122,7 +123,7 @@ public final class DiskWatch implements DiskFitness, AutoCloseable {
     public void start(Runnable whenStalled, Consumer<String> whenTooLong) {
         onStall = whenStalled;
         onEnd = whenTooLong;
-        thread.scheduleWithFixedDelay(this::safeTick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        Ticks.repeat(thread, TICK_MILLIS, TICK_MILLIS, this::safeTick);
     }
 
     /** Keeps so many bytes free, beyond the configured minimum, for work that needs space before it frees any. */

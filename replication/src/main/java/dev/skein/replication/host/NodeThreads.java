@@ -1,5 +1,6 @@
 package dev.skein.replication.host;
 
+import dev.skein.core.Ticks;
 import dev.skein.replication.catchup.Backfiller;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +104,7 @@ final class NodeThreads implements AutoCloseable {
                 LOG.error(failure, failed);
             }
         };
-        host.scheduleWithFixedDelay(guarded, firstMillis, pauseMillis, TimeUnit.MILLISECONDS);
+        Ticks.repeat(host, firstMillis, pauseMillis, guarded);
     }
 
     /** Whether the node stops: whoever takes long gives up. */

@@ -1,5 +1,6 @@
 package dev.skein.server.runtime;
 
+import dev.skein.core.Ticks;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -44,7 +45,7 @@ public final class House implements AutoCloseable {
 
     /** Runs a task again and again; one failure doesn't end it. */
     public void every(long millis, Runnable task) {
-        timed.scheduleWithFixedDelay(() -> guarded(task), 0, millis, TimeUnit.MILLISECONDS);
+        Ticks.repeat(timed, 0, millis, () -> guarded(task));
     }
 
     @Override
