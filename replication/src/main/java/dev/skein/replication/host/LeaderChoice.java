@@ -46,7 +46,10 @@ final class LeaderChoice {
         NodeId best = self;
         long leastUnheard = Long.MAX_VALUE;
         for (NodeId voter : all) {
-            long unheard = unheard(voter, all);
+            if (leastUnheard == 0) {
+                break;
+            }
+            long unheard = voter.equals(self) ? unheardHere : unheard(voter, all);
             boolean can = voter.equals(self)
                     ? selfMayStay
                     : sight.isFit(voter) || unheard < unheardHere && sight.canLead(voter);

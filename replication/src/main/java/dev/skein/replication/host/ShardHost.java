@@ -392,11 +392,19 @@ final class ShardHost {
 
     private ShardDirective directive(ShardPlan present, ShardPlan.Placed placed, HostedShard hosted) {
         boolean mayStay = disk.wantsLeadership();
-        ShardDirective directive = present.directive(placed, choice, mayStay);
+        ShardDirective planned = present.directive(hosted.shard(), placed);
+        Optional<ShardLog.Status> leadership = hosted.leadership();
+        if (leadership.isEmpty() && mayStay) {
+            // Without room, even a follower needs the choice: it decides how publishes are refused after an election.
+            moves.remove(hosted.shard());
+            return planned;
+        }
+        // The voters' order is the order of preference: home region first.
+        Optional<NodeId> leader = choice.wanted(placed.placement().getVotersList(), present.draining(), mayStay);
+        ShardDirective directive = new ShardDirective(planned.policy(), planned.voters(), planned.learners(), leader);
         MemberStage wanted = new MemberStage(directive.voters(), directive.learners());
-        Optional<ShardLog.Status> moving = hosted.leadership()
-                .filter(status -> present.stagesMoves()
-                        && !wanted.hasSameMembers(new MemberStage(status.voters(), status.learners())));
+        Optional<ShardLog.Status> moving = leadership.filter(status ->
+                present.stagesMoves() && !wanted.hasSameMembers(new MemberStage(status.voters(), status.learners())));
         if (moving.isEmpty()) {
             moves.remove(hosted.shard());
             return directive;

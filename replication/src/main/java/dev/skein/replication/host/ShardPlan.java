@@ -23,11 +23,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a control state means for one node: which shards it hosts, and what it is to tell each of them. Immutable.
+ * What a control state means for one node: which shards it hosts, and what it is to tell each of them. Thread-safe.
  */
 final class ShardPlan {
 
@@ -38,6 +39,7 @@ final class ShardPlan {
     private final Set<String> draining;
     private final int featureLevel;
     private final TreeMap<ShardId, Placed> shards = new TreeMap<>();
+    private final Map<ShardId, ShardDirective> directives = new ConcurrentHashMap<>();
 
     ShardPlan(ControlState state) {
         state.getNodesList().forEach(node -> nodes.put(node.getNode(), node));
@@ -92,19 +94,15 @@ final class ShardPlan {
         return Placement.isOn(placed.placement(), node);
     }
 
-    /**
-     * What to tell a shard's replica.
-     *
-     * @param choice of the voter that should lead
-     * @param selfMayStay whether this node may keep leaderships that another node could have
-     */
-    ShardDirective directive(Placed placed, LeaderChoice choice, boolean selfMayStay) {
-        return new ShardDirective(
-                policy(placed.namespace()),
-                members(placed.placement().getVotersList()),
-                members(placed.placement().getLearnersList()),
-                // The voters' order is the order of preference: home region first.
-                choice.wanted(placed.placement().getVotersList(), draining, selfMayStay));
+    /** What to tell a shard's replica if leadership is to stay where it is. Made once: it is told at every tick. */
+    ShardDirective directive(ShardId shard, Placed placed) {
+        return directives.computeIfAbsent(
+                shard,
+                unknown -> new ShardDirective(
+                        policy(placed.namespace()),
+                        members(placed.placement().getVotersList()),
+                        members(placed.placement().getLearnersList()),
+                        Optional.empty()));
     }
 
     /** Whether moves copy a replica completely before they remove the one that it replaces. */

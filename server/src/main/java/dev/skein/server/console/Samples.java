@@ -75,7 +75,8 @@ final class Samples {
     }
 
     private double gauge(String name) {
-        Gauge<?> gauge = metrics.getGauges().get(name);
-        return gauge != null && gauge.getValue() instanceof Number number ? number.doubleValue() : 0;
+        return metrics.getMetrics().get(name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number
+                ? number.doubleValue()
+                : 0;
     }
 }

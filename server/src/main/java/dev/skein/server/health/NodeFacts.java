@@ -69,8 +69,20 @@ public final class NodeFacts implements Supplier<MemberRecord> {
 
     @Override
     public MemberRecord get() {
+        MemberRecord.Builder record = withoutReplicas();
+        if (!gateway) {
+            add(replication.controlReport(), true, CatchUpReport.NONE, record);
+        }
+        replication
+                .replicas()
+                .forEach(replica -> add(replica.report(), replica.isWhole(), replica.catchUpReport(), record));
+        return record.build();
+    }
+
+    /** Much cheaper than the whole record. */
+    MemberRecord.Builder withoutReplicas() {
         int count = sessions.getAsInt();
-        MemberRecord.Builder record = MemberRecord.newBuilder()
+        return MemberRecord.newBuilder()
                 .setNode(self.id().value())
                 .setRegion(self.region())
                 .setZone(self.zone())
@@ -91,13 +103,6 @@ public final class NodeFacts implements Supplier<MemberRecord> {
                 .setGateway(gateway)
                 .setVitals(vitals.get())
                 .setRssBytes(load.rssBytes());
-        if (!gateway) {
-            add(replication.controlReport(), true, CatchUpReport.NONE, record);
-        }
-        replication
-                .replicas()
-                .forEach(replica -> add(replica.report(), replica.isWhole(), replica.catchUpReport(), record));
-        return record.build();
     }
 
     private static void add(ReplicaReport report, boolean whole, CatchUpReport catchUp, MemberRecord.Builder record) {

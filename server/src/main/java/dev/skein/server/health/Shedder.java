@@ -117,7 +117,7 @@ public final class Shedder implements Runnable {
     // ---- what is known
 
     private Fleet fleet() {
-        MemberRecord mine = facts.get();
+        MemberRecord mine = facts.withoutReplicas().build();
         NodeLoad self = load(mine, true, mine.getDraining(), sessions.staying());
         List<NodeLoad> others = new ArrayList<>();
         Map<String, Long> rtts = new HashMap<>();
