@@ -781,6 +781,9 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         if (node.isPresent()) {
             confirmations.leaderKnown();
         }
+        if (node.filter(other -> !other.equals(self)).isPresent()) {
+            proposer.loseElection(notLeading());
+        }
     }
 
     @Override

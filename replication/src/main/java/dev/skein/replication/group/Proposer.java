@@ -130,8 +130,13 @@ final class Proposer {
     synchronized void awaitElection(Supplier<Error> whenLost) {
         if (term == 0 && !awaitsElection) {
             awaitsElection = true;
-            timer.schedule(() -> close(0, whenLost.get()), ELECTION_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            timer.schedule(() -> loseElection(whenLost.get()), ELECTION_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /** Refuses the publishes that await an election. An open proposer stays open. */
+    void loseElection(Error why) {
+        close(0, why);
     }
 
     /** Closes it: what waits was never proposed and is refused as such. */

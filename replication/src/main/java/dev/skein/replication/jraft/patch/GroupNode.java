@@ -124,7 +124,7 @@ public final class GroupNode extends NodeImpl {
         return end.getTerm() > 0 ? VotersLogs.withLast(vote, end) : response;
     }
 
-    /** The candidate that got this replica's vote, for as long as an election may take. Takes no lock. */
+    /** The candidate that got this replica's vote, for as long as an election may take. Never waits. */
     public Optional<NodeId> votedFor() {
         Vote vote = lastVote;
         long electionNanos = TimeUnit.MILLISECONDS.toNanos(getOptions().getElectionTimeoutMs());
