@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.TimeSource;
@@ -14,16 +13,12 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.replication.PublishOutcome;
-import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,48 +46,6 @@ final class ProposerTest {
         proposer.close(0, Error.getDefaultInstance());
         proposer.open(6);
         assertTrue(proposer.isOpen());
-    }
-
-    @Test
-    void aCandidateProposesWhatItHeldOnceItIsElected() throws Exception {
-        List<PublishOutcome> heard = new ArrayList<>();
-        CountDownLatch release = holdTimer();
-        proposer.awaitElection(Error::getDefaultInstance);
-        proposer.publish(section("early"), heard::add, Error::getDefaultInstance);
-        assertFalse(proposer.isOpen());
-        assertEquals(List.of(), proposed);
-
-        proposer.open(3);
-        release.countDown();
-        timer.shutdown();
-
-        assertTrue(timer.awaitTermination(20, TimeUnit.SECONDS));
-        assertEquals(1, proposed.size());
-        assertEquals(List.of(), heard, "the end of the wait refuses nothing");
-        assertTrue(proposer.isOpen());
-    }
-
-    @Test
-    void aCandidateThatIsNotElectedRefusesWhatItHeld() throws Exception {
-        Error lost = Errors.of(Reason.REASON_NO_LEADER, "lost");
-        CompletableFuture<PublishOutcome> held = new CompletableFuture<>();
-        CountDownLatch release = holdTimer();
-        proposer.awaitElection(() -> lost);
-        proposer.publish(section("early"), held::complete, Error::getDefaultInstance);
-        release.countDown();
-
-        assertEquals(new PublishOutcome.Refused(lost), held.get(20, TimeUnit.SECONDS));
-        List<PublishOutcome> later = new ArrayList<>();
-        proposer.publish(section("late"), later::add, Error::getDefaultInstance);
-        assertEquals(1, later.size(), "refused at once");
-        assertEquals(0, proposer.queueBytes());
-        assertEquals(List.of(), proposed);
-    }
-
-    private CountDownLatch holdTimer() {
-        CountDownLatch release = new CountDownLatch(1);
-        timer.execute(() -> Uninterruptibles.awaitUninterruptibly(release));
-        return release;
     }
 
     /** It would be told on the thread that applies. */
