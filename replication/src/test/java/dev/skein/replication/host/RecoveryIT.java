@@ -139,6 +139,8 @@ class RecoveryIT {
         cluster.publishing(SHARD, section(CHANNEL, ByteString.EMPTY, 0, "three"));
         eventually("the leader has the entry", () -> replica.report().lastIndex() > last);
         others.forEach(cluster::stop);
+        // A leader would replicate the entry to the next node that starts.
+        eventually("the leader has stepped down", () -> !replica.isLeader());
         others.forEach(node -> cluster.cut(leader, node, false));
         return leader;
     }

@@ -1,5 +1,8 @@
 package dev.skein.replication.host;
 
+import dev.skein.proto.error.v1.Reason;
+import java.util.TreeSet;
+import java.util.Set;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -486,17 +489,25 @@ final class TestCluster implements AutoCloseable {
         ControlCommand command = wanted.setCommandId(new Random().nextLong())
                 .setTimeMs(System.currentTimeMillis())
                 .build();
-        eventually("control command taken: " + command, () -> {
-            for (Member member : members.values()) {
-                try {
-                    member.replication().proposeControl(command).get(5, TimeUnit.SECONDS);
-                    return true;
-                } catch (Exception notTheLeader) {
-                    // The next node may lead.
-                }
-            }
-            return false;
-        });
+        Set<String> refusals = new TreeSet<>();
+        BooleanSupplier taken = () -> members.values().stream().anyMatch(member -> takes(member, command, refusals));
+        try {
+            eventually("control command taken: " + command, taken);
+        } catch (AssertionError never) {
+            throw new AssertionError(never.getMessage() + "refusals: " + refusals, never);
+        }
+    }
+
+    private static boolean takes(Member member, ControlCommand command, Set<String> refusals) {
+        try {
+            member.replication().proposeControl(command).get(5, TimeUnit.SECONDS);
+            return true;
+        } catch (Exception failure) {
+            refusals.add(failure.toString());
+            // An earlier attempt that timed out or lost its leader may have been committed.
+            return failure.getCause() instanceof ReplicationException refusal
+                    && refusal.error().getReason() == Reason.REASON_ALREADY_EXISTS;
+        }
     }
 
     /** The replica that leads the shard. */
