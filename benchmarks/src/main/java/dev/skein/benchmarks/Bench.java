@@ -1,5 +1,6 @@
 package dev.skein.benchmarks;
 
+import dev.skein.benchmarks.workload.Settings;
 import dev.skein.benchmarks.harness.Durability;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.Target;
@@ -103,7 +104,8 @@ final class Bench {
             throws IOException {
         List<Figures> runs = new ArrayList<>();
         progress.say("    warming up");
-        try (Workload.Exercise exercise = workload.open(running, shape, plan.settings())) {
+        Settings settings = plan.settings().withWarmup(target.warmup(plan.settings().warmup()));
+        try (Workload.Exercise exercise = workload.open(running, shape, settings)) {
             for (int run = 1; run <= plan.repeat(); run++) {
                 Figures figures = exercise.measure();
                 runs.add(figures);

@@ -94,7 +94,7 @@ public final class BenchMain implements Callable<Integer> {
     @Option(
             names = "--warmup",
             paramLabel = "S",
-            description = "Load before the first run, not measured (8; 60 with --jvm package).")
+            description = "Load before the first run, not measured (8; 60 with --jvm package; NATS at most 30).")
     private @Nullable Integer warmup;
 
     @Option(

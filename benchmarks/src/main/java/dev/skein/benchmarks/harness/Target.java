@@ -1,5 +1,6 @@
 package dev.skein.benchmarks.harness;
 
+import java.time.Duration;
 import dev.skein.local.process.Progress;
 import java.io.IOException;
 import java.util.List;
@@ -20,6 +21,11 @@ public interface Target {
     /** Whether it is Skein, in whatever circumstances. */
     default boolean isSkein() {
         return false;
+    }
+
+    /** How much of the requested warm-up it needs. */
+    default Duration warmup(Duration requested) {
+        return requested;
     }
 
     /** Whether it can do the workload of this name. */

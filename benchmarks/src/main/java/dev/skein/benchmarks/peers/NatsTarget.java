@@ -1,5 +1,6 @@
 package dev.skein.benchmarks.peers;
 
+import java.time.Duration;
 import dev.skein.benchmarks.harness.Durability;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
@@ -32,9 +33,17 @@ public final class NatsTarget implements Target {
     private static final String PROGRAM = "nats-server";
     private static final int SERVERS = 3;
 
+    /** The servers are native programs. Only the benchmark's client has code to compile. */
+    private static final Duration WARMUP_MAX = Duration.ofSeconds(30);
+
     @Override
     public String name() {
         return "nats";
+    }
+
+    @Override
+    public Duration warmup(Duration requested) {
+        return requested.compareTo(WARMUP_MAX) < 0 ? requested : WARMUP_MAX;
     }
 
     @Override

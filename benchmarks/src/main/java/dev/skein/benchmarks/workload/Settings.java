@@ -31,10 +31,11 @@ public record Settings(
     private static final int IN_FLIGHT_BYTES = 32 << 20;
     private static final int IN_FLIGHT_MESSAGES = 100_000;
 
-    Settings withoutWarmup() {
+    /** The same settings with another warm-up. */
+    public Settings withWarmup(Duration other) {
         return new Settings(
                 measure,
-                Duration.ZERO,
+                other,
                 ratePerSecond,
                 inFlightMax,
                 clients,

@@ -44,7 +44,7 @@ final class WarmUp implements Workload {
     @Override
     public Exercise open(RunningTarget target, Shape shape, Settings settings) throws IOException {
         Duration period = settings.measure().multipliedBy(RUNS_PER_PERIOD);
-        Saturation saturation = new Saturation(target, shape, settings.withoutWarmup());
+        Saturation saturation = new Saturation(target, shape, settings.withWarmup(Duration.ZERO));
         try {
             double first = saturation.messagesPerSecond(period);
             double second = saturation.messagesPerSecond(period);
