@@ -1,6 +1,5 @@
 package dev.skein.benchmarks;
 
-import dev.skein.benchmarks.workload.Settings;
 import dev.skein.benchmarks.harness.Durability;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.Target;
@@ -9,6 +8,7 @@ import dev.skein.benchmarks.report.Figure;
 import dev.skein.benchmarks.report.Figures;
 import dev.skein.benchmarks.report.Row;
 import dev.skein.benchmarks.report.Shape;
+import dev.skein.benchmarks.workload.Settings;
 import dev.skein.benchmarks.workload.Workload;
 import dev.skein.core.FileTree;
 import dev.skein.local.process.Progress;
@@ -104,7 +104,8 @@ final class Bench {
             throws IOException {
         List<Figures> runs = new ArrayList<>();
         progress.say("    warming up");
-        Settings settings = plan.settings().withWarmup(target.warmup(plan.settings().warmup()));
+        Settings settings =
+                plan.settings().withWarmup(target.warmup(plan.settings().warmup()));
         try (Workload.Exercise exercise = workload.open(running, shape, settings)) {
             for (int run = 1; run <= plan.repeat(); run++) {
                 Figures figures = exercise.measure();

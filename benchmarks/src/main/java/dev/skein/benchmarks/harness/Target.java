@@ -1,8 +1,8 @@
 package dev.skein.benchmarks.harness;
 
-import java.time.Duration;
 import dev.skein.local.process.Progress;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 

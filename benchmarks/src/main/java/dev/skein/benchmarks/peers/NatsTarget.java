@@ -1,6 +1,5 @@
 package dev.skein.benchmarks.peers;
 
-import java.time.Duration;
 import dev.skein.benchmarks.harness.Durability;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.ServerProcess;
@@ -17,6 +16,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

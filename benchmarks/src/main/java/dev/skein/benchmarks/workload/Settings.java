@@ -34,15 +34,7 @@ public record Settings(
     /** The same settings with another warm-up. */
     public Settings withWarmup(Duration other) {
         return new Settings(
-                measure,
-                other,
-                ratePerSecond,
-                inFlightMax,
-                clients,
-                connections,
-                catchupMessages,
-                failures,
-                chat);
+                measure, other, ratePerSecond, inFlightMax, clients, connections, catchupMessages, failures, chat);
     }
 
     /** Enough to keep every system busy, little enough to stay within each client's buffers. */

@@ -59,7 +59,7 @@ public final class ControlGroup implements GroupMachine {
     private volatile Optional<NodeId> leader = Optional.empty();
     private volatile Optional<String> failure = Optional.empty();
     private volatile Supplier<Conditions> conditions = () -> Conditions.NONE;
-    private volatile long membersVersion;
+    private volatile long topologyVersion;
     private volatile long snapshotVersion;
     private int commandsSinceSnapshot;
     private BiConsumer<Long, Long> applied = (index, term) -> {};
@@ -224,8 +224,8 @@ public final class ControlGroup implements GroupMachine {
             if (proposal instanceof PendingCommand pending) {
                 pending.applied(index, refusal);
             }
-            if (refusal == null && isElastic() && changesMembers(command)) {
-                membersVersion = index;
+            if (refusal == null && isElastic() && changesTopology(command)) {
+                topologyVersion = index;
             }
         });
     }
@@ -244,20 +244,25 @@ public final class ControlGroup implements GroupMachine {
         return FeatureGate.level(machine.state()) >= FeatureLevel.ELASTIC;
     }
 
-    private static boolean changesMembers(ControlCommand command) {
+    private static boolean changesTopology(ControlCommand command) {
         return command.hasRegisterNode()
                 || command.hasRemoveNode()
                 || command.hasSetControlVoters()
-                || command.hasRaiseFeatureLevel();
+                || command.hasRaiseFeatureLevel()
+                || command.hasCreateNamespace()
+                || command.hasAlterNamespace()
+                || command.hasMoveReplicas()
+                || command.hasMoveShards();
     }
 
     /**
-     * Starts a snapshot if the members have changed since the last one, so that a restarted node knows them before it
-     * has a leader. Called once a second, which combines many changes and repeats a snapshot that failed.
+     * Starts a snapshot if members or placements have changed since the last one, so that a restarted node knows its
+     * peers and opens its replicas before this group has a leader. Called once a second, which combines many changes
+     * and repeats a snapshot that failed.
      */
-    public void snapshotMembers() {
+    public void snapshotTopology() {
         ShardLog attached = log;
-        if (attached != null && failure.isEmpty() && snapshotVersion < membersVersion) {
+        if (attached != null && failure.isEmpty() && snapshotVersion < topologyVersion) {
             attached.snapshot().exceptionally(failed -> {
                 LOG.debug("control group: snapshot postponed: {}", failed.getMessage());
                 return null;

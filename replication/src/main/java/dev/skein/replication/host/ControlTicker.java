@@ -62,7 +62,7 @@ final class ControlTicker {
 
     private void tick() {
         health.observe(control.state());
-        control.snapshotMembers();
+        control.snapshotTopology();
         Optional<ShardLog> log = control.log();
         if (control.leads() && log.isPresent()) {
             lead(log.get(), control.state());

@@ -1,8 +1,5 @@
 package dev.skein.replication.host;
 
-import dev.skein.proto.error.v1.Reason;
-import java.util.TreeSet;
-import java.util.Set;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -16,6 +13,7 @@ import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.JoinRequest;
 import dev.skein.proto.replication.v1.JoinResponse;
@@ -53,6 +51,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -148,9 +148,14 @@ final class TestCluster implements AutoCloseable {
         seeds.clear();
     }
 
-    boolean hasControlSnapshot(String node) {
+    /** Whether the node has a snapshot of the control state at this version or a later one. */
+    boolean hasControlSnapshot(String node, long version) {
+        String prefix = "snapshot_";
         String[] names = controlDirectoryOf(node).resolve("snapshot").toFile().list();
-        return names != null && Stream.of(names).anyMatch(name -> name.startsWith("snapshot_"));
+        return names != null
+                && Stream.of(names)
+                        .filter(name -> name.startsWith(prefix))
+                        .anyMatch(name -> Long.parseLong(name.substring(prefix.length())) >= version);
     }
 
     NodeId id(String node) {

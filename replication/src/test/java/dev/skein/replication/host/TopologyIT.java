@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.ConfigureBalancerRequest;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.replication.v1.AddRegion;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.NodeRecord;
@@ -83,7 +85,7 @@ class TopologyIT {
     @Test
     void allNodesChangeTheirAddressesAtOnce() throws Exception {
         try (TestCluster cluster = elastic()) {
-            FOUNDERS.forEach(node -> eventually("a snapshot on " + node, () -> cluster.hasControlSnapshot(node)));
+            FOUNDERS.forEach(node -> eventually("a snapshot on " + node, () -> cluster.hasControlSnapshot(node, 1)));
             FOUNDERS.forEach(cluster::stop);
 
             List<String> addresses = FOUNDERS.stream().map(cluster::move).toList();
@@ -97,6 +99,28 @@ class TopologyIT {
             addRegion(cluster, "sa");
             eventually("replicated", () -> cluster.node("ap-a").control().getRegionsCount() == 4);
             assertEquals(1, cluster.registered("ap-a").getStorageIncarnation());
+        }
+    }
+
+    @Test
+    void aRestartedNodeOpensItsReplicasWithoutAControlLeader() throws Exception {
+        try (TestCluster cluster = elastic()) {
+            ReplicationNode node = cluster.node("us-a");
+            long founded = node.control().getVersion();
+            eventually("the members are in a snapshot", () -> cluster.hasControlSnapshot("us-a", founded));
+            cluster.createNamespace(NamespaceSpec.newBuilder()
+                    .setName("chat")
+                    .setShards(2)
+                    .setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_REGION)
+                    .build());
+            eventually("the replicas run", () -> node.replicas().size() == 2);
+            long created = node.control().getVersion();
+            eventually("the namespace is in a snapshot", () -> cluster.hasControlSnapshot("us-a", created));
+            FOUNDERS.forEach(cluster::stop);
+
+            cluster.start("us-a");
+
+            eventually("they run again", () -> cluster.node("us-a").replicas().size() == 2);
         }
     }
 
