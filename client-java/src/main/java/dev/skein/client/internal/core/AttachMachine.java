@@ -58,12 +58,6 @@ public final class AttachMachine implements Dialer.Events {
     /** The same after a node has refused this client, for example for overload, which haste would make worse. */
     private static final Duration BACKOFF_REFUSED_MAX = Duration.ofSeconds(5);
 
-    /**
-     * How long nodes count as busy after none was reachable. They may all have just started, and every client sends its
-     * backlog. A client that left one for a short pause would send the backlog again, to a node that is as busy.
-     */
-    private static final Duration BUSY_AFTER_OUTAGE = Duration.ofSeconds(15);
-
     private static final Set<Reason> OUTAGE =
             EnumSet.of(Reason.UNAVAILABLE, Reason.STARTING, Reason.DRAINING, Reason.NO_LEADER);
 
@@ -97,8 +91,6 @@ public final class AttachMachine implements Dialer.Events {
     private @Nullable Attached standby;
 
     private boolean refusedThisRound;
-    private boolean inOutage;
-    private long busyUntilNanos;
     private boolean closed;
 
     /** Where the last move looked. */
@@ -120,7 +112,6 @@ public final class AttachMachine implements Dialer.Events {
         this.dialer = dialer;
         this.session = session;
         this.observer = observer;
-        this.busyUntilNanos = timers.nanoTime();
         this.backoff = Backoff.withFullJitter(Duration.ofMillis(50), BACKOFF_MAX, random);
         this.backoffRefused = Backoff.withFullJitter(Duration.ofMillis(50), BACKOFF_REFUSED_MAX, random);
     }
@@ -368,7 +359,6 @@ public final class AttachMachine implements Dialer.Events {
             return;
         }
         moving = false;
-        inOutage = true;
         observer.nothingReachable();
         later = timers.in((refusedThisRound ? backoffRefused : backoff).next(), this::start);
     }
@@ -411,11 +401,6 @@ public final class AttachMachine implements Dialer.Events {
         book.worked(link.endpoint());
         attached = new Attached(link, welcome, timers.nanoTime());
         session.attached(link, welcome, this::prepareStandby, () -> silent(link));
-        if (inOutage) {
-            inOutage = false;
-            busyUntilNanos = timers.nanoTime() + BUSY_AFTER_OUTAGE.toNanos();
-        }
-        session.expectBusyUntil(busyUntilNanos);
         if (before != null) {
             before.link.close();
         }

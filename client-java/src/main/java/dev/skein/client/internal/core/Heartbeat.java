@@ -35,7 +35,6 @@ public final class Heartbeat {
     private long sentNanos;
     private long nonce;
     private int intervalsMax = FIRST_INTERVALS_MAX;
-    private long busyUntilNanos;
     private boolean reportedOverdue;
 
     public Heartbeat(Timers timers, Consumer<Ping> ping, Duration interval, Runnable overdue, Runnable silent) {
@@ -47,7 +46,6 @@ public final class Heartbeat {
         this.turnNanos = intervalNanos / TURNS_PER_INTERVAL;
         this.heardNanos = timers.nanoTime();
         this.sentNanos = heardNanos;
-        this.busyUntilNanos = heardNanos;
         this.turn = timers.at(heardNanos + turnNanos, this::turn);
     }
 
@@ -56,15 +54,10 @@ public final class Heartbeat {
         return announcedMillis == 0 ? INTERVAL_DEFAULT : Duration.ofMillis(Math.max(MILLIS_MIN, announcedMillis));
     }
 
-    /** Keeps the longer limit of a new session until this time. */
-    void expectBusyUntil(long nanos) {
-        busyUntilNanos = nanos;
-    }
-
     public void heard() {
+        intervalsMax = INTERVALS_MAX;
         reportedOverdue = false;
         heardNanos = timers.nanoTime();
-        intervalsMax = heardNanos - busyUntilNanos < 0 ? FIRST_INTERVALS_MAX : INTERVALS_MAX;
     }
 
     public void sent() {

@@ -69,13 +69,6 @@ public final class SessionMachine {
         publishes.attached(this::sendSection, welcome.getLimits());
     }
 
-    /** Tolerates longer pauses of the attached node until this time. */
-    void expectBusyUntil(long nanos) {
-        if (heartbeat != null) {
-            heartbeat.expectBusyUntil(nanos);
-        }
-    }
-
     /** A node couldn't be reached, or takes no session; of no interest while there is one. */
     void notAttached(String endpoint, SkeinException cause) {
         if (link == null) {

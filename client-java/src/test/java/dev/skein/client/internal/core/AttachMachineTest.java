@@ -177,21 +177,6 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
-    void toleratesLongerPausesForAWhileAfterAnOutage() {
-        machine.start();
-        end(last(), "refused");
-        clock.advance(Duration.ofMillis(100));
-        welcome(last(), "us");
-        hold(Duration.ofSeconds(1));
-        clock.advance(Duration.ofSeconds(4));
-        assertTrue(machine.link().isPresent());
-
-        hold(Duration.ofSeconds(11));
-        clock.advance(Duration.ofMillis(1_500));
-        assertEquals("detached seed:1", seen.get(seen.size() - 1));
-    }
-
-    @Test
     void aStandbyTakesOverAtTheMomentOfTheHeartbeatTimeout() {
         ScriptedLink standby = welcomedStandby();
         machine.frame(standby, pong());
