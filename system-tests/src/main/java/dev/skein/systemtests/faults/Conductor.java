@@ -14,6 +14,7 @@ import dev.skein.local.launch.LocalCluster;
 import dev.skein.local.launch.NamespacePlan;
 import dev.skein.local.launch.NodeLaunch;
 import dev.skein.local.launch.NodeRecord;
+import dev.skein.local.process.ClusterException;
 import dev.skein.local.process.Progress;
 import dev.skein.local.run.ClusterStartException;
 import dev.skein.local.traffic.Arrivals;
@@ -101,6 +102,7 @@ final class Conductor {
     /** A probe every 200 ms still resolves a pause of one second. */
     private static final int PROBE_THINNING_MAX = 2;
 
+    private static final int STATUS_ATTEMPTS = 4;
     private static final int LOOKS_IN_THE_END = 3;
     private static final int LEFT_SESSIONS = 20;
     private static final int LEFT_THREADS = 60;
@@ -497,8 +499,21 @@ final class Conductor {
                 fleet.residents() + LEFT_SESSIONS, threads + LEFT_THREADS, files + LEFT_FILES, LEFT_MEBIBYTES);
     }
 
+    /** Cold nodes on a busy machine can miss the deadline of a request, which says nothing about the guarantees. */
+    private static StatusResponse status(LocalCluster cluster) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return cluster.status(false);
+            } catch (ClusterException unanswered) {
+                if (attempt == STATUS_ATTEMPTS) {
+                    throw unanswered;
+                }
+            }
+        }
+    }
+
     private static List<NodeInTheEnd> nodes(LocalCluster cluster) throws IOException {
-        StatusResponse status = cluster.status(false);
+        StatusResponse status = status(cluster);
         List<NodeInTheEnd> nodes = new ArrayList<>();
         for (NodeRecord record : cluster.state().nodes()) {
             NodeStatus known = status.getNodesList().stream()
