@@ -10,6 +10,7 @@ import dev.skein.proto.replication.v1.PresenceLeave;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +30,9 @@ public final class HolderLedger {
     // Refused for now; told again with the next renewal.
     private final Set<Place> refused = new LinkedHashSet<>();
 
+    // Their clients have lost this node and may have entered at another, whose entry must not be overwritten.
+    private final Set<Place> disconnected = new HashSet<>();
+
     private long generation = 1;
     private long sequence;
     private boolean begun;
@@ -43,12 +47,20 @@ public final class HolderLedger {
         this.life = life;
     }
 
-    /** A member enters, or is to look like this from now on. */
+    /** A member enters, or is to look like this from now on. Sent even if unchanged: another node may hold it now. */
     public void enter(PresenceEnter enter) {
         Place place = new Place(enter.getChannel(), enter.getClient());
-        if (!enter.equals(members.put(place, enter))) {
-            refused.remove(place);
-            untold.add(place);
+        members.put(place, enter);
+        disconnected.remove(place);
+        refused.remove(place);
+        untold.add(place);
+    }
+
+    /** A member's client is gone. It stays where the shard already has it, but is not entered again. */
+    public void disconnected(String channel, String client) {
+        Place place = new Place(channel, client);
+        if (members.containsKey(place)) {
+            disconnected.add(place);
         }
     }
 
@@ -56,6 +68,7 @@ public final class HolderLedger {
     public void leave(String channel, String client) {
         Place place = new Place(channel, client);
         if (members.remove(place) != null) {
+            disconnected.remove(place);
             refused.remove(place);
             untold.add(place);
         }
@@ -126,6 +139,9 @@ public final class HolderLedger {
             change.addLeaves(leave);
             return leave.getSerializedSize();
         }
+        if (disconnected.contains(place)) {
+            return 0;
+        }
         entering.add(place);
         change.addEnters(enter);
         return enter.getSerializedSize();
@@ -179,6 +195,7 @@ public final class HolderLedger {
                 refused.add(place);
             } else {
                 members.remove(place);
+                disconnected.remove(place);
                 never.add(each);
             }
         }
@@ -211,6 +228,7 @@ public final class HolderLedger {
                 .setEndsMembersMax(Limits.MEMBERS_PER_CHANGE_MAX)
                 .build();
         members.clear();
+        disconnected.clear();
         underWay = false;
         beginAnew();
         return Optional.of(end);

@@ -65,6 +65,37 @@ final class HolderLedgerTest {
     }
 
     @Test
+    void anUnchangedEntryIsSentAgainBecauseAnotherNodeMayHoldTheMember() {
+        ledger.enter(enter("a"));
+        ledger.answered(next().getSequence(), APPLIED);
+        ledger.enter(enter("a"));
+        assertEquals(List.of("a"), clients(next()));
+    }
+
+    @Test
+    void aDisconnectedMemberIsNotEnteredAgainButStillLeaves() {
+        ledger.enter(enter("a"));
+        ledger.enter(enter("b"));
+        PresenceChange lost = next();
+        ledger.disconnected("default:room", "a");
+        ledger.unanswered(lost.getSequence());
+        PresenceChange again = next();
+        assertEquals(List.of("b"), clients(again));
+        assertEquals(0, again.getLeavesCount());
+        ledger.answered(again.getSequence(), APPLIED);
+        ledger.leave("default:room", "a");
+        assertEquals(1, next().getLeavesCount());
+    }
+
+    @Test
+    void aDisconnectedMemberThatReturnsIsEntered() {
+        ledger.enter(enter("a"));
+        ledger.disconnected("default:room", "a");
+        ledger.enter(enter("a"));
+        assertEquals(List.of("a"), clients(next()));
+    }
+
+    @Test
     void aHolderWithoutMembersEndsAtTheNextSignOfLife() {
         ledger.enter(enter("a"));
         ledger.answered(next().getSequence(), APPLIED);

@@ -48,6 +48,16 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
             });
         }
 
+        /** Runs the action unless another stream has taken the member over. */
+        void ifOwner(String channel, String client, PresenceStream stream, Runnable action) {
+            owners.computeIfPresent(new Key(channel, client), (key, owner) -> {
+                if (owner == stream) {
+                    action.run();
+                }
+                return owner;
+            });
+        }
+
         /** The stream's last word, if it is its to say. */
         void leave(String channel, String client, PresenceStream stream, Runnable word) {
             owners.computeIfPresent(new Key(channel, client), (key, owner) -> {

@@ -373,6 +373,9 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         }
         watched.values().forEach(Watch::end);
         watched.clear();
+        entered.values()
+                .forEach(
+                        place -> owners.ifOwner(place.channel(), client, this, () -> desk.disconnected(place, client)));
     }
 
     private void leaveAll() {

@@ -35,6 +35,13 @@ public final class Attendance {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
     private static final long AGAIN_MILLIS_MIN = 1_000;
 
+    /**
+     * When a new stream repeats its entries. A late entry of the previous node can take a member over, and that node
+     * removes it once it has noticed the lost stream, which takes up to 35 s.
+     */
+    private static final List<Duration> REPEAT_AFTER =
+            List.of(Duration.ofSeconds(3), Duration.ofSeconds(12), Duration.ofSeconds(45));
+
     /** Who waits for a change to be known. */
     public interface Outcome {
 
@@ -85,6 +92,7 @@ public final class Attendance {
     private @Nullable Function<Events, Stream> attached;
 
     private @Nullable Stream stream;
+    private boolean openedBefore;
     private long lastRequest;
     private final Backoff backoff;
     private @Nullable SkeinException closed;
@@ -318,6 +326,18 @@ public final class Attendance {
             if (!place.watchers.isEmpty()) {
                 tellWatch(place, place.watchedBefore);
             }
+        }
+        if (openedBefore) {
+            REPEAT_AFTER.forEach(delay -> timers.in(delay, () -> repeatEntries(events)));
+        }
+        openedBefore = true;
+    }
+
+    private void repeatEntries(OneStream at) {
+        if (stream == at.mine) {
+            List.copyOf(places.values()).stream()
+                    .filter(place -> place.data != null && place.data == place.confirmed)
+                    .forEach(this::tell);
         }
     }
 

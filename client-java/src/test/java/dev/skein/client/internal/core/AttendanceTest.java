@@ -64,6 +64,24 @@ class AttendanceTest {
     }
 
     @Test
+    void repeatsItsEntriesAtANewNodeUntilThePreviousOneHasNoticedTheLoss() {
+        attach();
+        enter("a");
+        node().answers();
+        clock.advance(Duration.ofMinutes(1));
+        assertEquals(List.of("HELLO", "ENTER a"), node().frames());
+
+        attach();
+        node().answers();
+        clock.advance(Duration.ofSeconds(4));
+        assertEquals(List.of("HELLO", "ENTER a", "ENTER a"), node().frames());
+        clock.advance(Duration.ofSeconds(31));
+        assertEquals(4, node().frames().size());
+        clock.advance(Duration.ofHours(1));
+        assertEquals(5, node().frames().size());
+    }
+
+    @Test
     void whoHasLeftIsntThereAfterwards() {
         attach();
         enter("a");

@@ -143,6 +143,13 @@ public final class PresenceDesk implements AutoCloseable {
         return malformed;
     }
 
+    /** A client's stream has ended. It may enter at another node before it leaves here. */
+    public void disconnected(Place place, String client) {
+        if (!isDeleted(place)) {
+            desk(place.shard()).disconnected(place.channel(), client);
+        }
+    }
+
     /** A client is in a channel no more. */
     public void leave(Place place, String client) {
         if (!isDeleted(place)) {

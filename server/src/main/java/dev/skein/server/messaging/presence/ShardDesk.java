@@ -84,6 +84,10 @@ final class ShardDesk {
         });
     }
 
+    void disconnected(String channel, String client) {
+        loop.execute(() -> ledger.disconnected(channel, client));
+    }
+
     void leave(String channel, String client) {
         loop.execute(() -> {
             ledger.leave(channel, client);
