@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When the attached node's heartbeat is overdue, a standby stream to another node is opened. It takes over if the
  * heartbeat times out, so that detection and connecting overlap, and is closed if the attached node responds after all.
+ * While the standby is still connecting, the attached stream gets one more timeout. Other nodes are then slow too, and
+ * leaving would gain nothing but make the client send its subscriptions and unanswered publishes again.
  */
 public final class AttachMachine implements Dialer.Events {
 
@@ -89,6 +91,9 @@ public final class AttachMachine implements Dialer.Events {
 
     /** Welcomed and not yet used; still one of the attempts. */
     private @Nullable Attached standby;
+
+    /** The attached node's heartbeat has timed out, and its stream is kept only until a standby is welcomed. */
+    private boolean awaitingStandby;
 
     private boolean refusedThisRound;
     private boolean closed;
@@ -263,6 +268,7 @@ public final class AttachMachine implements Dialer.Events {
         }
         candidates.clear();
         preparingStandby = false;
+        awaitingStandby = false;
         standby = null;
         List<SessionLink> open = new ArrayList<>(attempts.keySet());
         attempts.values().forEach(Timers.Timer::cancel);
@@ -350,7 +356,11 @@ public final class AttachMachine implements Dialer.Events {
 
     private void inVain() {
         if (preparingStandby) {
+            boolean timedOut = awaitingStandby;
             cancelStandby();
+            if (timedOut && attached != null) {
+                silent(attached.link);
+            }
             return;
         }
         if (moving && attached != null) {
@@ -381,6 +391,9 @@ public final class AttachMachine implements Dialer.Events {
             attach(link, welcome);
         } else if (standby == null) {
             standby = new Attached(link, welcome, timers.nanoTime());
+            if (awaitingStandby && attached != null) {
+                silent(attached.link);
+            }
         } else {
             attempts.remove(link).cancel();
             link.close();
@@ -426,6 +439,11 @@ public final class AttachMachine implements Dialer.Events {
     }
 
     private void silent(SessionLink link) {
+        if (preparingStandby && standby == null && !awaitingStandby) {
+            awaitingStandby = true;
+            session.restartHeartbeat();
+            return;
+        }
         link.close();
         ended(
                 link,
@@ -441,6 +459,7 @@ public final class AttachMachine implements Dialer.Events {
         book.failed(gone.link.endpoint());
         observer.detached(gone.link, gone.welcome, cause);
         preparingStandby = false;
+        awaitingStandby = false;
         if (standby != null) {
             attach(standby.link, standby.welcome);
             return;

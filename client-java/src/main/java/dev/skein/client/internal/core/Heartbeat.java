@@ -60,6 +60,13 @@ public final class Heartbeat {
         heardNanos = timers.nanoTime();
     }
 
+    /** Continues after a timeout, as if the stream had just been welcomed. */
+    void restart() {
+        intervalsMax = FIRST_INTERVALS_MAX;
+        heardNanos = timers.nanoTime();
+        turn = timers.at(heardNanos + turnNanos, this::turn);
+    }
+
     public void sent() {
         sentNanos = timers.nanoTime();
     }

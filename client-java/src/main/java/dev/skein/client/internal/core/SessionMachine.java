@@ -69,6 +69,13 @@ public final class SessionMachine {
         publishes.attached(this::sendSection, welcome.getLimits());
     }
 
+    /** Gives a stream whose heartbeat has timed out the longer timeout of a new one. */
+    void restartHeartbeat() {
+        if (heartbeat != null) {
+            heartbeat.restart();
+        }
+    }
+
     /** A node couldn't be reached, or takes no session; of no interest while there is one. */
     void notAttached(String endpoint, SkeinException cause) {
         if (link == null) {

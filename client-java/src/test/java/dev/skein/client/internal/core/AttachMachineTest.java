@@ -155,15 +155,48 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
-    void givesUpASilentStreamAfterThreeIntervals() {
-        routes("us", "eu");
+    void givesUpASilentStreamAfterThreeIntervalsIfThereIsNoOtherNode() {
         attachTo("us");
         hold(Duration.ofMillis(200));
         clock.advance(Duration.ofMillis(1_499));
         assertEquals(1, seen.size());
         clock.advance(Duration.ofMillis(1));
-        assertEquals("detached us:1", seen.get(1));
+        assertEquals("detached seed:1", seen.get(1));
         assertTrue(dialled.get(0).pings() >= 2);
+    }
+
+    @Test
+    void keepsASlowNodeThatRespondsBeforeTheStandbyIsWelcomed() {
+        ScriptedLink standby = dialledStandby();
+        clock.advance(Duration.ofSeconds(3));
+        hold(Duration.ofSeconds(20));
+        assertEquals(List.of("attached us:1"), seen);
+        assertTrue(standby.closed);
+
+        clock.advance(Duration.ofMillis(1_000));
+        ScriptedLink next = last();
+        welcome(next, "us");
+        clock.advance(Duration.ofMillis(500));
+        assertEquals(List.of("attached us:1", "detached us:1", "attached " + next.endpoint()), seen);
+    }
+
+    @Test
+    void waitsForAStandbyOnlyOnce() {
+        dialledStandby();
+        clock.advance(Duration.ofMillis(5_499));
+        assertFalse(seen.contains("detached us:1"), seen::toString);
+        clock.advance(Duration.ofMillis(1));
+        assertTrue(seen.contains("detached us:1"), seen::toString);
+    }
+
+    @Test
+    void givesUpASilentStreamOnceEveryStandbyHasFailed() {
+        dialledStandby();
+        clock.advance(Duration.ofMillis(600));
+        for (int i = 1; !seen.contains("detached us:1"); i++) {
+            end(dialled.get(i), "refused");
+        }
+        assertTrue(dialled.get(0).closed);
     }
 
     @Test
@@ -172,8 +205,11 @@ class AttachMachineTest implements AttachMachine.Observer {
         attachTo("us");
         clock.advance(Duration.ofMillis(4_400));
         assertEquals(List.of("us:1"), endpoints());
-        clock.advance(Duration.ofMillis(600));
-        assertEquals(List.of("attached us:1", "detached us:1"), seen);
+        clock.advance(Duration.ofMillis(100));
+        welcome(last(), "us");
+        assertEquals(List.of("attached us:1"), seen);
+        clock.advance(Duration.ofMillis(500));
+        assertEquals(List.of("attached us:1", "detached us:1", "attached us:2"), seen);
     }
 
     @Test
