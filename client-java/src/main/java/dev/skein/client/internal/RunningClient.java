@@ -615,7 +615,7 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
             LOG.warn("Cannot connect to any Skein node, retrying. Last error: {}", lastFailure);
         }
         if (settings.followRoutes()) {
-            routeFinder.find(() -> {});
+            routeFinder.findDuringOutage();
         }
     }
 

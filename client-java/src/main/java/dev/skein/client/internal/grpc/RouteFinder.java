@@ -40,6 +40,7 @@ public final class RouteFinder {
     private static final Duration PROBE_EVERY = Duration.ofMinutes(1);
     private static final Duration WATCH_AGAIN_AFTER = Duration.ofSeconds(2);
     private static final Duration WATCH_AGAIN_AFTER_MAX = Duration.ofMinutes(1);
+    private static final Duration OUTAGE_FIND_EVERY = Duration.ofSeconds(5);
     private static final int ASKED_AT_ONCE = 3;
     private static final int PROBES = 3;
 
@@ -57,6 +58,7 @@ public final class RouteFinder {
 
     private Context.@Nullable CancellableContext watch;
     private boolean probing;
+    private long nextOutageFindNanos;
 
     /** Measuring goes on by itself. */
     private boolean measuring;
@@ -84,6 +86,7 @@ public final class RouteFinder {
         this.whoAsks = whoAsks;
         this.changed = changed;
         this.ownRegion = ownRegion;
+        this.nextOutageFindNanos = timers.nanoTime();
         this.watchAgain = Backoff.withFullJitter(WATCH_AGAIN_AFTER, WATCH_AGAIN_AFTER_MAX, random);
     }
 
@@ -107,6 +110,18 @@ public final class RouteFinder {
                     once.run();
                 }
             });
+        }
+    }
+
+    /**
+     * Looks for new addresses after all known ones have failed. Once there is a route table, it does so only now and
+     * then: asking after every round would double the connection attempts that restarting nodes have to take.
+     */
+    public void findDuringOutage() {
+        long now = timers.nanoTime();
+        if (book.table().isEmpty() || now - nextOutageFindNanos >= 0) {
+            nextOutageFindNanos = now + OUTAGE_FIND_EVERY.toNanos();
+            find(() -> {});
         }
     }
 
