@@ -21,6 +21,7 @@ import dev.skein.server.dispatch.NodeDispatch;
 import dev.skein.server.health.ClockWatch;
 import dev.skein.server.health.Draining;
 import dev.skein.server.health.IsolationWatch;
+import dev.skein.server.health.LeaderWait;
 import dev.skein.server.health.Load;
 import dev.skein.server.health.LoopLag;
 import dev.skein.server.health.NodeFacts;
@@ -202,6 +203,9 @@ public final class SkeinServer implements AutoCloseable {
             if (!bootstrap.await(NAMESPACES_PATIENCE)) {
                 log.warn("serving before all configured namespaces exist; check with skein status that the control"
                         + " group has a leader");
+            }
+            if (replication.control().getNodesCount() > 1 && !config.node().isGateway()) {
+                LeaderWait.await(replication, failed::isDone);
             }
             if (failed.isDone()) {
                 // For example, it has learned that a recovery declared it lost. It must not accept clients.
