@@ -3,6 +3,7 @@ package dev.skein.benchmarks.system;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.local.launch.ClusterDirectory;
 import dev.skein.local.launch.NodeRecord;
+import dev.skein.local.process.BatchScheduling;
 import dev.skein.local.process.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,9 +20,6 @@ import java.util.stream.Stream;
  * @param moreFlags come last, so they win
  */
 public record SkeinJvm(Optional<Path> launcher, List<String> moreFlags) {
-
-    /** As the launcher: a thread that is woken doesn't take the core from the one that woke it. */
-    private static final List<String> BATCH_SCHEDULING = List.of("chrt", "--batch", "0");
 
     private static final String MAIN = "dev.skein.server.SkeinServerMain";
 
@@ -71,19 +69,8 @@ public record SkeinJvm(Optional<Path> launcher, List<String> moreFlags) {
         }
         List<String> flags = new ArrayList<>(SkeinTarget.JVM_FLAGS);
         flags.addAll(moreFlags);
-        List<String> command = new ArrayList<>(schedulingIfAllowed());
+        List<String> command = new ArrayList<>(BatchScheduling.prefix());
         command.addAll(ServerProcess.java(flags, SkeinTarget.classPath(), MAIN, List.of("--config", config)));
         return ServerProcess.start(node.id(), command, JavaCommand.environment(), log);
-    }
-
-    private static List<String> schedulingIfAllowed() {
-        List<String> trial = new ArrayList<>(BATCH_SCHEDULING);
-        trial.add("true");
-        Path nowhere = ProcessBuilder.Redirect.DISCARD.file().toPath();
-        try {
-            return ServerProcess.run(trial, nowhere) == 0 ? BATCH_SCHEDULING : List.of();
-        } catch (IOException notInstalled) {
-            return List.of();
-        }
     }
 }

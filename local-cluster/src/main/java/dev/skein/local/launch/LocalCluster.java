@@ -42,6 +42,8 @@ public final class LocalCluster implements AutoCloseable {
             "-Xmx256m",
             "-XX:+UseSerialGC",
             "-Xss512k",
+            // The optimising compiler would take a third of a core from the nodes for the first minutes.
+            "-XX:TieredStopAtLevel=1",
             "-XX:MaxDirectMemorySize=128m",
             "-XX:ReservedCodeCacheSize=32m",
             "-Dio.netty.allocator.numDirectArenas=1",

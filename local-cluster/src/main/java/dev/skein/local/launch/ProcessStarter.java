@@ -1,5 +1,6 @@
 package dev.skein.local.launch;
 
+import dev.skein.local.process.BatchScheduling;
 import dev.skein.local.process.ClusterException;
 import dev.skein.local.process.JavaCommand;
 import dev.skein.local.process.OwnedProcess;
@@ -90,7 +91,9 @@ final class ProcessStarter {
                 List.of("--config", directory.config(node.id()).toString()),
                 launch.classPath(node.id()));
         ReadyLine ready = new ReadyLine(directory.log(node.id()));
-        return new Start(node, command.startDetached(directory.log(node.id()), launch.lodging(node.id())), ready);
+        OwnedProcess process =
+                command.startDetached(directory.log(node.id()), launch.lodging(node.id()), BatchScheduling.prefix());
+        return new Start(node, process, ready);
     }
 
     private void removeReady(List<Start> starting, Duration timeout) throws IOException {

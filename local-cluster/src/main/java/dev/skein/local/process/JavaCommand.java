@@ -37,7 +37,12 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
 
     /** Starts it in a session of its own, so that an interrupt at the launcher's terminal does not reach it. */
     public OwnedProcess startDetached(Path log, Lodging lodging) throws IOException {
-        List<String> command = new ArrayList<>();
+        return startDetached(log, lodging, List.of());
+    }
+
+    /** The same behind a prefix, which must replace itself with the command. */
+    public OwnedProcess startDetached(Path log, Lodging lodging, List<String> prefix) throws IOException {
+        List<String> command = new ArrayList<>(prefix);
         if (Files.isExecutable(SETSID)) {
             command.add(SETSID.toString());
         }
