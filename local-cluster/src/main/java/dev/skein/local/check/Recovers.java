@@ -129,6 +129,18 @@ public final class Recovers {
                 .orElse(0);
     }
 
+    /** The longest wait for a receipt or a delivery after the trouble's end, of those lines that have recovered. */
+    public long recoveryMillis(Trouble trouble) {
+        long longest = 0;
+        for (long[] nanos : lines.values()) {
+            int next = after(nanos, trouble.healedNanos());
+            if (next < nanos.length) {
+                longest = Math.max(longest, calmMillis(trouble.healedNanos(), nanos[next]));
+            }
+        }
+        return longest;
+    }
+
     private record Pause(long beginNanos, long millis) {}
 
     private static Pause longestPause(long[] nanos, Trouble trouble) {

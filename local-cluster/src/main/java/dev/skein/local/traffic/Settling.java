@@ -55,6 +55,16 @@ public final class Settling {
         return await(this::replicaBehind);
     }
 
+    /** While traffic goes on: waits until the present backlog is answered, and delivered on these channels. */
+    public void drainBacklog(Tally tally, List<String> channels) throws IOException, InterruptedException {
+        long published = tally.published.sum();
+        await(() -> tally.published.sum() - tally.unanswered() >= published
+                ? Optional.empty()
+                : Optional.of(tally.unanswered() + " publishes have no response"));
+        Map<String, Long> ends = ends(channels);
+        await(() -> behind(ends));
+    }
+
     private Map<String, Long> ends(List<String> channels) throws InterruptedException {
         Map<String, Long> ends = new LinkedHashMap<>();
         for (int from = 0; from < channels.size(); from += CHANNELS_ASKED_AT_ONCE) {

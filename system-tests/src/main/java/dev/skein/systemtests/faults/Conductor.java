@@ -42,6 +42,7 @@ import dev.skein.systemtests.faults.environment.IsolationRecord;
 import dev.skein.systemtests.faults.environment.MachineGround;
 import dev.skein.systemtests.faults.environment.NodeQuestions;
 import dev.skein.systemtests.faults.environment.NodeWatch;
+import dev.skein.systemtests.faults.environment.Pause;
 import dev.skein.systemtests.faults.environment.PowerBack;
 import dev.skein.systemtests.faults.environment.PowerOns;
 import dev.skein.systemtests.faults.environment.Processes;
@@ -397,9 +398,24 @@ final class Conductor {
         episodes.addAll(round.episodes());
         problems.addAll(round.problems());
         round.problems().forEach(problem -> progress.say("  PROBLEM: " + problem));
-        Thread.sleep(CALM_MILLIS);
+        long calmUntil = System.nanoTime() + CALM_MILLIS * 1_000_000L;
+        if (round.problems().isEmpty() && plan.mutant().isEmpty()) {
+            drainBacklog(ground, number);
+        }
+        Pause.until(calmUntil);
         if (round.problems().isEmpty()) {
             awaitWholeAgain(ground, number);
+        }
+    }
+
+    /** Otherwise the next round's faults would count towards this round's recovery time, and its backlog as a pause. */
+    private void drainBacklog(Ground ground, int round) throws InterruptedException {
+        Duration patience = Duration.ofMillis(plan.bounds().recovery());
+        try {
+            new Settling(ground.cluster(), ground.fleet(), ground.operator(), patience, progress)
+                    .drainBacklog(tally, homes.probeChannels());
+        } catch (IOException e) {
+            problems.add("after round " + round + ": " + e.getMessage());
         }
     }
 

@@ -111,6 +111,10 @@ public final class FaultReport {
         return recovers.longestMillis(trouble);
     }
 
+    long recoveryMillis(Trouble trouble) {
+        return recovers.recoveryMillis(trouble);
+    }
+
     /** The longest standstill of all troubles that had to be survived. */
     long longestSurvivedMillis() {
         return run.troubles().stream()
@@ -242,6 +246,7 @@ public final class FaultReport {
         json.put("beginMs", millis(trouble.beginNanos()));
         json.put("healedMs", millis(trouble.healedNanos()));
         json.put("longestStandstillMs", longestMillis(trouble));
+        json.put("recoveryMs", recoveryMillis(trouble));
         return json;
     }
 

@@ -28,13 +28,14 @@ public final class FaultTable {
 
     private void rounds(FaultReport report) {
         line("");
-        line("%-78s %8s %14s", "round", "seconds", "pause ms");
+        line("%-78s %8s %14s %14s", "round", "seconds", "pause ms", "recovery ms");
         for (Trouble trouble : report.run().troubles()) {
             line(
-                    "%-78s %8.1f %14d%s",
+                    "%-78s %8.1f %14d %14d%s",
                     trouble.name(),
                     (trouble.healedNanos() - trouble.beginNanos()) / 1e9,
                     report.longestMillis(trouble),
+                    report.recoveryMillis(trouble),
                     trouble.survivable() ? "" : "  (unavailability allowed)");
         }
         report.run().targets().forEach(target -> line("%s", target));
