@@ -51,8 +51,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -494,7 +493,7 @@ final class TestCluster implements AutoCloseable {
         ControlCommand command = wanted.setCommandId(new Random().nextLong())
                 .setTimeMs(System.currentTimeMillis())
                 .build();
-        Set<String> refusals = new TreeSet<>();
+        Map<Reason, String> refusals = new TreeMap<>();
         BooleanSupplier taken = () -> members.values().stream().anyMatch(member -> takes(member, command, refusals));
         try {
             eventually("control command taken: " + command, taken);
@@ -503,15 +502,17 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    private static boolean takes(Member member, ControlCommand command, Set<String> refusals) {
+    private static boolean takes(Member member, ControlCommand command, Map<Reason, String> refusals) {
         try {
             member.replication().proposeControl(command).get(5, TimeUnit.SECONDS);
             return true;
         } catch (Exception failure) {
-            refusals.add(failure.toString());
+            Reason reason = failure.getCause() instanceof ReplicationException refusal
+                    ? refusal.error().getReason()
+                    : Reason.REASON_OUTCOME_UNKNOWN;
+            refusals.put(reason, failure.toString());
             // An earlier attempt that timed out or lost its leader may have been committed.
-            return failure.getCause() instanceof ReplicationException refusal
-                    && refusal.error().getReason() == Reason.REASON_ALREADY_EXISTS;
+            return reason == Reason.REASON_ALREADY_EXISTS && refusals.containsKey(Reason.REASON_OUTCOME_UNKNOWN);
         }
     }
 
