@@ -370,7 +370,11 @@ public final class AttachMachine implements Dialer.Events {
         }
         moving = false;
         observer.nothingReachable();
-        later = timers.in((refusedThisRound ? backoffRefused : backoff).next(), this::start);
+        later = timers.in((refusedThisRound ? backoffRefused : backoff).next(), () -> {
+            // All have failed. In the order of their failures, the node that was lost would come last in every round.
+            book.forgetFailures();
+            start();
+        });
     }
 
     private void firstFrame(SessionLink link, ServerFrame frame) {

@@ -94,6 +94,10 @@ public final class RouteBook {
         return avoided(endpoint);
     }
 
+    void forgetFailures() {
+        failedUntil.clear();
+    }
+
     public void worked(String endpoint) {
         failedUntil.remove(endpoint);
     }

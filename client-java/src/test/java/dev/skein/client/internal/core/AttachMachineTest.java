@@ -97,6 +97,19 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
+    void triesTheNearestNodeFirstAfterAllHaveFailed() {
+        routes("us", "eu");
+        attachTo("us");
+        hold(Duration.ofSeconds(3));
+        for (int i = 0; !seen.contains("nothing reachable"); i++) {
+            end(dialled.get(i), "refused");
+        }
+        int before = dialled.size();
+        clock.advance(Duration.ofMillis(100));
+        assertEquals("us:1", dialled.get(before).endpoint());
+    }
+
+    @Test
     void backsOffWhenNothingIsReachableButNeverForLong() {
         Duration longestPause = failForTenMinutes(Reason.UNAVAILABLE);
         assertTrue(longestPause.toMillis() <= 1_600, longestPause::toString);
