@@ -60,7 +60,8 @@ public final class LinkGuard implements LinkFence {
                 && hello.getCalleeIncarnation() == self.getStorageIncarnation()
                 && !hello.getCalleeStorageId().isEmpty()
                 && !hello.getCalleeStorageId().equals(self.getStorageId())
-                && !Mutation.SAME_INCARNATION.isOn();
+                && !Mutation.SAME_INCARNATION.isOn()
+                && !Mutation.OWNER_UNCHECKED.isOn();
         if (usurped && quarantined.compareAndSet(false, true)) {
             quarantine.accept("node: " + self.getNode() + " has founded a cluster that still runs on " + hello.getNode()
                     + " (expected: a join); empty the data directory, and name a running node in cluster.seeds");

@@ -1,5 +1,6 @@
 package dev.skein.replication.nodelog.segmented;
 
+import dev.skein.replication.Mutation;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.replication.nodelog.ScrubResult;
 import dev.skein.replication.nodelog.StorageId;
@@ -21,8 +22,12 @@ final class DurableFloor implements FloorFollower.Mark {
     /** Storage id and position. */
     private static final int VALUE_BYTES = 24;
 
+    /** For {@link Mutation#LOG_NOT_SYNCED}: the kernel writes an unsynced log and its floor back every few seconds. */
+    private static final int RAISES_PER_WRITEBACK = 150;
+
     private final SlotFile file;
     private final StorageId storage;
+    private int unsyncedRaises;
 
     private DurableFloor(SlotFile file, StorageId storage) {
         this.file = file;
@@ -61,6 +66,9 @@ final class DurableFloor implements FloorFollower.Mark {
     /** Raises the floor; a lower or equal position is nothing. */
     @Override
     public void raise(long position) throws IOException {
+        if (Mutation.LOG_NOT_SYNCED.isOn() && ++unsyncedRaises % RAISES_PER_WRITEBACK != 0) {
+            return;
+        }
         if (position > position()) {
             file.write(encode(storage, position));
         }

@@ -35,8 +35,8 @@ public record Mutant(
         String letter, String word, Optional<Mutation> inServers, String scenarios, int rounds, Promise checker) {
 
     private static final List<Mutant> ALL = List.of(
-            // A crash loses only the last 50 ms, and on a busy machine those may hold no acknowledged message.
-            inServers("M-a", Mutation.LOG_NOT_SYNCED, "kill-all", 3, ACKED_NOT_LOST),
+            // A crash just after one replica's simulated writeback loses nothing.
+            inServers("M-a", Mutation.LOG_NOT_SYNCED, "kill-all", 2, ACKED_NOT_LOST),
             inServers("M-b", Mutation.VOTE_NOT_SYNCED, "kill-all", 1, QUIET_IN_THE_END),
             inServers("M-c", Mutation.ACK_BEFORE_COMMIT, "cut-region", 1, ACKED_NOT_LOST),
             inServers("M-d", Mutation.SNAPSHOT_WITHOUT_DEDUP, "late-retries", 1, AT_MOST_ONCE),

@@ -85,12 +85,19 @@ public final class Schedule {
 
     private static List<PlannedFault> stepByStep(List<FaultKind> kinds, Random random) {
         List<PlannedFault> faults = new ArrayList<>();
+        List<FaultKind> beforeLast = kinds.subList(0, kinds.size() - 1);
+        int whole = beforeLast.stream().mapToInt(Schedule::stepMillis).sum() + 2 * STEP_MILLIS;
+        int begin = 0;
         for (FaultKind kind : kinds) {
-            int begin = faults.size() * STEP_MILLIS;
-            int length = begin == 0 ? (kinds.size() + 1) * STEP_MILLIS : STEP_LENGTH_MILLIS;
-            faults.add(new PlannedFault(kind, begin, length, random.nextLong()));
+            faults.add(new PlannedFault(kind, begin, begin == 0 ? whole : STEP_LENGTH_MILLIS, random.nextLong()));
+            begin += stepMillis(kind);
         }
         return faults;
+    }
+
+    /** Until the next step. The nodes take their snapshots one after another, and a cold one needs seconds. */
+    private static int stepMillis(FaultKind kind) {
+        return kind == FaultKind.SNAPSHOTS ? 4 * STEP_MILLIS : STEP_MILLIS;
     }
 
     private static PlannedFault fault(FaultKind kind, int begin, Random random) {
