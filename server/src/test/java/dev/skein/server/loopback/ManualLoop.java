@@ -63,6 +63,13 @@ public final class ManualLoop implements Loop, TimeSource {
         }
     }
 
+    /** Runs what is ready now, but not the tasks that it adds. On a busy loop, each such pass takes the loop's lag. */
+    public void runOnePass() {
+        for (int left = ready.size(); left > 0; left--) {
+            ready.remove().run();
+        }
+    }
+
     /** Time passes while nothing runs, as in a paused process. */
     public void pause(long millis) {
         nowNanos += millis * 1_000_000;

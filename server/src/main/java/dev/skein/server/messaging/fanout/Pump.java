@@ -9,8 +9,11 @@ import java.util.function.BooleanSupplier;
 /** Lets the subscriptions of one session send in turn, while the transport takes it. Owned by the session's loop. */
 public final class Pump {
 
-    /** Frames of messages sent in one turn of the loop, so that sessions share it. */
-    private static final int FRAMES_PER_TURN = 16;
+    /**
+     * Frames of messages sent in one turn, so that sessions share the loop; as many as a session may receive in one.
+     * A subscription that sends nothing does not count: on a busy loop, every further turn costs the loop's whole lag.
+     */
+    private static final int FRAMES_PER_TURN = 64;
 
     private final Loop loop;
     private final BooleanSupplier transportReady;
@@ -61,9 +64,14 @@ public final class Pump {
         return false;
     }
 
-    /** A subscription has read. */
+    /** A subscription has read, and has sent its page. The next read starts at once. */
     void hasRead() {
         reads--;
+        if (!toRead.isEmpty() && transportReady.getAsBoolean()) {
+            Subscription next = toRead.take();
+            called.add(next);
+            serve(next);
+        }
         go();
     }
 
@@ -79,7 +87,7 @@ public final class Pump {
         }
     }
 
-    /** As many of those who wait for a read as may read now. Of some the ring has what they want by then, so others are called after each turn. */
+    /** Reserves the free reads for the subscriptions that wait for one. Some find their messages in the ring instead. */
     private void callReaders() {
         while (hasFreeRead() && !toRead.isEmpty()) {
             Subscription next = toRead.take();
@@ -107,16 +115,26 @@ public final class Pump {
 
     private void turn() {
         scheduled = false;
-        for (int i = 0; i < FRAMES_PER_TURN && !runnable.isEmpty() && transportReady.getAsBoolean(); i++) {
-            Subscription next = runnable.iterator().next();
-            runnable.remove(next);
-            if (next.pump(this) && !closed) {
-                runnable.add(next);
+        int frames = 0;
+        while (frames < FRAMES_PER_TURN && !runnable.isEmpty() && transportReady.getAsBoolean()) {
+            if (serve(runnable.iterator().next())) {
+                frames++;
             }
-            called.remove(next);
+            callReaders();
         }
         if (transportReady.getAsBoolean()) {
             go();
         }
+    }
+
+    /** Returns whether the subscription has sent a frame; it is then queued again. */
+    private boolean serve(Subscription subscription) {
+        runnable.remove(subscription);
+        boolean sent = subscription.pump(this);
+        if (sent && !closed) {
+            runnable.add(subscription);
+        }
+        called.remove(subscription);
+        return sent;
     }
 }

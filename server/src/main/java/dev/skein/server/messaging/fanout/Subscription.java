@@ -267,9 +267,12 @@ public final class Subscription {
                 .page(shard, query, false)
                 .whenComplete((page, failure) -> loop.execute(() -> {
                     reading = false;
-                    pump.hasRead();
-                    if (phase == Phase.LIVE) {
-                        wasRead(page);
+                    try {
+                        if (phase == Phase.LIVE) {
+                            wasRead(page);
+                        }
+                    } finally {
+                        pump.hasRead();
                     }
                 }));
         return false;

@@ -47,15 +47,19 @@ class PumpTest {
     void subscribe() {
         cluster.connect(0).publishAll(1, MESSAGES);
         for (int id = 0; id < SUBSCRIPTIONS; id++) {
-            Subscribe request = Subscribe.newBuilder()
-                    .setSubscriptionId(id)
-                    .setChannel("room")
-                    .setStart(Start.newBuilder().setSerial(1))
-                    .setDemand(MESSAGES)
-                    .build();
-            subscriptions.add(fanout.open(request, loop, new Sending(), error -> fail(error.getText())));
+            open(1);
         }
         loop.run();
+    }
+
+    private void open(long fromSerial) {
+        Subscribe request = Subscribe.newBuilder()
+                .setSubscriptionId(subscriptions.size())
+                .setChannel("room")
+                .setStart(Start.newBuilder().setSerial(fromSerial))
+                .setDemand(MESSAGES)
+                .build();
+        subscriptions.add(fanout.open(request, loop, new Sending(), error -> fail(error.getText())));
     }
 
     @AfterEach
@@ -100,6 +104,39 @@ class PumpTest {
         sendUpTo(Integer.MAX_VALUE);
 
         assertEquals(READS + MESSAGES, sent.size());
+    }
+
+    @Test
+    void aFinishedReadStartsTheNextWithoutAnotherTurn() {
+        room = Integer.MAX_VALUE;
+        pump.go();
+
+        // One turn; then each read takes a pass to run and a pass to be sent.
+        passes(1 + 2 * 3);
+
+        assertEquals(3 * READS, sent.size());
+    }
+
+    @Test
+    void subscriptionsWithNothingToSendDoNotUseUpTheTurn() {
+        subscriptions.forEach(pump::forget);
+        for (int i = 0; i < 1_000; i++) {
+            open(MESSAGES + 1);
+        }
+        open(1);
+        loop.run();
+        room = Integer.MAX_VALUE;
+        pump.go();
+
+        passes(1 + 2);
+
+        assertEquals(List.of(1L), sent);
+    }
+
+    private void passes(int count) {
+        for (int i = 0; i < count; i++) {
+            loop.runOnePass();
+        }
     }
 
     private void sendUpTo(int messages) {
