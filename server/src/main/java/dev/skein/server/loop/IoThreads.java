@@ -3,10 +3,8 @@ package dev.skein.server.loop;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
 
 /**
@@ -15,9 +13,6 @@ import java.util.concurrent.Executor;
  */
 public final class IoThreads extends MultiThreadIoEventLoopGroup {
 
-    /** Netty looks at the clock after every 64 tasks. */
-    private static final long TASKS_MILLIS_MAX = 20;
-
     /** Daemon threads for the JDK's sockets, whose names begin with {@code name}. */
     public IoThreads(int threads, String name) {
         super(threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
@@ -25,7 +20,6 @@ public final class IoThreads extends MultiThreadIoEventLoopGroup {
 
     @Override
     protected IoEventLoop newChild(Executor executor, IoHandlerFactory sockets, Object... unused) {
-        return new SingleThreadIoEventLoop(
-                this, executor, sockets, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_MILLIS_MAX);
+        return new SocketEventLoop(this, executor, sockets);
     }
 }
