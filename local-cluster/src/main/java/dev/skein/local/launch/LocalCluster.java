@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.core.Checks;
 import dev.skein.local.process.ClusterException;
 import dev.skein.local.process.JavaCommand;
+import dev.skein.local.process.JvmTuning;
 import dev.skein.local.process.Lodging;
 import dev.skein.local.process.OwnedProcess;
 import dev.skein.local.process.Progress;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,7 +144,8 @@ public final class LocalCluster implements AutoCloseable {
         ClusterState state = state();
         Path log = directory.log("wan");
         JavaCommand command = new JavaCommand(
-                EMULATOR_FLAGS,
+                Stream.concat(EMULATOR_FLAGS.stream(), JvmTuning.flags().stream())
+                        .toList(),
                 WanEmulatorMain.class.getName(),
                 List.of("--plan", directory.wanPlan().toString(), "--control-port", "" + state.controlPort()));
         ReadyLine ready = new ReadyLine(log);

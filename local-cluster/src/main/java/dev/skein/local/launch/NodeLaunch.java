@@ -2,6 +2,7 @@ package dev.skein.local.launch;
 
 import dev.skein.core.Checks;
 import dev.skein.local.process.JavaCommand;
+import dev.skein.local.process.JvmTuning;
 import dev.skein.local.process.Lodging;
 import java.io.File;
 import java.util.ArrayList;
@@ -100,6 +101,7 @@ public record NodeLaunch(
                 "-Djava.awt.headless=true",
                 "-Dio.netty.allocator.numDirectArenas=2",
                 "-Dio.netty.allocator.numHeapArenas=1"));
+        flags.addAll(JvmTuning.flags());
         if (!lodging(node.id()).hasOwnNetwork()) {
             flags.addAll(JavaCommand.proxyFlags(node.proxyPort()));
         }
