@@ -3,7 +3,9 @@ package dev.skein.client.internal.core;
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
 import dev.skein.core.Backoff;
+import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.GoAway;
+import dev.skein.proto.client.v1.Ping;
 import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.proto.client.v1.Welcome;
 import dev.skein.wire.Errors;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * a backoff with full jitter. A lost session, if it had held for a while, is replaced without any delay.
  *
  * <p>A move (the server asked for it, or another region has become better) works the same way beside the attached stream, which is left only
- * when the new one is welcomed.
+ * when the new one is welcomed. A client that is well served where it is also requires a prompt response to a ping: a
+ * node that has just started is slow, and would pause the session for seconds while it resumes the subscriptions.
  *
  * <p>When the attached node's heartbeat is overdue, a standby stream to another node is opened. It takes over if the
  * heartbeat times out, so that detection and connecting overlap, and is closed if the attached node responds after all.
@@ -47,6 +51,7 @@ public final class AttachMachine implements Dialer.Events {
     private static final Duration HELD_LONG_ENOUGH = Duration.ofSeconds(2);
     private static final Duration MOVE_AGAIN_AFTER = Duration.ofSeconds(10);
     private static final Duration SETTLE = Duration.ofSeconds(3);
+    private static final Duration PROMPT_PONG = Duration.ofMillis(250);
     private static final int ATTEMPTS_AT_ONCE = 3;
 
     /** When that many say nothing, others are tried at leisure: nodes that are only slow shouldn't get all of them at once. */
@@ -80,6 +85,10 @@ public final class AttachMachine implements Dialer.Events {
 
     // In the order of dialling.
     private final Map<SessionLink, Timers.Timer> attempts = new LinkedHashMap<>();
+
+    /** The attempts of an optional move that were welcomed, and whose ping is not answered yet. */
+    private final Map<SessionLink, Welcome> pinged = new HashMap<>();
+
     private final Deque<String> candidates = new ArrayDeque<>();
     private Timers.@Nullable Timer later;
     private @Nullable Attached attached;
@@ -97,6 +106,9 @@ public final class AttachMachine implements Dialer.Events {
 
     private boolean refusedThisRound;
     private boolean closed;
+
+    /** The attached node has sent GoAway. */
+    private boolean askedToLeave;
 
     /** Where the last move looked. */
     private Supplier<List<String>> moveOrder = List::of;
@@ -223,7 +235,9 @@ public final class AttachMachine implements Dialer.Events {
     @Override
     public void frame(SessionLink link, ServerFrame frame) {
         if (attached != null && attached.link == link) {
-            cancelStandby();
+            if (!Heartbeat.isUnprompted(frame)) {
+                cancelStandby();
+            }
             if (frame.hasGoAway()) {
                 goAway(frame.getGoAway());
             } else if (frame.hasRefreshed()) {
@@ -233,6 +247,12 @@ public final class AttachMachine implements Dialer.Events {
         } else if (standby != null && standby.link == link) {
             if (frame.hasGoAway()) {
                 refuse(link, Reason.DRAINING, link.endpoint() + ": the node asked this client to use another one");
+            }
+        } else if (pinged.containsKey(link)) {
+            if (frame.hasGoAway()) {
+                refuse(link, Reason.DRAINING, link.endpoint() + ": the node asked this client to use another one");
+            } else if (frame.hasPong()) {
+                attach(link, pinged.get(link));
             }
         } else if (attempts.containsKey(link)) {
             firstFrame(link, frame);
@@ -270,6 +290,7 @@ public final class AttachMachine implements Dialer.Events {
         preparingStandby = false;
         awaitingStandby = false;
         standby = null;
+        pinged.clear();
         List<SessionLink> open = new ArrayList<>(attempts.keySet());
         attempts.values().forEach(Timers.Timer::cancel);
         attempts.clear();
@@ -320,6 +341,7 @@ public final class AttachMachine implements Dialer.Events {
 
     private void failed(SessionLink link, SkeinException cause) {
         attempts.remove(link).cancel();
+        pinged.remove(link);
         if (standby != null && standby.link == link) {
             standby = null;
         }
@@ -391,7 +413,9 @@ public final class AttachMachine implements Dialer.Events {
             refuse(link, Reason.CLUSTER_MISMATCH, text);
             return;
         }
-        if (!preparingStandby) {
+        if (!preparingStandby && mayStay()) {
+            ping(link, welcome);
+        } else if (!preparingStandby) {
             attach(link, welcome);
         } else if (standby == null) {
             standby = new Attached(link, welcome, timers.nanoTime());
@@ -401,6 +425,30 @@ public final class AttachMachine implements Dialer.Events {
         } else {
             attempts.remove(link).cancel();
             link.close();
+        }
+    }
+
+    private boolean mayStay() {
+        return attached != null && !askedToLeave && book.isUsable(attached.region());
+    }
+
+    private void ping(SessionLink link, Welcome welcome) {
+        pinged.put(link, welcome);
+        attempts.put(link, timers.in(PROMPT_PONG, () -> pongIsLate(link, welcome)))
+                .cancel();
+        link.send(
+                ClientFrame.newBuilder().setPing(Ping.newBuilder().setNonce(1)).build());
+    }
+
+    /** A slow node has not failed, so the application is not told. */
+    private void pongIsLate(SessionLink link, Welcome welcome) {
+        if (mayStay()) {
+            pinged.remove(link);
+            attempts.remove(link);
+            link.close();
+            dialNext();
+        } else {
+            attach(link, welcome);
         }
     }
 
@@ -414,6 +462,7 @@ public final class AttachMachine implements Dialer.Events {
         endRound();
         Attached before = attached;
         moving = false;
+        askedToLeave = false;
         clusterId = welcome.getClusterId();
         book.worked(link.endpoint());
         attached = new Attached(link, welcome, timers.nanoTime());
@@ -490,6 +539,7 @@ public final class AttachMachine implements Dialer.Events {
     // ------------------------------------------------------------------ moving
 
     private void goAway(GoAway goAway) {
+        askedToLeave = true;
         Attached told = attached;
         List<String> first = List.copyOf(goAway.getEndpointsList());
         timers.in(Duration.ofMillis(goAway.getSlotMs()), () -> {

@@ -1,6 +1,7 @@
 package dev.skein.client.internal.core;
 
 import dev.skein.proto.client.v1.Ping;
+import dev.skein.proto.client.v1.ServerFrame;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -32,6 +33,10 @@ public final class Heartbeat {
 
     private Timers.Timer turn;
     private long heardNanos;
+
+    /** Like {@code heardNanos}, but without the server's own heartbeats. */
+    private long respondedNanos;
+
     private long sentNanos;
     private long nonce;
     private int intervalsMax = FIRST_INTERVALS_MAX;
@@ -45,6 +50,7 @@ public final class Heartbeat {
         this.intervalNanos = interval.toNanos();
         this.turnNanos = intervalNanos / TURNS_PER_INTERVAL;
         this.heardNanos = timers.nanoTime();
+        this.respondedNanos = heardNanos;
         this.sentNanos = heardNanos;
         this.turn = timers.at(heardNanos + turnNanos, this::turn);
     }
@@ -58,6 +64,18 @@ public final class Heartbeat {
         intervalsMax = INTERVALS_MAX;
         reportedOverdue = false;
         heardNanos = timers.nanoTime();
+        respondedNanos = heardNanos;
+    }
+
+    /** Whether a frame is the server's own heartbeat, which it also sends when it receives nothing from this client. */
+    static boolean isUnprompted(ServerFrame frame) {
+        return frame.hasPong() && frame.getPong().getNonce() == 0;
+    }
+
+    /** Keeps the stream from timing out. It still becomes overdue unless the server answers the ping that this sends. */
+    void heardUnprompted() {
+        heardNanos = timers.nanoTime();
+        ping(heardNanos);
     }
 
     /** Continues after a timeout, as if the stream had just been welcomed. */
@@ -75,25 +93,31 @@ public final class Heartbeat {
         turn.cancel();
     }
 
+    private void ping(long now) {
+        ping.accept(Ping.newBuilder().setNonce(++nonce).build());
+        sentNanos = now;
+    }
+
     private void turn() {
         long now = timers.nanoTime();
         long late = now - turn.dueNanos();
         if (late > turnNanos) {
             // This process stood still; what the server sent meanwhile may not have been read yet.
             heardNanos += late;
+            respondedNanos += late;
         }
         long leftNanos = heardNanos + intervalsMax * intervalNanos - now;
         if (leftNanos <= 0) {
             silent.run();
             return;
         }
-        if (now - sentNanos >= intervalNanos - turnNanos) {
-            ping.accept(Ping.newBuilder().setNonce(++nonce).build());
-            sentNanos = now;
+        if (now - sentNanos >= intervalNanos) {
+            ping(now);
         }
-        long untilOverdueNanos = leftNanos - intervalNanos;
+        long untilOverdueNanos = respondedNanos + (intervalsMax - 1) * intervalNanos - now;
         long untilNextNanos = untilOverdueNanos > 0 ? untilOverdueNanos : leftNanos;
-        turn = timers.at(now + Math.min(turnNanos, untilNextNanos), this::turn);
+        long untilPingNanos = sentNanos + intervalNanos - now;
+        turn = timers.at(now + Math.min(Math.min(turnNanos, untilPingNanos), untilNextNanos), this::turn);
         if (untilOverdueNanos <= 0 && !reportedOverdue) {
             reportedOverdue = true;
             overdue.run();

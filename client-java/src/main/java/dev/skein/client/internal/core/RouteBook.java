@@ -134,13 +134,17 @@ public final class RouteBook {
             // next.
             return true;
         }
-        boolean usable = usableRegions().anyMatch(region -> region.getRegion().equals(current));
-        if (!usable || !measuredAll()) {
+        if (!isUsable(current) || !measuredAll()) {
             return false;
         }
         long here = rttMicros.get(current);
         long needed = Math.max(BETTER_BY_MICROS, here * BETTER_BY_PERCENT / 100);
         return here - rttMicros.get(best) < needed;
+    }
+
+    /** Whether the region is healthy and has nodes. */
+    boolean isUsable(String name) {
+        return usableRegions().anyMatch(region -> region.getRegion().equals(name));
     }
 
     /** Addresses of a region's nodes, best first. */

@@ -102,7 +102,11 @@ public final class SessionMachine {
         if (heartbeat == null) {
             return;
         }
-        heartbeat.heard();
+        if (Heartbeat.isUnprompted(frame)) {
+            heartbeat.heardUnprompted();
+        } else {
+            heartbeat.heard();
+        }
         switch (frame.getFrameCase()) {
             case RECEIPTS -> publishes.answered(frame.getReceipts());
             case SUBSCRIBED, MESSAGES, CAUGHT_UP, GAP, SUBSCRIPTION_CLOSED -> subscriptions.onFrame(frame);

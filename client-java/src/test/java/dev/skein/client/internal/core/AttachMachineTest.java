@@ -179,6 +179,45 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
+    void hasAStandbyReadyWhenANodeThatReceivesNothingEndsTheSession() {
+        routes("us");
+        attachTo("us");
+        hold(Duration.ofSeconds(3));
+        ScriptedLink deaf = last();
+        for (int i = 0; i < 2; i++) {
+            clock.advance(Duration.ofMillis(500));
+            machine.frame(deaf, serversHeartbeat());
+        }
+        welcome(dialled.get(1), "us");
+        clock.advance(Duration.ofMillis(500));
+        machine.frame(deaf, serversHeartbeat());
+        assertEquals(List.of("attached us:1"), seen);
+
+        end(deaf, "heartbeat timeout");
+        assertEquals(List.of("attached us:1", "detached us:1", "attached us:2"), seen);
+    }
+
+    @Test
+    void needsNoStandbyWhileTheNodeAnswersThePingsAfterItsHeartbeats() {
+        routes("us");
+        attachTo("us");
+        for (int i = 0; i < 10; i++) {
+            clock.advance(Duration.ofMillis(400));
+            machine.frame(last(), serversHeartbeat());
+            assertEquals(i + 1, last().pings());
+            machine.frame(last(), pong());
+        }
+        assertEquals(1, dialled.size());
+    }
+
+    @Test
+    void anIdleSessionPingsOncePerInterval() {
+        attachTo("us");
+        hold(Duration.ofSeconds(10));
+        assertEquals(20, dialled.get(0).pings());
+    }
+
+    @Test
     void keepsASlowNodeThatRespondsBeforeTheStandbyIsWelcomed() {
         ScriptedLink standby = dialledStandby();
         clock.advance(Duration.ofSeconds(3));
@@ -373,8 +412,64 @@ class AttachMachineTest implements AttachMachine.Observer {
         machine.routesChanged(Duration.ZERO);
         hold(Duration.ofSeconds(4));
         welcome(dialled.get(1), "us");
+        assertEquals(1, dialled.get(1).pings());
+        machine.frame(dialled.get(1), pong());
         assertEquals("us", machine.welcome().orElseThrow().getRegion());
         assertTrue(dialled.get(0).closed);
+    }
+
+    @Test
+    void putsOffAMoveWhileTheBetterRegionIsSlow() {
+        welcomedInABetterRegion();
+        hold(Duration.ofMillis(400));
+        assertTrue(dialled.get(1).closed);
+        assertEquals(1, seen.size());
+        assertEquals("eu", machine.welcome().orElseThrow().getRegion());
+
+        hold(Duration.ofSeconds(13));
+        welcome(last(), "us");
+        machine.frame(last(), pong());
+        assertEquals("us", machine.welcome().orElseThrow().getRegion());
+    }
+
+    @Test
+    void takesASlowNodeWhenItsOwnAsksItToLeaveMeanwhile() {
+        welcomedInABetterRegion();
+        machine.frame(
+                dialled.get(0),
+                ServerFrame.newBuilder().setGoAway(GoAway.getDefaultInstance()).build());
+        hold(Duration.ofMillis(400));
+        assertEquals("us", machine.welcome().orElseThrow().getRegion());
+    }
+
+    @Test
+    void takesASlowNodeWhenItsOwnIsLostMeanwhile() {
+        welcomedInABetterRegion();
+        end(dialled.get(0), "stopped");
+        clock.advance(Duration.ofMillis(250));
+        assertEquals("us", machine.welcome().orElseThrow().getRegion());
+    }
+
+    @Test
+    void leavesAnUnhealthyRegionWithoutAPing() {
+        routes("us", "eu");
+        attachTo("eu");
+        hold(Duration.ofSeconds(15));
+        routes("us");
+        machine.routesChanged(Duration.ZERO);
+        hold(Duration.ofSeconds(4));
+        welcome(dialled.get(1), "us");
+        assertEquals("us", machine.welcome().orElseThrow().getRegion());
+    }
+
+    /** A node of the better region has sent Welcome, and has not answered its ping. */
+    private void welcomedInABetterRegion() {
+        routes("us", "eu");
+        attachTo("eu");
+        hold(Duration.ofSeconds(15));
+        machine.routesChanged(Duration.ZERO);
+        hold(Duration.ofSeconds(4));
+        welcome(dialled.get(1), "us");
     }
 
     @Test
@@ -419,6 +514,7 @@ class AttachMachineTest implements AttachMachine.Observer {
         hold(Duration.ofSeconds(5));
         assertTrue(dialled.size() > before, "it must have tried again by now");
         welcome(last(), "us");
+        machine.frame(last(), pong());
         assertEquals("us", machine.welcome().orElseThrow().getRegion());
     }
 
@@ -519,6 +615,10 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     private static ServerFrame pong() {
+        return ServerFrame.newBuilder().setPong(Pong.newBuilder().setNonce(1)).build();
+    }
+
+    private static ServerFrame serversHeartbeat() {
         return ServerFrame.newBuilder().setPong(Pong.getDefaultInstance()).build();
     }
 
