@@ -16,7 +16,7 @@ class SocketEventLoopTest {
 
     private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 
-    // Owned by the loop. They stand still until the loop first reads them.
+    // Owned by the loop. They do not advance until the loop first reads them.
     private long processorNanos;
     private long elapsedNanos;
     private boolean measuring;
