@@ -18,12 +18,17 @@ import java.util.List;
  */
 final class LyingDisk implements AppendFile {
 
-    private static final int SYNCS_TO_THE_FAILURE = 100;
+    /**
+     * Which sync of new bytes fails, in every segment. A quiet log rewrites its segments from the page cache, which
+     * would repair a single failure before the crash.
+     */
+    private static final int FAILING_SYNC = 2;
 
     private final AppendFile file;
     private final Path lost;
     private long synced;
     private long written;
+    private int syncs;
 
     private LyingDisk(Path path) throws IOException {
         this.file = AppendFile.open(path);
@@ -92,7 +97,7 @@ final class LyingDisk implements AppendFile {
     /** The one that fails is tried again, succeeds, and is believed. */
     @Override
     public void force() throws IOException {
-        if (Mutation.SYNC_RETRIED.isOnTheTime(SYNCS_TO_THE_FAILURE)) {
+        if (written > synced && ++syncs == FAILING_SYNC) {
             Files.write(lost, List.of(Long.toString(synced), Long.toString(written)));
         }
         file.force();
