@@ -33,6 +33,23 @@ skein_is_stale() {
   [[ -n "$newer" ]]
 }
 
+# Reduces Maven's output to one line per module and its errors.
+skein_build_progress() {
+  local line failed='' module='^\[INFO\] Building (.*[^ ]) +(\[[0-9]+/[0-9]+\])$'
+  while IFS= read -r line || [[ -n "$line" ]]; do
+    # Maven resets colours that it never set.
+    line="${line//$'\e[0m'/}"
+    [[ "$line" == '[ERROR]'* ]] && failed=yes
+    if [[ "$line" =~ $module ]]; then
+      printf '  %s %s\n' "${BASH_REMATCH[2]}" "${BASH_REMATCH[1]}"
+    elif [[ -z "$line" || "$line" == '[INFO]'* || "$line" == '[WARNING]'* ]]; then
+      continue
+    elif [[ -n "$failed" || "$line" != ' '* ]]; then # an indented line before any error continues a warning
+      printf '%s\n' "$line"
+    fi
+  done
+}
+
 # Builds what the scripts run, unless nothing has changed. SKEIN_BUILD=never trusts what is there.
 skein_build() {
   [[ "${SKEIN_BUILD:-auto}" == never ]] && return 0
@@ -45,14 +62,14 @@ skein_build() {
       flock 9
     fi
     skein_is_stale || exit 0
-    printf 'building (mvn -q -DskipTests package) ...\n' >&2
+    printf 'building (mvn -DskipTests package) ...\n' >&2
     cd "$skein_root"
     # Jars of earlier versions would stay beside the new ones.
     rm -rf "$skein_modules/lib" "$skein_root/benchmarks/target/lib"
-    # Maven resets colours that it never set.
-    mvn -B -q -DskipTests -Dspotless.check.skip -Dmaven.javadoc.skip -Ddist.archive.skip \
-      -pl dist,system-tests,benchmarks -am package < /dev/null 2>&1 | sed $'s/\e\\[0m//g' >&2 || exit 1
+    mvn -B -ntp -DskipTests -Dspotless.check.skip -Dmaven.javadoc.skip -Ddist.archive.skip \
+      -pl dist,system-tests,benchmarks -am package < /dev/null 2>&1 | skein_build_progress >&2 || exit 1
     touch "$skein_jar"
+    printf '  class archives\n' >&2
     rm -rf "$skein_root/.skein/cache"
     env -u SKEIN_MAIN -u SKEIN_CLASSPATH "$skein_launcher" --create-class-archives || true
   ) 9> "$skein_root/.skein/build.lock" || skein_fail "the build failed; see the lines above"
