@@ -27,6 +27,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +46,7 @@ class HistoryIT {
     private static final String FAR = "ap-a";
     private static final String ROOM = "chat:" + "room".repeat(40);
     private static final int CHANNELS = 500;
+    private static final int FLIPPED_BYTE = 30;
 
     @TempDir
     Path directory;
@@ -52,16 +55,17 @@ class HistoryIT {
         return new TestCluster(directory, "us/a", "eu/a", "ap/a");
     }
 
+    /** A shard that is created earlier learns the level late, and writes snapshots without index files until then. */
     private static void create(TestCluster cluster, String name) {
+        eventually(
+                "the newest feature level",
+                () -> cluster.node("us-a").control().getFeatureLevel() == FeatureLevel.SUPPORTED);
         cluster.createNamespace(NamespaceSpec.newBuilder()
                 .setName(name)
                 .setShards(1)
                 .setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_REGION)
                 .setHomeRegion("us")
                 .build());
-        eventually(
-                "the newest feature level",
-                () -> cluster.node("us-a").control().getFeatureLevel() == FeatureLevel.SUPPORTED);
     }
 
     /** Entries that make much index: every message goes to another channel with a long name. */
@@ -105,10 +109,30 @@ class HistoryIT {
         return all == null ? List.of() : Arrays.asList(all);
     }
 
+    private static Optional<Path> written(Path parent, String ending) {
+        return files(parent, ending).stream()
+                .filter(file -> file.length() > FLIPPED_BYTE)
+                .map(File::toPath)
+                .findFirst();
+    }
+
     private static long partialBytes(TestCluster cluster) {
         return files(group(cluster, FAR).resolve("incoming"), ".idx").stream()
                 .mapToLong(File::length)
                 .sum();
+    }
+
+    /** Starts and stops the far node three times. At this rate, each start adds one piece to the partial file. */
+    private static boolean copiesThreePiecesInOneTerm(TestCluster cluster) {
+        long term = cluster.leader(SHARD).report().term();
+        BooleanSupplier elected = () -> cluster.leader(SHARD).report().term() != term;
+        for (int start = 0; start < 3; start++) {
+            long before = partialBytes(cluster);
+            cluster.catchUpRate(1).start(FAR);
+            eventually("another piece arrives", () -> partialBytes(cluster) > before || elected.getAsBoolean());
+            cluster.stop(FAR);
+        }
+        return !elected.getAsBoolean();
     }
 
     @Test
@@ -119,14 +143,9 @@ class HistoryIT {
             cluster.stop(FAR);
             cluster.wipe(FAR);
 
-            // At this rate each start copies one piece.
-            long copied = 0;
-            for (int start = 0; start < 3; start++) {
-                long before = copied;
-                cluster.catchUpRate(1).start(FAR);
-                eventually("another piece arrives", () -> partialBytes(cluster) > before);
-                cluster.stop(FAR);
-                copied = partialBytes(cluster);
+            // A new leader offers other files, so an election restarts the copy of the current one.
+            while (!copiesThreePiecesInOneTerm(cluster)) {
+                FileTree.delete(group(cluster, FAR).resolve("incoming"));
             }
             cluster.catchUpRate(1 << 30).start(FAR);
 
@@ -143,15 +162,12 @@ class HistoryIT {
             fill(cluster, 40);
             Path logIndex = cluster.directoryOf(FAR).resolve("log").resolve("index");
             Path messageIndex = group(cluster, FAR).resolve("index");
+            // RocksDB creates a table file before it writes to it.
             eventually(
-                    "the log index is on disk", () -> !files(logIndex, ".sst").isEmpty());
+                    "the log index is on disk", () -> written(logIndex, ".sst").isPresent());
 
-            for (File file : List.of(
-                    files(logIndex, ".sst").get(0), files(messageIndex, ".idx").get(0))) {
-                byte[] bytes = Files.readAllBytes(file.toPath());
-                bytes[30] ^= 1;
-                Files.write(file.toPath(), bytes);
-            }
+            RotIT.flipAt(written(logIndex, ".sst").orElseThrow(), FLIPPED_BYTE);
+            RotIT.flipAt(written(messageIndex, ".idx").orElseThrow(), FLIPPED_BYTE);
 
             eventually("both are found", () -> cluster.node(FAR).scrubbed().found() >= 2);
             eventually(

@@ -456,7 +456,7 @@ class RotIT {
         return files(group(cluster).resolve("snapshot"), "__raft_snapshot_meta").get(0);
     }
 
-    private static void flipAt(Path file, long at) {
+    static void flipAt(Path file, long at) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer one = ByteBuffer.allocate(1);
             channel.read(one, at);
