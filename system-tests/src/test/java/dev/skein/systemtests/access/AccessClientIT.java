@@ -100,23 +100,42 @@ class AccessClientIT {
 
     @Test
     void aSessionOutlivesItsTokensWhenTheSupplierHasNewOnes() {
+        for (int round = 0; ; round++) {
+            List<JsonNode> before = terms();
+            try {
+                holdADeliveryAcrossTwoTokens("tokens" + round);
+                return;
+            } catch (CompletionException failed) {
+                // A lease also ends with its shard's leadership. Such a round says nothing about tokens.
+                if (round == 2 || terms().equals(before)) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    private static List<JsonNode> terms() {
+        return cli("status", "--shards").findValues("term");
+    }
+
+    private void holdADeliveryAcrossTwoTokens(String name) {
         AtomicInteger asked = new AtomicInteger();
-        cli("groups", "create", "tokens", "--channels", "tokens");
+        cli("groups", "create", name, "--channels", name);
         try (SkeinClient client = client(() -> {
             asked.incrementAndGet();
             return Credential.token(token(6));
         })) {
-            publish(client, "tokens");
+            publish(client, name);
             Queue<Delivery> deliveries = new ConcurrentLinkedQueue<>();
             Queue<Message> followed = new ConcurrentLinkedQueue<>();
             ConsumeOptions manual =
                     ConsumeOptions.concurrency(1).withManualAcknowledgement().withCloseTimeout(Duration.ofMillis(1));
-            client.consume("tokens", manual, deliveries::add);
-            client.subscribePattern("tokens*", SubscribeOptions.fromEarliest(), followed::add);
+            client.consume(name, manual, deliveries::add);
+            client.subscribePattern(name + "*", SubscribeOptions.fromEarliest(), followed::add);
             eventually(() -> assertEquals(1, deliveries.size()));
             int atFirst = asked.get();
             eventually(() -> assertTrue(asked.get() >= atFirst + 2, asked::toString));
-            publish(client, "tokens");
+            publish(client, name);
             assertEquals(1, client.stats().sessions());
             // Only the stream that received a delivery can acknowledge it.
             deliveries.element().acknowledge().join();
