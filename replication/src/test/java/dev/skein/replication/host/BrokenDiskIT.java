@@ -143,6 +143,8 @@ class BrokenDiskIT {
     void aNodeThatStartsOnAFullDiskLetsGoOfItsReserveAndMakesItAgainWhenThereIsRoom() throws Exception {
         try (TestCluster cluster = started()) {
             publish(cluster, 1);
+            // The acknowledgement needs only the other two, and a full disk accepts no message later.
+            eventually("the node has the message", () -> cluster.holds(NODE, SHARD, 1));
             Path reserve = cluster.directoryOf(NODE).resolve("ballast");
             eventually("there is a reserve", () -> Files.exists(reserve));
             cluster.stop(NODE);

@@ -26,6 +26,7 @@ import dev.skein.replication.DiskRules;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.RaftTiming;
+import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicationConfig;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ScrubConfig;
@@ -481,14 +482,30 @@ final class TestCluster implements AutoCloseable {
         FileTree.delete(directoryOf(node));
     }
 
+    /** Returns when every running node has opened its replicas of the namespace. */
     void createNamespace(NamespaceSpec spec) {
         propose(ControlCommand.newBuilder().setCreateNamespace(spec));
+        members.forEach(
+                (node, member) -> eventually(node + " has opened its replicas", () -> hasOpened(node, spec.getName())));
+    }
+
+    private boolean hasOpened(String node, String namespace) {
+        String id = id(node).value();
+        return node(node).control().getNamespacesList().stream()
+                .filter(each -> each.getSpec().getName().equals(namespace))
+                .flatMap(each -> each.getPlacementsList().stream())
+                .filter(placement -> placement.getVotersList().contains(id)
+                        || placement.getLearnersList().contains(id))
+                .allMatch(placement -> node(node)
+                        .replica(new ShardId(namespace, placement.getShard()))
+                        .isPresent());
     }
 
     void alterNamespace(AlterNamespaceRequest.Builder change) {
         propose(ControlCommand.newBuilder().setAlterNamespace(change));
     }
 
+    /** Returns when every running node has applied the command. A commit alone needs only a quorum. */
     void propose(ControlCommand.Builder wanted) {
         ControlCommand command = wanted.setCommandId(new Random().nextLong())
                 .setTimeMs(System.currentTimeMillis())
@@ -500,6 +517,13 @@ final class TestCluster implements AutoCloseable {
         } catch (AssertionError never) {
             throw new AssertionError(never.getMessage() + "refusals: " + refusals, never);
         }
+        long version = members.keySet().stream()
+                .mapToLong(node -> node(node).control().getVersion())
+                .max()
+                .orElseThrow();
+        members.forEach((node, member) -> eventually(
+                node + " has applied " + command.getCommandCase(),
+                () -> member.replication().control().getVersion() >= version));
     }
 
     private static boolean takes(Member member, ControlCommand command, Map<Reason, String> refusals) {
@@ -610,7 +634,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until every replica of the shard has applied as much as the leader, then compares digests. */
+    /** Waits until every running member of the shard has a replica, and all have the same applied index and digest. */
     void awaitEqualReplicas(ShardId shard) {
         eventually(shard + " equal everywhere: " + reports(shard), () -> {
             List<ShardReplica> replicas = members.values().stream()
@@ -624,8 +648,16 @@ final class TestCluster implements AutoCloseable {
                     .map(replica -> replica.report().appliedIndex())
                     .distinct()
                     .count();
-            return digests == 1 && indexes == 1;
+            return digests == 1 && indexes == 1 && replicas.stream().allMatch(this::seesOnlyOpenMembers);
         });
+    }
+
+    private boolean seesOnlyOpenMembers(ShardReplica replica) {
+        ReplicaReport report = replica.report();
+        return Stream.concat(report.voters().stream(), report.learners().stream())
+                .map(member -> members.get(name(member.value())))
+                .allMatch(member -> member == null
+                        || member.replication().replica(replica.shard()).isPresent());
     }
 
     String reports(ShardId shard) {
