@@ -144,6 +144,11 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
     }
 
     @Override
+    public void skip(IndexRange entries) {
+        backfill.skip(entries);
+    }
+
+    @Override
     public CatchUpReport progress(long index) {
         return backfill.report(index);
     }

@@ -44,6 +44,7 @@ public final class ShardBackfill {
     private volatile long oldest;
     private volatile Consumer<List<LogRecord>> store;
     private volatile Predicate<IndexRange> needed = range -> true;
+    private volatile Optional<IndexRange> skipped = Optional.empty();
 
     // Guarded by this.
     private final RecentRate rate;
@@ -82,6 +83,14 @@ public final class ShardBackfill {
             pass = new SliceQueue(missingFrom(index), log::gapAt);
         }
         startTasks();
+    }
+
+    /**
+     * Records these entries as a gap instead of fetching them. A source serves nothing after its last applied command,
+     * so on a quiet shard the configuration entries at the end of a snapshot would never arrive.
+     */
+    void skip(IndexRange withoutCommands) {
+        skipped = Optional.of(withoutCommands);
     }
 
     void storeWith(Consumer<List<LogRecord>> next) {
@@ -153,6 +162,9 @@ public final class ShardBackfill {
     }
 
     private void fetchSlice() throws InterruptedException {
+        skipped.flatMap(this::missingWithin)
+                .filter(needed.negate())
+                .ifPresent(range -> store.accept(List.of(LogRecord.gap(range))));
         List<NodeId> sources = order.of(
                 node.reachable(candidates.get()), source -> node.route(source).rttNanos());
         if (sources.isEmpty()) {

@@ -34,6 +34,9 @@ public interface MessageArchive {
      */
     void fetchMissing(long index, Predicate<IndexRange> needed);
 
+    /** These committed entries are Raft's own and hold no command, so they need not be fetched. */
+    default void skip(IndexRange entries) {}
+
     /** How far fetching the entries from an index on has come. */
     default CatchUpReport progress(long index) {
         return CatchUpReport.NONE;

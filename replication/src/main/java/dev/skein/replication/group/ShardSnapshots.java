@@ -5,6 +5,7 @@ import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.CatchUpRate;
 import dev.skein.replication.disk.DiskFitness;
+import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.read.RetainedEntries;
 import dev.skein.replication.shard.snapshot.IndexFiles;
@@ -182,6 +183,9 @@ final class ShardSnapshots {
         if (machine.appliedIndex() < index && replaceState(directory, own)) {
             archive.keepOnly(RetainedEntries.from(machine.oldestRetainedIndex().orElseThrow()));
             leftToRelease.set(true);
+        }
+        if (machine.appliedIndex() < index) {
+            archive.skip(new IndexRange(machine.appliedIndex() + 1, index));
         }
         durableIndex = index;
         withIndex = !IndexFiles.areNeededBy(directory);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.SurvivalGoal;
@@ -61,6 +62,45 @@ class BackfillIT {
             eventually("everything is here", () -> cluster.holds(WIPED, SHARD, MESSAGES));
             assertTrue(fetched(cluster) <= missing, fetched(cluster) + " entries fetched for " + missing);
             assertEquals(CatchUpReport.NONE, progress(cluster));
+        }
+    }
+
+    /** An election appends a configuration entry, and on a quiet shard no command follows it. */
+    @Test
+    void aWipedReplicaOfAQuietShardBecomesCompleteFromASnapshotThatEndsInAConfigurationEntry() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, "us/a", "eu/a", "ap/a").startAll()) {
+            eventually(
+                    "the newest feature level",
+                    () -> cluster.node("us-a").control().getFeatureLevel() == FeatureLevel.SUPPORTED);
+            cluster.createNamespace(
+                    NamespaceSpec.newBuilder().setName("chat").setShards(1).build());
+            cluster.publish(SHARD, section("chat:room", PRODUCER, 1, "one"));
+            cluster.stop(WIPED);
+            cluster.wipe(WIPED);
+            snapshotEverywhere(cluster);
+            String former = cluster.leaderNode(SHARD);
+            cluster.node(former).drain(true);
+            eventually("another node leads", () -> !cluster.leaderNode(SHARD).equals(former));
+            snapshotEverywhere(cluster);
+
+            cluster.start(WIPED);
+
+            eventually("it is complete", () -> cluster.holds(WIPED, SHARD, 1));
+            cluster.stop(WIPED);
+            cluster.start(WIPED);
+            cluster.publish(SHARD, section("chat:room", PRODUCER, 2, "two"));
+            eventually("it follows", () -> cluster.holds(WIPED, SHARD, 2));
+            assertEquals(cluster.dump(former, SHARD), cluster.dump(WIPED, SHARD));
+        }
+    }
+
+    private static void snapshotEverywhere(TestCluster cluster) {
+        cluster.awaitEqualReplicas(SHARD);
+        for (String node : List.of("us-a", "eu-a")) {
+            ShardReplica replica = cluster.node(node).replica(SHARD).orElseThrow();
+            eventually("a snapshot on " + node, () -> replica.snapshot()
+                    .handle((done, busy) -> busy == null)
+                    .join());
         }
     }
 
