@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.SurvivalGoal;
@@ -69,9 +68,7 @@ class BackfillIT {
     @Test
     void aWipedReplicaOfAQuietShardBecomesCompleteFromASnapshotThatEndsInAConfigurationEntry() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, "us/a", "eu/a", "ap/a").startAll()) {
-            eventually(
-                    "the newest feature level",
-                    () -> cluster.node("us-a").control().getFeatureLevel() == FeatureLevel.SUPPORTED);
+            cluster.awaitNewestLevel();
             cluster.createNamespace(
                     NamespaceSpec.newBuilder().setName("chat").setShards(1).build());
             cluster.publish(SHARD, section("chat:room", PRODUCER, 1, "one"));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.FileTree;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
@@ -57,9 +56,7 @@ class HistoryIT {
 
     /** A shard that is created earlier learns the level late, and writes snapshots without index files until then. */
     private static void create(TestCluster cluster, String name) {
-        eventually(
-                "the newest feature level",
-                () -> cluster.node("us-a").control().getFeatureLevel() == FeatureLevel.SUPPORTED);
+        cluster.awaitNewestLevel();
         cluster.createNamespace(NamespaceSpec.newBuilder()
                 .setName(name)
                 .setShards(1)

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.ByteString;
@@ -156,11 +157,9 @@ class ReplicationNodeIT {
                 serialOf(cluster, i, "message " + i);
             }
             cluster.awaitEqualReplicas(SHARD);
-            for (String node : List.of("us-a", "eu-a", "ap-a")) {
-                if (cluster.node(node).replica(SHARD).orElseThrow().report().role() == ReplicaRole.FOLLOWER) {
-                    assertAgreesAboutTheBeginning(cluster, node);
-                }
-            }
+            eventually("led at home", () -> cluster.leaderNode(SHARD).equals("us-a"));
+            assertAgreesAboutTheBeginning(cluster, "eu-a");
+            assertAgreesAboutTheBeginning(cluster, "ap-a");
             assertEquals(61, serialOf(cluster, 61, "message 61"));
             cluster.awaitEqualReplicas(SHARD);
         }
@@ -174,18 +173,28 @@ class ReplicationNodeIT {
                         .equals(cluster.id(node).value()))
                 .findFirst()
                 .orElseThrow();
+        // It refuses for a moment while a snapshot truncates its log, and a leader then asks again.
+        eventually(node + " agrees", () -> agreesAboutTheBeginning(cluster, follower));
+    }
+
+    private static boolean agreesAboutTheBeginning(TestCluster cluster, NodeImpl follower) {
+        ReplicaReport leader = cluster.leader(SHARD).report();
+        PeerId known = follower.getLeaderId();
+        if (known == null || known.equals(follower.getServerId())) {
+            return false;
+        }
         AppendEntriesResponse response = (AppendEntriesResponse) follower.handleAppendEntriesRequest(
                 AppendEntriesRequest.newBuilder()
                         .setGroupId("chat--0")
-                        .setServerId(follower.getLeaderId().toString())
+                        .setServerId(known.toString())
                         .setPeerId(follower.getServerId().toString())
-                        .setTerm(cluster.leader(SHARD).report().term())
+                        .setTerm(leader.term())
                         .setPrevLogIndex(5)
                         .setPrevLogTerm(1)
                         .setCommittedIndex(5)
                         .build(),
                 null);
-        assertTrue(response.getSuccess(), response::toString);
+        return response.getSuccess();
     }
 
     @Test

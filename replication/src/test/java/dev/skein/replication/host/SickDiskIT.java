@@ -320,6 +320,8 @@ class SickDiskIT {
     /** Leaders move home at first; whoever has all of them keeps them. */
     private static String awaitHome(TestCluster cluster) {
         eventually("all led at home", () -> allShards().stream().allMatch(shard -> leads(cluster, shard)));
+        // A follower whose disk stalls before it has caught up cannot take over.
+        allShards().forEach(cluster::awaitEqualReplicas);
         return "us-a";
     }
 
@@ -339,6 +341,7 @@ class SickDiskIT {
             // Whatever this machine's disk has.
             cluster.disk(node, PLENTY);
         }
+        cluster.awaitNewestLevel();
         cluster.createNamespace(
                 NamespaceSpec.newBuilder().setName("chat").setShards(SHARDS).build());
         eventually("every shard has its replicas", () -> allShards().stream().allMatch(shard -> cluster.leader(shard)

@@ -482,6 +482,13 @@ final class TestCluster implements AutoCloseable {
         FileTree.delete(directoryOf(node));
     }
 
+    /** A shard that is created earlier gets the level later, in a log entry of its own. */
+    void awaitNewestLevel() {
+        members.forEach((node, member) -> eventually(
+                "the newest feature level on " + node,
+                () -> member.replication().control().getFeatureLevel() == FeatureLevel.SUPPORTED));
+    }
+
     /** Returns when every running node has opened its replicas of the namespace. */
     void createNamespace(NamespaceSpec spec) {
         propose(ControlCommand.newBuilder().setCreateNamespace(spec));
