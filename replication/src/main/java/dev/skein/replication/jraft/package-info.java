@@ -66,6 +66,9 @@
  *   <li>{@code NodeLogStorage} and {@code SyncedRaftMetaStorage} give all groups one log, and sync term and vote.
  *       Assumes: configuration entries keep their encoding. Guard: {@code NodeLogStorageTest},
  *       {@code SyncedRaftMetaStorageTest}, {@code StoredDataIT}.
+ *   <li>{@code ProbeTerm} keeps a replicator from leaking its lock when an entry cannot be read. Assumes:
+ *       {@code Replicator.fillCommonFields} reads an entry only for its term. Guard:
+ *       {@code BrokenDiskIT#aLeaderThatCannotReadTheEntryWithWhichItProbesAFollowerStillStops}.
  *   <li>{@code JRaftProperties} enlarges callback pools and disables buffer recycling. Assumes: JRaft reads these
  *       system properties when its classes load. Guard: {@code JRaftPropertiesTest},
  *       {@code RaftLinksIT#noBufferIsKeptOnceItsEntriesAreSent}.

@@ -5,6 +5,7 @@ import static dev.skein.replication.host.TestCluster.section;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -126,7 +127,7 @@ class BrokenDiskIT {
             }
             eventually("on the disk", () -> cluster.holds(NODE, SHARD, MESSAGES));
 
-            cluster.disk(NODE, "fail-read=" + sealedSegment(cluster));
+            cluster.disk(NODE, "fail-read=" + sealedSegment(cluster, NODE));
             assertThrows(UncheckedIOException.class, () -> cluster.dump(NODE, SHARD));
             eventually("told", () -> !cluster.fatal().isEmpty());
             assertTrue(cluster.fatal().peek().contains("chat--0: cannot read index "), cluster.fatal()::toString);
@@ -136,6 +137,34 @@ class BrokenDiskIT {
             cluster.disk(NODE, PLENTY);
             cluster.start(NODE);
             eventually("all there", () -> cluster.holds(NODE, SHARD, MESSAGES + 1));
+        }
+    }
+
+    @Test
+    void aLeaderThatCannotReadTheEntryWithWhichItProbesAFollowerStillStops() throws Exception {
+        try (TestCluster cluster = started()) {
+            eventually("led at home", () -> cluster.leaderNode(SHARD).equals("us-a"));
+            long term = cluster.leader(SHARD).report().term();
+            for (int number = 1; number <= MESSAGES; number++) {
+                publish(cluster, number);
+                if (number == 20) {
+                    cluster.awaitEqualReplicas(SHARD);
+                    cluster.stop(NODE);
+                }
+            }
+
+            cluster.disk("us-a", "fail-read=" + sealedSegment(cluster, "us-a"));
+            // Each probe reports the failure. An election ends these probes: a new leader starts at its last entry.
+            eventually(
+                    "it goes on probing",
+                    () -> cluster.fatal().size() >= 10
+                            || cluster.leader(SHARD).report().term() != term);
+
+            assertTimeoutPreemptively(Duration.ofSeconds(60), () -> cluster.stop("us-a"));
+            cluster.disk("us-a", PLENTY);
+            cluster.start("us-a");
+            cluster.start(NODE);
+            eventually("the follower catches up", () -> cluster.holds(NODE, SHARD, MESSAGES));
         }
     }
 
@@ -195,8 +224,8 @@ class BrokenDiskIT {
     }
 
     /** One in the middle: Raft itself reads neither the shard's entries there nor the control group's, which are older. */
-    private static Path sealedSegment(TestCluster cluster) throws IOException {
-        try (Stream<Path> files = Files.list(cluster.directoryOf(NODE).resolve("log"))) {
+    private static Path sealedSegment(TestCluster cluster, String node) throws IOException {
+        try (Stream<Path> files = Files.list(cluster.directoryOf(node).resolve("log"))) {
             return files.filter(file -> file.toString().endsWith(".log"))
                     .sorted()
                     .filter(BrokenDiskIT::holdsMessages)

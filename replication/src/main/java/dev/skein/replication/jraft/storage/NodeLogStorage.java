@@ -129,6 +129,11 @@ public final class NodeLogStorage implements LogStorage {
         if (term != 0 && !log.configurationIndexes().contains(index)) {
             return toEntry(new LogRecord(Kind.DATA, index, term, ByteBuffer.allocate(0)));
         }
+        LogEntry stored = stored(index);
+        return stored != null ? stored : ProbeTerm.of(log, index);
+    }
+
+    private @Nullable LogEntry stored(long index) {
         try {
             return read(index).filter(this::isReplicable).map(this::toEntry).orElse(null);
         } catch (NodeLogDamagedException damaged) {
