@@ -56,6 +56,7 @@ final class PublishDesk {
     private SectionSize sectionSize = SectionSize.within(limits);
     private long bytesUnderWay;
     private long lastRequestId;
+    private long detachedNanos;
     private boolean pumpPlanned;
 
     private final Gathering gathering = new Gathering();
@@ -71,6 +72,7 @@ final class PublishDesk {
         this.describeNamespace = describeNamespace;
         this.outcomes = new PublishOutcomes(callbacks, counters);
         this.counters = counters;
+        this.detachedNanos = timers.nanoTime();
         this.table = new LaneTable(random);
         this.deadlines = new PublishDeadlines(timers, table, outcomes);
     }
@@ -129,7 +131,11 @@ final class PublishDesk {
         deadlines.unsentBecause("");
         this.limits = limits;
         this.sectionSize = SectionSize.within(limits);
-        table.lanes().forEach(this::lookAt);
+        for (PublishLane lane : table.lanes()) {
+            // After an outage, all clients bring their backlogs at once to nodes that may have just started.
+            lane.delayed(timers.nanoTime() - detachedNanos);
+            lookAt(lane);
+        }
     }
 
     /** Sets where a leader's own session is looked up. It returns null where the attached session is to be used. */
@@ -151,6 +157,7 @@ final class PublishDesk {
     }
 
     void detached() {
+        detachedNanos = timers.nanoTime();
         gathering.holds(false);
         deadlines.unsentBecause(PublishDeadlines.CONNECTING);
         session = null;
@@ -194,7 +201,9 @@ final class PublishDesk {
         if (receipts != attempt.messages()) {
             refused(attempt, wrongCount(attempt, receipts));
         } else {
-            gathering.answered(attempt.lane.answeredAfter(attempt, timers.nanoTime()));
+            long queuedNanos = attempt.lane.answeredAfter(attempt, timers.nanoTime());
+            gathering.answered(queuedNanos);
+            attempt.lane.delayed(queuedNanos);
             outcomes.taken(attempt, answer.getRunsList());
             attempt.lane.settleTaken(attempt);
         }

@@ -37,6 +37,15 @@ final class PublishLane {
     /** Attempts under way at once. Full sections of small messages then fill the window; more would only queue at the leader. */
     static final int ATTEMPTS_MAX = 8;
 
+    /**
+     * The same for small sections while the lane is congested. A section costs a node about the same whatever its size,
+     * so fewer and larger ones let its queues drain.
+     */
+    static final int CONGESTED_ATTEMPTS_MAX = 2;
+
+    /** A longer delay means congestion. It exceeds what a leader's move to another continent adds to a response. */
+    static final Duration CONGESTION_DELAY = Duration.ofMillis(500);
+
     /** The shard count of the namespace that the sequences are for. */
     final int shards;
 
@@ -54,6 +63,7 @@ final class PublishLane {
     private long takenThrough;
 
     private int underWay;
+    private boolean congested;
     private boolean rewinding;
     private long resumeAtNanos;
 
@@ -114,7 +124,8 @@ final class PublishLane {
         if (outdated != null || (rewinding && !finishRewind(nowNanos))) {
             return Optional.empty();
         }
-        if (sendable() == null || underWay >= ATTEMPTS_MAX) {
+        int attemptsMax = congested && mayGather(size) ? CONGESTED_ATTEMPTS_MAX : ATTEMPTS_MAX;
+        if (sendable() == null || underWay >= attemptsMax) {
             return Optional.empty();
         }
         underWay++;
@@ -124,6 +135,11 @@ final class PublishLane {
     /** By how much the answer to an attempt took longer than the way there and back. */
     long answeredAfter(Attempt attempt, long nowNanos) {
         return answerTimes.beyondTheWay(nowNanos - attempt.sentNanos, nowNanos);
+    }
+
+    /** Reports the latest delay: the queueing time of a response, or the length of an outage that has ended. */
+    void delayed(long nanos) {
+        congested = nanos > CONGESTION_DELAY.toNanos();
     }
 
     /** The session has answered. What becomes of the attempt's publishes must be said next. */
