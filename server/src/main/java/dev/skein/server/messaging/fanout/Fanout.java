@@ -67,7 +67,7 @@ public final class Fanout implements AutoCloseable {
      * @param readsMax store pages that it reads at a time
      */
     public Pump pump(Loop loop, BooleanSupplier transportReady, int readsMax) {
-        return new Pump(loop, transportReady, readsMax);
+        return new Pump(loop, transportReady, readsMax, parts.limits().batchBytesMax());
     }
 
     /**

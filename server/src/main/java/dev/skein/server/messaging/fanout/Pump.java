@@ -18,6 +18,7 @@ public final class Pump {
     private final Loop loop;
     private final BooleanSupplier transportReady;
     private final int readsMax;
+    private final int pageBytesMax;
 
     /** Subscriptions that may be able to send. */
     private final Set<Subscription> runnable = new LinkedHashSet<>();
@@ -28,14 +29,18 @@ public final class Pump {
     /** Those whose turn to read has come; each is runnable, and a read is kept for it. */
     private final Set<Subscription> called = new HashSet<>();
 
+    /** Bytes of the pages that were sent since the transport was last seen ready. */
+    private long unflushedBytes;
+
     private int reads;
     private boolean scheduled;
     private boolean closed;
 
-    Pump(Loop loop, BooleanSupplier transportReady, int readsMax) {
+    Pump(Loop loop, BooleanSupplier transportReady, int readsMax, int pageBytesMax) {
         this.loop = loop;
         this.transportReady = transportReady;
         this.readsMax = readsMax;
+        this.pageBytesMax = pageBytesMax;
     }
 
     /** A subscription may be able to send. */
@@ -64,10 +69,15 @@ public final class Pump {
         return false;
     }
 
-    /** A subscription has read, and has sent its page. The next read starts at once. */
-    void hasRead() {
+    /**
+     * A subscription has read, and has sent its page. The next read starts at once, even if the transport is not ready,
+     * while the unflushed pages and the reads under way stay within {@code readsMax} full pages. On a busy loop, the
+     * transport mostly waits for its flush task, and waiting with it would cost several times the loop's lag.
+     */
+    void hasRead(long pageBytes) {
         reads--;
-        if (!toRead.isEmpty() && transportReady.getAsBoolean()) {
+        unflushedBytes = transportReady.getAsBoolean() ? 0 : unflushedBytes + pageBytes;
+        if (!toRead.isEmpty() && unflushedBytes <= (long) (readsMax - reads - 1) * pageBytesMax) {
             Subscription next = toRead.take();
             called.add(next);
             serve(next);
@@ -80,7 +90,10 @@ public final class Pump {
         if (scheduled) {
             return;
         }
-        callReaders();
+        // A called subscription waits for the transport, whereas a read under way may start a queued one sooner.
+        if (reads == 0 || transportReady.getAsBoolean()) {
+            callReaders();
+        }
         if (!runnable.isEmpty()) {
             scheduled = true;
             loop.execute(this::turn);
@@ -115,6 +128,9 @@ public final class Pump {
 
     private void turn() {
         scheduled = false;
+        if (transportReady.getAsBoolean()) {
+            unflushedBytes = 0;
+        }
         int frames = 0;
         while (frames < FRAMES_PER_TURN && !runnable.isEmpty() && transportReady.getAsBoolean()) {
             if (serve(runnable.iterator().next())) {

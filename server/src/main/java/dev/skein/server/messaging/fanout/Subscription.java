@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.fanout;
 
+import com.google.common.base.Utf8;
 import dev.skein.core.Backoff;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
@@ -42,6 +43,8 @@ public final class Subscription {
 
     /** Subscriptions that catch up together go through the log in steps of this size, and so find its entries still in memory. */
     private static final long PAGE_LOG_BYTES_MAX = 8 << 20;
+
+    private static final int EVENT_FRAMING_BYTES = 64;
 
     private final Parts parts;
     private final Loop loop;
@@ -272,10 +275,20 @@ public final class Subscription {
                             wasRead(page);
                         }
                     } finally {
-                        pump.hasRead();
+                        pump.hasRead(page == null ? 0 : wireBytes(page));
                     }
                 }));
         return false;
+    }
+
+    /** An estimate that also covers the gateway's JSON, which repeats the channel's name with every message. */
+    private long wireBytes(ChannelPage page) {
+        long events = (long) page.messages().size() + page.gaps().size();
+        long bytes = events * (EVENT_FRAMING_BYTES + Utf8.encodedLength(channel.full()));
+        for (TailMessage each : page.messages()) {
+            bytes += each.encoded().size();
+        }
+        return bytes;
     }
 
     private void wasRead(@Nullable ChannelPage page) {

@@ -1,6 +1,7 @@
 package dev.skein.server.messaging.fanout;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.skein.proto.client.v1.GapCause;
@@ -12,6 +13,7 @@ import dev.skein.server.loopback.LoopbackCluster;
 import dev.skein.server.loopback.ManualLoop;
 import dev.skein.server.messaging.MessagingServices;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -25,8 +27,8 @@ class PumpTest {
     private static final int SUBSCRIPTIONS = 10;
     private static final int READS = 3;
 
-    /** A page is one message. */
-    private static final FanoutLimits LIMITS = new FanoutLimits(8, 100_000, 1 << 20, 10, 1, 100_000, READS);
+    /** One message fills a page. */
+    private static final FanoutLimits LIMITS = new FanoutLimits(8, 100_000, 1 << 20, 10, 1, 1, READS);
 
     private final LoopbackCluster cluster = LoopbackCluster.start(1, 1);
     private final ManualLoop loop = new ManualLoop();
@@ -41,7 +43,8 @@ class PumpTest {
     /** Messages that the transport takes in all. */
     private int room;
 
-    private final Pump pump = fanout.pump(loop, () -> sent.size() < room);
+    private long sentBytes;
+    private Pump pump = fanout.pump(loop, () -> sent.size() < room);
 
     @BeforeEach
     void subscribe() {
@@ -81,6 +84,38 @@ class PumpTest {
         sendUpTo(1);
 
         assertEquals(READS, sent.size());
+    }
+
+    @Test
+    void smallPagesDoNotWaitForTheTransportsFlush() {
+        usePagesOf(100_000);
+        sendUpTo(1);
+
+        assertEquals(Collections.nCopies(SUBSCRIPTIONS, 1L), sent, "one page for each subscription that waited");
+    }
+
+    @Test
+    void smallPagesStopAtTheSizeOfTheFullPagesAllowed() {
+        int pageBytes = 1_000;
+        for (int i = 0; i < 1_000; i++) {
+            open(1);
+        }
+        loop.run();
+        usePagesOf(pageBytes);
+
+        sendUpTo(1);
+        int untilFlush = sent.size();
+        assertTrue(untilFlush > READS, "pages: " + untilFlush);
+        assertTrue(sentBytes <= READS * pageBytes, "bytes: " + sentBytes);
+
+        sendUpTo(untilFlush + 1);
+        assertEquals(2 * untilFlush, sent.size(), "a flush renews the allowance");
+    }
+
+    private void usePagesOf(int bytes) {
+        pump.close();
+        pump = new Pump(loop, () -> sent.size() < room, READS, bytes);
+        subscriptions.forEach(pump::add);
     }
 
     @Test
@@ -149,6 +184,7 @@ class PumpTest {
         @Override
         public void messages(Subscription subscription, long epoch, List<TailMessage> messages) {
             messages.forEach(message -> sent.add(message.serial()));
+            messages.forEach(message -> sentBytes += message.encoded().size());
         }
 
         @Override
