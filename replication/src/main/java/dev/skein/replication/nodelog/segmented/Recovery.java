@@ -176,7 +176,7 @@ final class Recovery {
         }
         for (GroupIndex group : groups.all()) {
             long lost = group.firstLost();
-            if (lost != 0) {
+            if (lost != 0 && !Mutation.DAMAGE_CUT_OFF.isOn()) {
                 throw new NodeLogDamagedException("group " + group.name() + " index " + lost + ": missing");
             }
         }
