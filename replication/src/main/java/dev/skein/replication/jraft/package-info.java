@@ -20,6 +20,8 @@
  *   <li>{@code VotersLogs} adds the voter's last entry to its vote, and answers the new leader's first probe locally.
  *       Assumes: response field 1000 is unused; a voter's log is on disk, and only the winner changes it. Guard:
  *       {@code VotersLogsTest}.
+ *   <li>{@code CrossedPreVotes} withdraws one of two simultaneous candidates. Assumes: a failed pre-vote request only
+ *       counts as not granted. Guard: {@code CrossedPreVotesIT}.
  *   <li>{@code EarlyPreVotes} delays a pre-vote until the voter's own timeout. Assumes: a refusal changes no state;
  *       the leader counts as alive for {@code getElectionTimeoutMs}. Guard:
  *       {@code RaftLinksIT#aPreVoteShortlyBeforeTheVotersOwnTimeoutIsGranted}.

@@ -122,7 +122,7 @@ final class LinkRpcClient implements RpcClient {
 
     private AnswerFilter filter(Object request) {
         if (request instanceof RequestVoteRequest vote) {
-            return votersLogs.filter(vote);
+            return vote.getPreVote() ? bound().preVotes().sent(vote) : votersLogs.filter(vote);
         }
         TermGuard guard = new TermGuard(request, links().disk());
         return request instanceof AppendEntriesRequest append && !RaftMessage.isHeartbeat(append)

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.util.ThreadId;
 import dev.skein.replication.LiveTiming;
+import dev.skein.replication.jraft.patch.CrossedPreVotes;
 import dev.skein.replication.jraft.timer.RaftTimers;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class LinkedNodeOptions extends NodeOptions {
 
     private final RaftLinks links;
+    private final CrossedPreVotes preVotes = new CrossedPreVotes();
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile @Nullable LiveTiming timing;
     private volatile LongConsumer whenSending = term -> {};
@@ -40,6 +42,10 @@ public final class LinkedNodeOptions extends NodeOptions {
         this.timing = timing;
         BooleanSupplier mayStand = () -> links.disk().mayStand() && mayVote.getAsBoolean();
         return RaftTimers.withElections(timing, mayStand, links.answerTimes(), () -> node.init(this));
+    }
+
+    CrossedPreVotes preVotes() {
+        return preVotes;
     }
 
     RaftLinks links() {

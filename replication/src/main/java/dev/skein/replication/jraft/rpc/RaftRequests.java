@@ -272,6 +272,9 @@ final class RaftRequests {
         NodeImpl node = node(frame, request.getPeerId());
         PeerId candidate = sender(link, request.getServerId());
         if (request.getPreVote()) {
+            if (node.getOptions() instanceof LinkedNodeOptions options) {
+                options.preVotes().received(request);
+            }
             return earlyPreVotes.handle(node, request, done);
         }
         if (!gate.admitsCandidate(node, candidate)) {
