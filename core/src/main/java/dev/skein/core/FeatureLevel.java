@@ -24,8 +24,11 @@ public final class FeatureLevel {
     /** Consumer groups, webhooks and pattern subscriptions. */
     public static final int CONSUMER_GROUPS = 6;
 
+    /** Limits that count readable messages, linked dead letters, group updates and expiring revocations. */
+    public static final int COMBINED = 7;
+
     /** The highest level that this build supports. */
-    public static final int SUPPORTED = CONSUMER_GROUPS;
+    public static final int SUPPORTED = COMBINED;
 
     private FeatureLevel() {}
 
