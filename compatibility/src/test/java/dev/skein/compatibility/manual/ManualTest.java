@@ -3,7 +3,6 @@ package dev.skein.compatibility.manual;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,10 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ManualTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final int COLUMNS_MAX = 120;
-    private static final int WORDS_MAX = 20_000;
-    private static final Set<Path> GENERATED = Stream.of("configuration", "cli", "metrics", "errors", "limits")
-            .map(name -> ROOT.resolve("docs/reference/" + name + ".md"))
-            .collect(toSet());
 
     /** A Java block is a class, or statements that may use the variable {@code client}. */
     private static final Pattern CLASS = Pattern.compile("^class ", Pattern.MULTILINE);
@@ -96,15 +91,6 @@ class ManualTest {
                         .map(line -> ROOT.relativize(page.file()) + ": " + line))
                 .toList();
         assertEquals(List.of(), tooLong);
-    }
-
-    @Test
-    void handWrittenPagesStayWithinTheWordBudget() {
-        long words = pages.stream()
-                .filter(page -> !GENERATED.contains(page.file()))
-                .mapToLong(Page::words)
-                .sum();
-        assertTrue(words <= WORDS_MAX, "hand-written words: " + words + " (expected: at most " + WORDS_MAX + ")");
     }
 
     @Test

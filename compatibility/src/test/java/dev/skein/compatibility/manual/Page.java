@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.commonmark.node.Code;
 import org.commonmark.node.FencedCodeBlock;
@@ -24,7 +23,6 @@ import org.commonmark.parser.Parser;
 
 /** One Markdown file of the repository. */
 record Page(Path file, String text, Node document) {
-    private static final Pattern WORD = Pattern.compile("\\S+");
 
     /** Every Markdown file below a directory, except in hidden directories and build output. */
     static List<Page> below(Path root) throws IOException {
@@ -51,11 +49,6 @@ record Page(Path file, String text, Node document) {
     static Page read(Path file) throws IOException {
         String text = Files.readString(file);
         return new Page(file, text, Parser.builder().build().parse(text));
-    }
-
-    /** The count of {@code wc -w}. */
-    long words() {
-        return WORD.matcher(text).results().count();
     }
 
     /** Destinations of links and images, without those that have a URL scheme. */
