@@ -4,6 +4,7 @@ import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.WebhookSpec;
 import dev.skein.server.webhook.allow.AllowList;
 import dev.skein.server.webhook.allow.Destination;
+import java.time.Duration;
 import java.util.List;
 
 /** The defaults and limits of a webhook's settings. Stateless. */
@@ -15,6 +16,7 @@ public final class WebhookRules {
     private static final int TIMEOUT_MILLIS_MAX = 120_000;
     private static final int CONCURRENCY_DEFAULT = 4;
     private static final int CONCURRENCY_MAX = 64;
+    private static final Duration SECRET_OVERLAP = Duration.ofHours(24);
 
     private WebhookRules() {}
 
@@ -25,44 +27,73 @@ public final class WebhookRules {
      * @throws IllegalArgumentException with {@code webhook.field: value (expected: ...)}
      */
     public static WebhookSpec accept(WebhookSpec requested, List<String> allow) {
-        Destination destination = Destination.parse(requested.getUrl());
+        checkUrl(requested.getUrl(), allow);
+        return WebhookSpec.newBuilder()
+                .setSecret(SigningKey.generateSecret())
+                .setBatchMessagesMax(BATCH_MESSAGES_DEFAULT)
+                .setTimeoutMs(TIMEOUT_MILLIS_DEFAULT)
+                .setConcurrency(CONCURRENCY_DEFAULT)
+                .mergeFrom(settings(requested).build())
+                .build();
+    }
+
+    /**
+     * Validates the settings that an update names, and leaves the others unset. A secret comes with the time until
+     * which the one that it replaces still signs requests.
+     *
+     * @throws IllegalArgumentException with {@code webhook.field: value (expected: ...)}
+     */
+    public static WebhookSpec acceptChange(WebhookSpec requested, List<String> allow, long nowMillis) {
+        if (!requested.getUrl().isEmpty()) {
+            checkUrl(requested.getUrl(), allow);
+        }
+        return settings(requested)
+                .setPreviousSecretExpiresMs(requested.getSecret().isEmpty() ? 0 : nowMillis + SECRET_OVERLAP.toMillis())
+                .build();
+    }
+
+    /** Whether the URL has a host, such as {@code my_app}, that nodes below feature level 7 cannot parse. */
+    public static boolean needsCombinedLevel(WebhookSpec spec) {
+        return !spec.getUrl().isEmpty()
+                && Destination.parse(spec.getUrl()).uri().getHost() == null;
+    }
+
+    /** The settings without the secrets. */
+    public static WebhookSpec redacted(WebhookSpec spec) {
+        return spec.toBuilder().clearSecret().clearPreviousSecret().build();
+    }
+
+    private static void checkUrl(String url, List<String> allow) {
+        Destination destination = Destination.parse(url);
         Checks.check(
                 AllowList.of(allow).allows(destination),
                 "webhook.url",
                 destination,
                 "a URL that matches node.webhooks.allow in the node's configuration"
                         + (allow.isEmpty() ? ", which is empty" : ""));
-        String secret = requested.getSecret().isEmpty() ? SigningKey.generateSecret() : requested.getSecret();
-        SigningKey.parse(secret);
+    }
+
+    /** Only the fields that a client may set. */
+    private static WebhookSpec.Builder settings(WebhookSpec requested) {
+        if (!requested.getSecret().isEmpty()) {
+            SigningKey.parse(requested.getSecret());
+        }
         return WebhookSpec.newBuilder()
                 .setUrl(requested.getUrl())
-                .setSecret(secret)
-                .setBatchMessagesMax(within(
-                        "batch_messages_max",
-                        requested.getBatchMessagesMax(),
-                        BATCH_MESSAGES_DEFAULT,
-                        1,
-                        BATCH_MESSAGES_MAX))
-                .setTimeoutMs(within(
-                        "timeout_ms",
-                        requested.getTimeoutMs(),
-                        TIMEOUT_MILLIS_DEFAULT,
-                        TIMEOUT_MILLIS_MIN,
-                        TIMEOUT_MILLIS_MAX))
-                .setConcurrency(
-                        within("concurrency", requested.getConcurrency(), CONCURRENCY_DEFAULT, 1, CONCURRENCY_MAX))
-                .build();
+                .setSecret(requested.getSecret())
+                .setBatchMessagesMax(
+                        unsetOrWithin("batch_messages_max", requested.getBatchMessagesMax(), 1, BATCH_MESSAGES_MAX))
+                .setTimeoutMs(
+                        unsetOrWithin("timeout_ms", requested.getTimeoutMs(), TIMEOUT_MILLIS_MIN, TIMEOUT_MILLIS_MAX))
+                .setConcurrency(unsetOrWithin("concurrency", requested.getConcurrency(), 1, CONCURRENCY_MAX));
     }
 
-    /** The settings without the secret. */
-    public static WebhookSpec redacted(WebhookSpec spec) {
-        return spec.toBuilder().clearSecret().build();
-    }
-
-    private static int within(String field, int requested, int fallback, int min, int max) {
-        int value = requested == 0 ? fallback : requested;
+    private static int unsetOrWithin(String field, int value, int min, int max) {
         Checks.check(
-                value >= min && value <= max, "webhook." + field, Integer.toUnsignedString(value), min + " to " + max);
+                value == 0 || (value >= min && value <= max),
+                "webhook." + field,
+                Integer.toUnsignedString(value),
+                min + " to " + max);
         return value;
     }
 }
