@@ -1,6 +1,7 @@
 package dev.skein.server.dispatch;
 
 import dev.skein.core.NodeId;
+import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ShardReplica;
@@ -15,6 +16,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +65,14 @@ public final class NodeDispatch implements AutoCloseable {
         boolean changed = defined == null
                 || defined.getGroupsVersion() != state.getGroupsVersion()
                 || !defined.getGroupsList().equals(state.getGroupsList());
-        List<ShardReplica> replicas = replication.replicas();
+        // A restore stores the progress of its groups before any dispatcher may start or drop them.
+        Set<String> restoring = state.getNamespacesList().stream()
+                .filter(Namespace::getRestoring)
+                .map(each -> each.getSpec().getName())
+                .collect(Collectors.toSet());
+        List<ShardReplica> replicas = replication.replicas().stream()
+                .filter(replica -> !restoring.contains(replica.shard().namespace()))
+                .toList();
         for (ShardReplica replica : replicas) {
             if (changed || !informed.contains(replica)) {
                 replica.groups()
