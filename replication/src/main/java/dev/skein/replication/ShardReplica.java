@@ -183,8 +183,8 @@ public interface ShardReplica {
         void appended(TailBatch batch);
 
         /**
-         * Earlier messages were deleted or superseded, and copies of them must be dropped. Called in log order: after
-         * the messages themselves, and before the notice of a deletion. Must not block.
+         * Earlier messages were deleted, superseded or trimmed, so copies of them are outdated. Called in log order:
+         * after the messages themselves, and before the notice of a deletion. Must not block.
          */
         default void removed(HistoryGap gap) {}
 
