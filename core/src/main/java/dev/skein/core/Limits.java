@@ -96,7 +96,7 @@ public final class Limits {
     /** Capabilities of a key or token. Reached: INVALID_ARGUMENT. */
     public static final int CAPABILITIES_MAX = 64;
 
-    /** Revocations of tokens that are remembered, each until no such token can be valid. Reached: INVALID_ARGUMENT. */
+    /** Token revocations below feature level 7. Reached: INVALID_ARGUMENT. */
     public static final int TOKEN_REVOCATIONS_MAX = 4_096;
 
     /** Longest life of a token, in milliseconds (31 days): how long its revocation is remembered. */

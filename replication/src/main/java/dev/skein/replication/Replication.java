@@ -25,6 +25,11 @@ public interface Replication extends AutoCloseable {
     /** Called with each newer control state, on one thread, in order; once at registration with the present one. */
     void onControl(Consumer<ControlState> listener);
 
+    /** As {@link #onControl}, with the revocations in this node's log that it has not applied since its start. */
+    default void onCredentials(Consumer<ControlState> listener) {
+        onControl(listener);
+    }
+
     /** Report of the control group's replica here, as if it were a shard. */
     ReplicaReport controlReport();
 

@@ -43,7 +43,7 @@ final class ClientAccess implements AutoCloseable {
         }
         try {
             AccessControl control = new AccessControl(asked.get(), time, metrics);
-            replication.onControl(control::update);
+            replication.onCredentials(control::update);
             house.every(FILES_LOOKED_AT_MILLIS, () -> reload(control, house));
             return new ClientAccess(Optional.of(control));
         } catch (AccessFileException unfit) {

@@ -10,6 +10,7 @@ import dev.skein.server.admin.LeadershipTransfer;
 import dev.skein.server.admin.NamespaceSize;
 import dev.skein.server.admin.RemoteDrain;
 import dev.skein.server.admin.ReplicaGrowth;
+import dev.skein.server.admin.RevocationHold;
 import dev.skein.server.admin.TopologyService;
 import dev.skein.server.audit.log.AuditInterceptor;
 import dev.skein.server.audit.log.AuditLog;
@@ -55,6 +56,10 @@ final class StorageServices implements RoleServices {
         this.context = shared.context();
         this.node = node;
         feed = new ControlFeed(context, node, this::regions, shared.house());
+        shared.house()
+                .every(
+                        RevocationHold.CHECK_MILLIS,
+                        new RevocationHold(node, shared.control(), feed::hasUnlimitedTokens));
         survey = StandardParts.survey(context, shared.publisherCounts());
         drain = new RemoteDrain(context.id(), shared.draining(), shared.view(), shared.peers());
         ServerServiceDefinition admin = adminService();

@@ -11,6 +11,7 @@ import dev.skein.client.admin.CreatedKey;
 import dev.skein.client.admin.KeySpec;
 import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
+import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
 import dev.skein.core.text.Sizes;
 import java.time.Instant;
@@ -37,6 +38,11 @@ import picocli.CommandLine.Spec;
 public final class KeysCommand implements Runnable {
 
     private static final String ALLOW = "permissions=channels, such as publish,subscribe=chat:room*";
+
+    /** Smaller values are durations, and larger ones are milliseconds. */
+    private static final long EXP_MIN = 1_000_000_000L;
+
+    private static final long EXP_MAX = 1_000 * EXP_MIN;
 
     @Spec
     private CommandSpec spec;
@@ -152,15 +158,28 @@ public final class KeysCommand implements Runnable {
                             description = "All tokens of this sub that were issued before now.")
                     @Nullable
                     String subject,
-            @Option(names = "--id", paramLabel = "JTI", description = "The token with this jti.") @Nullable String id) {
+            @Option(names = "--id", paramLabel = "JTI", description = "The token with this jti.") @Nullable String id,
+            @Option(
+                            names = "--exp",
+                            paramLabel = "SECONDS",
+                            description = "With --id: the token's exp claim. The revocation then expires with it.")
+                    @Nullable
+                    Long exp) {
         if (subject == null == (id == null)) {
             throw new IllegalArgumentException("--subject, --id: none or both (expected: one of them)");
         }
+        if (exp != null) {
+            Checks.check(id != null, "--exp", exp, "only with --id");
+            Checks.check(exp >= EXP_MIN && exp <= EXP_MAX, "--exp", exp, "the token's exp, in seconds since 1970");
+        }
         try (SkeinClient client = cluster.connect()) {
-            BlockingClient.await(
-                    subject == null
-                            ? client.admin().revokeToken(String.valueOf(id))
-                            : client.admin().revokeSubject(subject));
+            if (subject != null) {
+                BlockingClient.await(client.admin().revokeSubject(subject));
+            } else if (exp != null) {
+                BlockingClient.await(client.admin().revokeToken(String.valueOf(id), Instant.ofEpochSecond(exp)));
+            } else {
+                BlockingClient.await(client.admin().revokeToken(String.valueOf(id)));
+            }
             String what = subject == null ? "jti " + id : "sub " + subject;
             cluster.output().print(Json.of("revoked", what), new Output.Table("REVOKED").row(what));
         }

@@ -1,5 +1,6 @@
 package dev.skein.client.admin;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -98,6 +99,15 @@ public interface Admin {
 
     /** Ends the token with this {@code jti}, and all sessions that came with it. */
     CompletableFuture<Void> revokeToken(String id);
+
+    /**
+     * As {@link #revokeToken(String)}, but the cluster frees the entry once the token has expired. Use it for logouts.
+     *
+     * @param expires the token's {@code exp}; with an earlier time, the token may become valid again
+     */
+    default CompletableFuture<Void> revokeToken(String id, Instant expires) {
+        return revokeToken(id);
+    }
 
     /** Ends all tokens of this {@code sub} that were issued before now, and all sessions that came with them. */
     CompletableFuture<Void> revokeSubject(String subject);

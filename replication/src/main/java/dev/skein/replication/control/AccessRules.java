@@ -10,6 +10,7 @@ import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.StoredKey;
+import dev.skein.replication.control.revocation.Revocations;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,11 @@ public final class AccessRules {
 
     static void createKey(ControlState.Builder next, StoredKey wanted) throws ControlMachine.Refusal {
         ControlMachine.refuseIf(problem(wanted));
+        if (next.hasRevocations()
+                && Revocations.of(next.build()).hasKey(wanted.getKey().getId())) {
+            // A restore or a late retry: the key stays revoked.
+            return;
+        }
         for (StoredKey present : next.getKeysList()) {
             if (present.equals(wanted)) {
                 return;
@@ -61,6 +67,11 @@ public final class AccessRules {
         }
     }
 
+    static boolean isKeyId(String id) {
+        return KEY_ID.matcher(id).matches();
+    }
+
+    /** Below feature level 7; see {@link RevocationRules}. */
     static void revokeTokens(ControlState.Builder next, TokenRevocation wanted, long timeMs)
             throws ControlMachine.Refusal {
         ControlMachine.refuseIf(problem(wanted));
@@ -77,7 +88,7 @@ public final class AccessRules {
                     Checks.text(
                             "token revocations",
                             kept.getTokenRevocationsCount() + 1,
-                            "at most " + Limits.TOKEN_REVOCATIONS_MAX + "; take the tokens' key out of the JWKS file"));
+                            "at most " + Limits.TOKEN_REVOCATIONS_MAX + " below feature level 7; upgrade every node"));
         }
         next.clearTokenRevocations()
                 .addAllTokenRevocations(kept.getTokenRevocationsList())
@@ -122,7 +133,7 @@ public final class AccessRules {
     }
 
     private static @Nullable String problem(StoredKey stored) {
-        if (!KEY_ID.matcher(stored.getKey().getId()).matches()) {
+        if (!isKeyId(stored.getKey().getId())) {
             return Checks.text("key.id", "malformed", "16 lower-case letters and digits");
         }
         return stored.getSalt().size() == SALT_BYTES && stored.getHash().size() == HASH_BYTES

@@ -44,12 +44,19 @@ public final class ControlGroup implements GroupMachine {
 
     private static final String SNAPSHOT_FILE = "state";
 
-    /** Commands between snapshots: they are small and rare, and the state is small too. */
+    /** The fewest commands between regular snapshots. */
     private static final int SNAPSHOT_COMMANDS = 1_000;
+
+    /** A large revocation table makes regular snapshots rarer, so that they write this much of it per command. */
+    private static final int TABLE_BYTES_PER_COMMAND = 1 << 10;
+
+    /** Likewise for the snapshots that follow changes of the topology. */
+    private static final int TABLE_BYTES_PER_SECOND = 2 << 20;
 
     private final ControlMachine machine;
     private final Executor listenerExecutor;
     private final List<Consumer<ControlState>> listeners = new ArrayList<>();
+    private final LoggedRevocations loggedRevocations = new LoggedRevocations();
 
     private volatile @Nullable ShardLog log;
     private volatile long leadingTerm;
@@ -62,6 +69,10 @@ public final class ControlGroup implements GroupMachine {
     private volatile long topologyVersion;
     private volatile long snapshotVersion;
     private int commandsSinceSnapshot;
+    private boolean snapshotNeeded;
+    /** Owned by the caller of {@link #snapshotTopology}. */
+    private int topologyPauseSeconds;
+
     private BiConsumer<Long, Long> applied = (index, term) -> {};
     private IntConsumer markLevel = level -> {};
     private Consumer<Throwable> stopNode = failure -> {};
@@ -89,7 +100,7 @@ public final class ControlGroup implements GroupMachine {
 
     @Override
     public void verifySnapshot(Path directory) throws IOException {
-        CheckedFile.read(directory.resolve(SNAPSHOT_FILE));
+        CheckedFile.verify(directory.resolve(SNAPSHOT_FILE));
     }
 
     /** Sets where the planning of commands learns which nodes are alive and how full they are. */
@@ -117,6 +128,10 @@ public final class ControlGroup implements GroupMachine {
     /** The state as this node knows it. */
     public ControlState state() {
         return machine.state();
+    }
+
+    public LoggedRevocations loggedRevocations() {
+        return loggedRevocations;
     }
 
     /** The group's leader as this node knows it. */
@@ -213,12 +228,10 @@ public final class ControlGroup implements GroupMachine {
     }
 
     private void applyOne(long index, ByteString data, @Nullable Proposal proposal) {
-        commandsSinceSnapshot++;
         ControlCommand command = ControlMachine.decode(data)
                 .orElseThrow(() -> new IllegalStateException("control entry " + index + " is no command"));
-        if (isNeededAtStart(command)) {
-            commandsSinceSnapshot = SNAPSHOT_COMMANDS;
-        }
+        commandsSinceSnapshot += Math.max(1, command.getImportRevocations().getRevocationsCount());
+        snapshotNeeded |= isNeededAtStart(command);
         change(() -> {
             Error refusal = machine.apply(index, command);
             if (proposal instanceof PendingCommand pending) {
@@ -262,7 +275,10 @@ public final class ControlGroup implements GroupMachine {
      */
     public void snapshotTopology() {
         ShardLog attached = log;
-        if (attached != null && failure.isEmpty() && snapshotVersion < topologyVersion) {
+        if (topologyPauseSeconds > 0) {
+            topologyPauseSeconds--;
+        } else if (attached != null && failure.isEmpty() && snapshotVersion < topologyVersion) {
+            topologyPauseSeconds = tableBytes() / TABLE_BYTES_PER_SECOND;
             attached.snapshot().exceptionally(failed -> {
                 LOG.debug("control group: snapshot postponed: {}", failed.getMessage());
                 return null;
@@ -280,8 +296,15 @@ public final class ControlGroup implements GroupMachine {
         }
     }
 
+    /** Cheap, because each page remembers its size. */
+    private int tableBytes() {
+        return machine.state().getRevocations().getSerializedSize();
+    }
+
     private void snapshotIfDue(ShardLog attached) {
-        if (commandsSinceSnapshot >= SNAPSHOT_COMMANDS) {
+        if (snapshotNeeded
+                || commandsSinceSnapshot >= Math.max(SNAPSHOT_COMMANDS, tableBytes() / TABLE_BYTES_PER_COMMAND)) {
+            snapshotNeeded = false;
             commandsSinceSnapshot = 0;
             attached.snapshot().exceptionally(failed -> {
                 LOG.warn("control group: snapshot failed: {}", failed.getMessage());
@@ -328,14 +351,14 @@ public final class ControlGroup implements GroupMachine {
     public SnapshotWrite captureSnapshot() {
         ControlState state = machine.state();
         return directory -> {
-            CheckedFile.write(directory.resolve(SNAPSHOT_FILE), state.toByteString());
+            CheckedFile.write(directory.resolve(SNAPSHOT_FILE), state::writeTo);
             snapshotVersion = state.getVersion();
         };
     }
 
     @Override
     public void loadSnapshot(Path directory, long index, long term) throws IOException {
-        ControlState snapshot = ControlState.parseFrom(CheckedFile.read(directory.resolve(SNAPSHOT_FILE)));
+        ControlState snapshot = CheckedFile.read(directory.resolve(SNAPSHOT_FILE), ControlState.parser());
         snapshotVersion = snapshot.getVersion();
         if (snapshot.getVersion() >= machine.state().getVersion()) {
             change(() -> machine.load(snapshot));

@@ -105,8 +105,10 @@ public final class ControlMachine {
             case CREATE_NAMESPACE -> createNamespace(next, command);
             case ALTER_NAMESPACE -> alterNamespace(next, command);
             case CREATE_KEY -> AccessRules.createKey(next, command.getCreateKey());
-            case REVOKE_KEY -> AccessRules.revokeKey(next, command.getRevokeKey());
-            case REVOKE_TOKENS -> AccessRules.revokeTokens(next, command.getRevokeTokens(), command.getTimeMs());
+            case REVOKE_KEY -> RevocationRules.revokeKey(next, command);
+            case REVOKE_TOKENS -> RevocationRules.revokeTokens(next, command);
+            case IMPORT_REVOCATIONS -> RevocationRules.importAll(next, command);
+            case HOLD_REVOCATIONS -> RevocationRules.hold(next, command);
             case RAISE_FEATURE_LEVEL -> FeatureGate.raise(next, command.getRaiseFeatureLevel());
             case DELETE_NAMESPACE -> {
                 NamespaceLifecycle.delete(next, command.getDeleteNamespace());

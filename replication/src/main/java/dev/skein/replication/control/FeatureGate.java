@@ -76,6 +76,8 @@ public final class FeatureGate {
             require(state, FeatureLevel.ELASTIC, "the balancer");
         } else if (command.hasSetLeaving() || command.hasSetControlVoters()) {
             require(state, FeatureLevel.ELASTIC, "removing any node");
+        } else if (command.hasImportRevocations() || command.hasHoldRevocations()) {
+            require(state, FeatureLevel.COMBINED, "the revocation table");
         } else if (command.hasCreateGroup() || command.hasChangeGroup()) {
             require(state, FeatureLevel.CONSUMER_GROUPS, "consumer groups");
         }

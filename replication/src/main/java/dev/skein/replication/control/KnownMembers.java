@@ -53,6 +53,7 @@ public final class KnownMembers {
                 .clearNamespaces()
                 .clearKeys()
                 .clearTokenRevocations()
+                .clearRevocations()
                 .clearNetwork()
                 .build();
     }

@@ -64,7 +64,12 @@ public final class ReplicaBudget {
     }
 
     private static int bytes(ControlState state) {
-        return state.toBuilder().clearVersion().clearTokenRevocations().build().getSerializedSize();
+        return state.toBuilder()
+                .clearVersion()
+                .clearTokenRevocations()
+                .clearRevocations()
+                .build()
+                .getSerializedSize();
     }
 
     private static ReplicationException refusal(String problem, String remedy) {

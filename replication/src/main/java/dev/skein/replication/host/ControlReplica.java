@@ -51,6 +51,7 @@ final class ControlReplica {
         }
         GroupLog entries = runtime.nodeLog().group(GroupNames.CONTROL);
         new ForcedLog(directory(config), entries).complete();
+        group.loggedRevocations().read(entries);
         group.whenApplied(entries::committed);
         group.attach(JRaftShardLog.start(runtime, setup(), group));
         // Nobody reads old control entries back.

@@ -222,6 +222,11 @@ public final class ReplicationNode implements Replication {
     }
 
     @Override
+    public void onCredentials(Consumer<ControlState> listener) {
+        control.onState(state -> listener.accept(control.loggedRevocations().addTo(state)));
+    }
+
+    @Override
     public ReplicaReport controlReport() {
         ShardLog.Status status = control.log().map(ShardLog::status).orElse(ShardLog.Status.starting(control.leader()));
         return new ReplicaReport(

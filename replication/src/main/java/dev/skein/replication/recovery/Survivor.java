@@ -79,7 +79,10 @@ public final class Survivor {
                 .setNode(config.self().getNode())
                 .setStorageIncarnation(fence.incarnation())
                 .setControl(describe(log, true))
-                .setState(stateAfter(log).toBuilder().clearKeys().clearTokenRevocations())
+                .setState(stateAfter(log).toBuilder()
+                        .clearKeys()
+                        .clearTokenRevocations()
+                        .clearRevocations())
                 .addAllFenced(fence.nodes())
                 .build();
     }

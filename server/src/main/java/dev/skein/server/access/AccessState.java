@@ -1,16 +1,14 @@
 package dev.skein.server.access;
 
-import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.StoredKey;
+import dev.skein.replication.control.revocation.Revocations;
 import dev.skein.server.access.jwt.RefusalCause;
 import dev.skein.server.access.jwt.RefusedCredential;
 import dev.skein.server.access.token.Capabilities;
 import dev.skein.server.access.token.Grant;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,37 +18,22 @@ import org.slf4j.LoggerFactory;
  *
  * @param known whether the control group has been heard of
  * @param keys what each API key gives, by its id
- * @param tokenIds revoked {@code jti}
- * @param subjectsBefore by {@code sub}, the moment before which its tokens are revoked
+ * @param revocations the revoked tokens and users
  * @param configured the API keys of the configuration
  */
-record AccessState(
-        boolean known,
-        Map<String, Grant> keys,
-        Set<String> tokenIds,
-        Map<String, Long> subjectsBefore,
-        ConfiguredKeys configured) {
+record AccessState(boolean known, Map<String, Grant> keys, Revocations revocations, ConfiguredKeys configured) {
 
-    static final AccessState NOTHING = new AccessState(false, Map.of(), Set.of(), Map.of(), ConfiguredKeys.NONE);
+    static final AccessState NOTHING = new AccessState(false, Map.of(), Revocations.NONE, ConfiguredKeys.NONE);
 
     private static final Logger log = LoggerFactory.getLogger(AccessState.class);
 
     AccessState with(ControlState control) {
-        Set<String> ids = new HashSet<>();
-        Map<String, Long> subjects = new HashMap<>();
-        for (TokenRevocation each : control.getTokenRevocationsList()) {
-            if (each.getTokenId().isEmpty()) {
-                subjects.put(each.getSubject(), each.getBeforeMs());
-            } else {
-                ids.add(each.getTokenId());
-            }
-        }
         boolean heard = control.getVersion() > 0;
-        return new AccessState(heard, grants(control), Set.copyOf(ids), Map.copyOf(subjects), configured);
+        return new AccessState(heard, grants(control), Revocations.of(control), configured);
     }
 
     AccessState with(ConfiguredKeys newer) {
-        return new AccessState(known, keys, tokenIds, subjectsBefore, newer);
+        return new AccessState(known, keys, revocations, newer);
     }
 
     /** Why a grant given earlier is taken back, or null. */
@@ -64,7 +47,7 @@ record AccessState(
             return configured.sources().contains(key) ? null : revoked(grant.holder(), "the key that replaced it");
         }
         if (grant.source() instanceof Grant.Hook hook) {
-            boolean revoked = hook.issuedMs() < subjectsBefore.getOrDefault(hook.subject(), Long.MIN_VALUE);
+            boolean revoked = revocations.hasSubject(hook.subject(), hook.issuedMs());
             return revoked ? revoked(grant.holder(), "a new connection") : null;
         }
         return grant.source() instanceof Grant.Token token && isRevoked(token) ? revoked(token) : null;
@@ -72,10 +55,9 @@ record AccessState(
 
     /** Whether a token was taken back, by itself or with its key. A token without {@code iat} counts as old. */
     boolean isRevoked(Grant.Token token) {
-        Long before = subjectsBefore.get(token.subject());
         return !token.issuer().hasKey(token.key())
-                || tokenIds.contains(token.id())
-                || before != null && token.times().issuedMs() < before;
+                || revocations.hasToken(token.id())
+                || revocations.hasSubject(token.subject(), token.times().issuedMs());
     }
 
     static RefusedCredential revoked(Grant.Token token) {

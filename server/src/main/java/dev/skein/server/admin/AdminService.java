@@ -41,15 +41,15 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.DeleteNamespace;
-import dev.skein.proto.replication.v1.StoredKey;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
-import dev.skein.replication.control.AccessRules;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.NamespaceRules;
+import dev.skein.replication.control.RevocationRules;
 import dev.skein.replication.control.Topology;
+import dev.skein.replication.control.revocation.Revocations;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.KeyMint;
 import dev.skein.server.status.ClusterView;
@@ -242,11 +242,14 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     public void listKeys(ListKeysRequest request, StreamObserver<ListKeysResponse> caller) {
         Reply.now(caller, () -> {
             ControlState state = replication.control();
-            return ListKeysResponse.newBuilder()
-                    .addAllKeys(
-                            state.getKeysList().stream().map(StoredKey::getKey).toList())
-                    .addAllRevocations(state.getTokenRevocationsList())
-                    .build();
+            Revocations.Listing listing = Revocations.list(state, request.getPage(), control.wallMillis());
+            ListKeysResponse.Builder response = ListKeysResponse.newBuilder()
+                    .addAllRevocations(listing.ofTokens())
+                    .setNextPage(listing.next());
+            if (request.getPage() == 0) {
+                state.getKeysList().forEach(stored -> response.addKeys(stored.getKey()));
+            }
+            return response.build();
         });
     }
 
@@ -264,7 +267,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     @Override
     public void revokeTokens(RevokeTokensRequest request, StreamObserver<RevokeTokensResponse> caller) {
         Reply.async(caller, () -> {
-            String problem = AccessRules.problem(request.getRevocation());
+            String problem = RevocationRules.problem(request.getRevocation());
             if (problem != null) {
                 throw new IllegalArgumentException(problem);
             }

@@ -117,6 +117,11 @@ public final class ControlPlane {
         }
     }
 
+    /** The time that a command would get now. */
+    long wallMillis() {
+        return time.wallMillis();
+    }
+
     /** Whether this node leads the control group. */
     public boolean leads() {
         return replication.controlLeader().filter(self::equals).isPresent();

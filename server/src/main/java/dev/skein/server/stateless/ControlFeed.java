@@ -12,12 +12,15 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.router.gossip.GossipConfig;
+import dev.skein.server.admin.RevocationHold;
 import dev.skein.server.runtime.House;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -54,6 +57,12 @@ public final class ControlFeed {
     /** Accepts gateways from now on. */
     public void open() {
         open = true;
+    }
+
+    /** Whether this node or a gateway that follows it accepts tokens of unlimited lifetime. */
+    public boolean hasUnlimitedTokens() {
+        return RevocationHold.isNeededBy(context.config().node())
+                || watchers.stream().anyMatch(watcher -> watcher.request.getUnlimitedTokens());
     }
 
     void watch(WatchControlRequest request, StreamObserver<ControlFrame> caller) {
@@ -114,31 +123,44 @@ public final class ControlFeed {
 
         private final WatchControlRequest request;
         private final ServerCallStreamObserver<ControlFrame> stream;
-        private final ControlFrames frames = new ControlFrames();
+        private final ControlFrames frames;
+        /** The rest of the update to {@link #sent}. It may be large, so it follows the stream's flow control. */
+        private final Queue<ControlFrame> unsent = new ArrayDeque<>();
+
         private @Nullable ControlState sent;
 
         Watcher(WatchControlRequest request, ServerCallStreamObserver<ControlFrame> stream) {
             this.request = request;
             this.stream = stream;
+            this.frames = new ControlFrames(RevocationFrames.sending(request.getRevocationStampsList()));
         }
 
         void sendUpdate() {
             ControlState state = replication.control();
-            if (!watchers.contains(this) || !stream.isReady() || state.equals(sent)) {
+            if (!watchers.contains(this) || !flush() || state.equals(sent)) {
                 return;
             }
             try {
                 check(request, state);
-                frames.encode(state, context.id().value()).forEach(stream::onNext);
+                unsent.addAll(frames.encode(state, context.id().value()));
                 sent = state;
+                flush();
             } catch (ReplicationException refused) {
                 watchers.remove(this);
                 stream.onError(Errors.toStatus(refused.error()));
             }
         }
 
+        /** Returns whether the stream is ready for another update. */
+        private boolean flush() {
+            while (!unsent.isEmpty() && stream.isReady()) {
+                stream.onNext(unsent.remove());
+            }
+            return unsent.isEmpty() && stream.isReady();
+        }
+
         void sendHeartbeat() {
-            if (sent != null && stream.isReady()) {
+            if (sent != null && unsent.isEmpty() && stream.isReady()) {
                 boolean hasLeader = replication.controlLeader().isPresent()
                         && replication.disk().takesEntries();
                 ControlHeartbeat.Builder heartbeat =

@@ -243,6 +243,11 @@ public final class ControlFollower implements Replication {
         }
 
         @Override
+        public ControlState known() {
+            return state;
+        }
+
+        @Override
         public void refused(Error error) {
             if (FINAL.contains(error.getReason()) && ++refusals == REFUSALS_MAX) {
                 first.completeExceptionally(new StartException(

@@ -20,15 +20,24 @@ final class ControlFrames {
     /** The namespaces of the last update, and on the receiving side those of the update in progress. */
     private final Map<String, Namespace> namespaces = new HashMap<>();
 
+    private final RevocationFrames revocations;
+
+    ControlFrames(RevocationFrames revocations) {
+        this.revocations = revocations;
+    }
+
     /** The frames that bring the receiver from the last encoded state to this one. */
     List<ControlFrame> encode(ControlState state, String sender) {
-        List<ControlFrame> frames = new ArrayList<>();
+        List<ControlFrame> frames = new ArrayList<>(revocations.encode(state));
         // A gateway sends no webhooks, so it does not get their secrets.
         List<ConsumerGroup> groups =
                 state.getGroupsList().stream().map(GroupRules::redacted).toList();
         ControlUpdate.Builder update = ControlUpdate.newBuilder()
                 .setState(state.toBuilder().clearNamespaces().clearGroups().addAllGroups(groups))
                 .setNode(sender);
+        if (state.hasRevocations()) {
+            update.getStateBuilder().getRevocationsBuilder().clearPages();
+        }
         for (Namespace namespace : state.getNamespacesList()) {
             String name = namespace.getSpec().getName();
             update.addNamespaces(name);
@@ -46,6 +55,9 @@ final class ControlFrames {
         if (frame.hasNamespace()) {
             namespaces.put(frame.getNamespace().getSpec().getName(), frame.getNamespace());
         }
+        if (frame.hasRevocations()) {
+            revocations.decode(frame.getRevocations());
+        }
         if (!frame.hasUpdate()) {
             return Optional.empty();
         }
@@ -58,6 +70,7 @@ final class ControlFrames {
             state.addNamespaces(namespace);
         }
         namespaces.keySet().retainAll(Set.copyOf(frame.getUpdate().getNamespacesList()));
+        revocations.complete(state);
         return Optional.of(state.build());
     }
 }

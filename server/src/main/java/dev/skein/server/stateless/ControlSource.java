@@ -7,6 +7,7 @@ import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.WatchControlRequest;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
+import dev.skein.server.admin.RevocationHold;
 import dev.skein.server.runtime.House;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.wire.Errors;
@@ -48,6 +49,9 @@ final class ControlSource implements AutoCloseable {
 
         /** Returns false if the state is older than the one that the gateway has. */
         boolean offer(ControlState state);
+
+        /** The state that the gateway has. */
+        ControlState known();
 
         void refused(Error error);
     }
@@ -161,7 +165,7 @@ final class ControlSource implements AutoCloseable {
             from.usefulNanos = now;
             timeouts = 0;
             untried.clear();
-        } else if (frame.hasNamespace()) {
+        } else if (frame.hasNamespace() || frame.hasRevocations()) {
             from.usefulNanos = now;
         }
         from.frames
@@ -214,7 +218,8 @@ final class ControlSource implements AutoCloseable {
         private final String address;
         private final ManagedChannel channel;
         private final Context.CancellableContext call = Context.ROOT.withCancellation();
-        private final ControlFrames frames = new ControlFrames();
+        private final RevocationFrames revocations = RevocationFrames.receiving(receiver.known());
+        private final ControlFrames frames = new ControlFrames(revocations);
         private long usefulNanos = context.time().nanoTime();
         private boolean upToDate;
 
@@ -229,6 +234,9 @@ final class ControlSource implements AutoCloseable {
                     .setNode(context.id().value())
                     .setRegion(context.self().region())
                     .setAccessControl(context.config().node().access().isPresent())
+                    .setUnlimitedTokens(
+                            RevocationHold.isNeededBy(context.config().node()))
+                    .addAllRevocationStamps(revocations.stamps())
                     .build();
             call.run(
                     () -> GatewaysGrpc.newStub(channel).withExecutor(this::post).watchControl(request, this));

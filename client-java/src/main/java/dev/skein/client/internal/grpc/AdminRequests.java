@@ -57,6 +57,7 @@ import dev.skein.wire.Errors;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -295,6 +296,11 @@ public final class AdminRequests implements Admin {
     @Override
     public CompletableFuture<Void> revokeToken(String id) {
         return revoke(TokenRevocation.newBuilder().setTokenId(id));
+    }
+
+    @Override
+    public CompletableFuture<Void> revokeToken(String id, Instant expires) {
+        return revoke(TokenRevocation.newBuilder().setTokenId(id).setExpiresMs(expires.toEpochMilli()));
     }
 
     @Override

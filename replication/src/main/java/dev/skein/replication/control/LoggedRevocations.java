@@ -1,0 +1,53 @@
+package dev.skein.replication.control;
+
+import com.google.protobuf.ByteString;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.nodelog.GroupLog;
+import dev.skein.replication.nodelog.LogRecord;
+import dev.skein.replication.nodelog.NodeLogDamagedException;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The revocations that a starting node finds in its control log. Until the node reaches a leader, its state is that of
+ * its last snapshot, in which those credentials are still valid. Thread-safe.
+ */
+public final class LoggedRevocations {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LoggedRevocations.class);
+
+    /** By index, until the state reaches it. Some may never commit, but an operator has asked for each. */
+    private final NavigableMap<Long, ControlCommand> commands = new TreeMap<>();
+
+    /** Call it before the replica starts. */
+    public synchronized void read(GroupLog log) {
+        for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
+            read(log, index);
+        }
+    }
+
+    private void read(GroupLog log, long index) {
+        try {
+            log.read(index)
+                    .filter(record -> record.kind() == LogRecord.Kind.DATA)
+                    .flatMap(record -> ControlMachine.decode(
+                            ByteString.copyFrom(record.payload().duplicate())))
+                    .filter(each -> each.hasRevokeTokens() || each.hasRevokeKey() || each.hasImportRevocations())
+                    .ifPresent(command -> commands.put(index, command));
+        } catch (NodeLogDamagedException corrupt) {
+            LOG.warn("control entry {} takes effect only after its repair: {}", index, corrupt.getMessage());
+        }
+    }
+
+    /** The state with the revocations that it has not reached yet. Only for checking credentials. */
+    public synchronized ControlState addTo(ControlState state) {
+        commands.headMap(state.getVersion(), true).clear();
+        ControlMachine trial = new ControlMachine(state, List.of());
+        commands.values().forEach(command -> trial.apply(state.getVersion(), command));
+        return trial.state();
+    }
+}
