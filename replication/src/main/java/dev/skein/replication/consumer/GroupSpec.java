@@ -23,13 +23,19 @@ public record GroupSpec(
         Retries retries) {
 
     /**
-     * Where a group begins. At most one of the bounds is set.
+     * Where a group begins.
      *
-     * @param afterIndex only entries after this Raft index of the shard; 0: all
-     * @param sinceMillis only messages whose log time is not before this; 0: all
+     * @param afterIndex only entries after this Raft index of the shard; 0: the time alone decides
+     * @param epoch the epoch in which that index was read
+     * @param sinceMillis only messages whose log time is not before this; 0: all. With an index, it is when the index
+     *     was read, and matters only in another epoch
      */
-    public record Start(long afterIndex, long sinceMillis) {
-        public static final Start EARLIEST = new Start(0, 0);
+    public record Start(long afterIndex, long epoch, long sinceMillis) {
+        public static final Start EARLIEST = since(0);
+
+        public static Start since(long millis) {
+            return new Start(0, 0, millis);
+        }
     }
 
     /**

@@ -47,7 +47,7 @@ public final class GroupRules {
     /** A group as clients and gateways see it: without its webhook's secret and the Raft indexes of its start. */
     public static ConsumerGroup redacted(ConsumerGroup group) {
         ConsumerGroup.Builder shown = group.toBuilder();
-        shown.getStartBuilder().clearAfterIndexes();
+        shown.getStartBuilder().clearAfterIndexes().clearAfterEpochs();
         if (group.getSpec().hasWebhook()) {
             shown.getSpecBuilder().getWebhookBuilder().clearSecret();
         }

@@ -78,6 +78,16 @@ final class GroupLifecycle {
         if (group.start().afterIndex() == 0) {
             return scanner.seek(group.start().sinceMillis());
         }
+        ShardPosition byIndex = afterIndex(scanner, group);
+        if (group.start().epoch() == shard.machine().epoch()) {
+            return byIndex;
+        }
+        // A forced recovery may have shortened the log, so that new messages have indexes below the start.
+        ShardPosition byTime = scanner.seek(group.start().sinceMillis());
+        return byTime.shardSerial() <= byIndex.shardSerial() ? byTime : byIndex;
+    }
+
+    private static ShardPosition afterIndex(ShardScanner scanner, GroupSpec group) {
         // The shard serial at that index is unknown, but the first event of a scan from there reveals it.
         ScanPage page = scanner.scan(
                 group.channels(), new ShardPosition(0, group.start().afterIndex() + 1, 0, 0), 1, 1);

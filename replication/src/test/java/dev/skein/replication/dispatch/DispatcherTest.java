@@ -402,15 +402,28 @@ class DispatcherTest {
         shard.publish(1, "other", "room");
         long millis = shard.shard.machine.logTimeMillis();
 
-        shard.define(changed(spec, 2, new GroupSpec.Start(index, 0), false));
+        shard.define(changed(spec, 2, new GroupSpec.Start(index, shard.shard.machine.epoch(), 0), false));
         assertTrue(worker.ended);
         assertEquals(List.of("room 3"), shard.worker(10).held());
-        shard.define(changed(spec, 3, new GroupSpec.Start(shard.entries(), 0), false));
+        shard.define(changed(spec, 3, new GroupSpec.Start(shard.entries(), shard.shard.machine.epoch(), 0), false));
         assertEquals(List.of(), shard.worker(10).held());
-        shard.define(changed(spec, 4, new GroupSpec.Start(0, millis), false));
+        shard.define(changed(spec, 4, GroupSpec.Start.since(millis), false));
         assertEquals(List.of("room 3"), shard.worker(10).held());
         shard.define(changed(spec, 5, GroupSpec.Start.EARLIEST, false));
         assertEquals(List.of("room 1-3"), shard.worker(10).held());
+    }
+
+    @Test
+    void anIndexOfAnotherEpochSkipsNothingThatWasPublishedAfterTheStart() {
+        shard.publish(1, "room");
+        long started = shard.shard.machine.logTimeMillis() + 1;
+        shard.run(1_000);
+        shard.publish(2, "room");
+
+        GroupSpec.Start lost = new GroupSpec.Start(600, shard.shard.machine.epoch() + 1, started);
+        shard.define(changed(group(true, 0), 1, lost, false));
+
+        assertEquals(List.of("room 2-3"), shard.worker(10).held());
     }
 
     @Test

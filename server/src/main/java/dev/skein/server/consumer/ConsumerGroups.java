@@ -9,6 +9,7 @@ import dev.skein.core.TimeSource;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.GroupDescription;
+import dev.skein.proto.admin.v1.GroupStart;
 import dev.skein.proto.client.v1.JoinGroup;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.InspectShardResponse;
@@ -166,14 +167,23 @@ public final class ConsumerGroups {
     }
 
     /**
-     * For each shard of a pattern, a Raft index that separates the messages acknowledged before this call from those
-     * published after it has completed. Fails with NO_LEADER if a shard does not respond.
+     * The start that separates the messages acknowledged before this call from those published after it has
+     * completed. Fails with NO_LEADER if a shard does not respond.
      */
-    public CompletableFuture<List<Long>> ends(ChannelPattern channels) {
+    public CompletableFuture<GroupStart> latest(ChannelPattern channels) {
         return all(ShardDefinitions.shards(replication.control(), channels).stream()
                         .map(shard -> inspector.inspect(shard, List.of()))
                         .toList())
-                .thenApply(reports -> reports.stream().map(ConsumerGroups::end).toList());
+                .thenApply(this::startAfter);
+    }
+
+    private GroupStart startAfter(List<Report> ends) {
+        GroupStart.Builder start = GroupStart.newBuilder().setLatest(true);
+        ends.forEach(report -> start.addAfterIndexes(end(report)));
+        if (FeatureGate.level(replication.control()) >= FeatureLevel.COMBINED) {
+            ends.forEach(report -> start.addAfterEpochs(report.response().getEpoch()));
+        }
+        return start.build();
     }
 
     /** Completes when the leaders of a group's shards follow its present definition, or after a short time. */

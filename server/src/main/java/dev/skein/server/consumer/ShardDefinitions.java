@@ -32,7 +32,7 @@ public final class ShardDefinitions {
         int count = shardCount(state, shard.namespace());
         return state.getGroupsList().stream()
                 .filter(group -> count > 0 && group.getNamespace().equals(shard.namespace()))
-                .map(group -> spec(group, shard.number()))
+                .map(group -> spec(state, group, shard.number()))
                 .filter(spec -> spec.channels().isPrefix()
                         || ChannelHash.shardOf(spec.channels().prefix(), count) == shard.number())
                 .toList();
@@ -49,14 +49,14 @@ public final class ShardDefinitions {
                 .orElse(0);
     }
 
-    private static GroupSpec spec(ConsumerGroup group, int shard) {
+    private static GroupSpec spec(ControlState state, ConsumerGroup group, int shard) {
         var spec = group.getSpec();
         ChannelPattern channels = channels(group);
         return new GroupSpec(
                 spec.getName(),
                 group.getGeneration(),
                 channels,
-                start(group, channels.isPrefix() ? shard : 0),
+                start(state, group, channels.isPrefix() ? shard : 0),
                 !spec.getUnordered(),
                 group.getPaused(),
                 Duration.ofMillis(spec.getLeaseMs()),
@@ -68,15 +68,25 @@ public final class ShardDefinitions {
     }
 
     /** @param place of the shard among the group's shards */
-    private static GroupSpec.Start start(ConsumerGroup group, int place) {
+    private static GroupSpec.Start start(ControlState state, ConsumerGroup group, int place) {
         GroupStart start = group.getStart();
         return switch (start.getFromCase()) {
             case EARLIEST -> GroupSpec.Start.EARLIEST;
-            case SINCE_MS -> new GroupSpec.Start(0, start.getSinceMs());
+            case SINCE_MS -> GroupSpec.Start.since(start.getSinceMs());
             case LATEST, FROM_NOT_SET ->
                 place < start.getAfterIndexesCount()
-                        ? new GroupSpec.Start(start.getAfterIndexes(place), 0)
-                        : new GroupSpec.Start(0, group.getStartedMs());
+                        ? new GroupSpec.Start(
+                                start.getAfterIndexes(place), epoch(state, group, place), group.getStartedMs())
+                        : GroupSpec.Start.since(group.getStartedMs());
         };
+    }
+
+    /** A start from before feature level 7 has no epochs. Its indexes hold in a shard that was never recovered. */
+    private static long epoch(ControlState state, ConsumerGroup group, int place) {
+        return place < group.getStart().getAfterEpochsCount()
+                ? group.getStart().getAfterEpochs(place)
+                : NamespaceLifecycle.find(state, group.getNamespace())
+                        .orElseThrow()
+                        .getEpoch();
     }
 }

@@ -172,10 +172,7 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
                         "a time that is not in the future");
                 yield CompletableFuture.completedFuture(start.setSinceMs(since).build());
             }
-            case LATEST, FROM_NOT_SET ->
-                groups.ends(channels)
-                        .thenApply(ends ->
-                                start.setLatest(true).addAllAfterIndexes(ends).build());
+            case LATEST, FROM_NOT_SET -> groups.latest(channels);
         };
     }
 

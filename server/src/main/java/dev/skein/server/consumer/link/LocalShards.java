@@ -64,6 +64,7 @@ public final class LocalShards {
 
     private static CompletableFuture<InspectShardResponse> end(ShardReplica replica) {
         return replica.confirmRead().thenApply(confirmed -> InspectShardResponse.newBuilder()
+                .setEpoch(replica.scanner().end().epoch())
                 .setEndIndex(replica.report().appliedIndex())
                 .build());
     }
