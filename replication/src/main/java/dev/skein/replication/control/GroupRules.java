@@ -118,8 +118,7 @@ public final class GroupRules {
                 next.removeGroups(at);
                 raiseVersion(next, timeMillis);
             }
-            case CHANGE_NOT_SET ->
-                throw refuse(Reason.REASON_INVALID_ARGUMENT, Checks.text("change", "not set", "one"));
+            default -> throw refuse(Reason.REASON_INVALID_ARGUMENT, Checks.text("change", "not set", "one"));
         }
     }
 
