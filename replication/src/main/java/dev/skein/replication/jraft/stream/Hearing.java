@@ -18,25 +18,42 @@ public final class Hearing {
 
     static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(1_200);
 
+    /** The last proof that the peer receives this node's requests. A late response is none. */
     private volatile long heardNanos;
+
+    private volatile long receivedNanos;
     private volatile @Nullable Said said;
 
     Hearing(long nowNanos) {
         heardNanos = nowNanos;
+        receivedNanos = nowNanos;
     }
 
     void heard(long nowNanos) {
         heardNanos = nowNanos;
+        receivedNanos = nowNanos;
+    }
+
+    /** Something has arrived from the peer, which may no longer receive anything itself. */
+    void received(long nowNanos) {
+        receivedNanos = nowNanos;
+    }
+
+    /** This node has stalled. That excuses a peer's silence, unless the peer was unreachable before. */
+    void stalled(long sinceNanos, long nowNanos) {
+        receivedNanos = nowNanos;
+        if (!isUnheard(sinceNanos)) {
+            heardNanos = nowNanos;
+        }
     }
 
     void said(long nowNanos, List<String> unheard) {
-        heardNanos = nowNanos;
         said = new Said(nowNanos, List.copyOf(unheard));
     }
 
-    /** When the peer will count as unheard, unless it responds again. */
+    /** Until when the peer counts as running. Late responses count here, because an overloaded peer has no others. */
     public long responsiveUntilNanos() {
-        return heardNanos + UNHEARD_NANOS;
+        return receivedNanos + UNHEARD_NANOS;
     }
 
     boolean isUnheard(long nowNanos) {

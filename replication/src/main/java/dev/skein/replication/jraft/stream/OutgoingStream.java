@@ -40,7 +40,10 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
 
         void ended(OutgoingStream stream, Throwable cause);
 
-        /** The peer gave a sign of life. */
+        /** Something has arrived from the peer. */
+        void received(long nowNanos);
+
+        /** The peer has responded in time, so the link works in both directions. */
         void heard(long nowNanos);
 
         /** The peer said of whom it hears nothing. */
@@ -62,6 +65,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     private long peerIncarnation;
     private volatile boolean open;
     private volatile long heardNanos;
+    private volatile long reachedNanos;
     private volatile long pingedNanos;
     private volatile boolean reluctant;
     private volatile @Nullable ClientCallStreamObserver<LinkFrames> requests;
@@ -87,6 +91,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         this.calls = new PendingCalls(peer.value(), setup.threads().control, setup.answerTimes());
         this.startedNanos = time.nanoTime();
         this.heardNanos = startedNanos;
+        this.reachedNanos = startedNanos;
     }
 
     /** Starts to connect; the owner hears of the outcome. */
@@ -172,13 +177,20 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
             return;
         }
         heard();
+        boolean timely = !open;
         if (!open) {
             open(message);
         }
         reluctant = message.getReluctant();
         owner.said(heardNanos, message.getUnheardList());
         metrics.received(message.getFramesCount(), message.getSerializedSize());
-        message.getFramesList().forEach(calls::answer);
+        for (LinkFrame frame : message.getFramesList()) {
+            timely |= calls.answer(frame);
+        }
+        if (timely) {
+            reachedNanos = heardNanos;
+            owner.heard(reachedNanos);
+        }
     }
 
     private void open(LinkFrames message) {
@@ -217,7 +229,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
             end(new RemotingException("no hello from " + peer + " within " + patienceMillis + " ms"));
         } else if (open && silence > config.silenceMax().toNanos()) {
             end(new RemotingException("nothing received from " + peer + " for " + config.silenceMax()));
-        } else if (open && silence > config.pingInterval().toNanos()) {
+        } else if (open && nowNanos - reachedNanos > config.pingInterval().toNanos()) {
             ping(nowNanos);
         }
     }
@@ -265,7 +277,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     /** Something else on the same connection shows that the peer lives. */
     public void heard() {
         heardNanos = time.nanoTime();
-        owner.heard(heardNanos);
+        owner.received(heardNanos);
     }
 
     /** Whether the peer said last that it wants no leadership. */

@@ -47,6 +47,7 @@ public final class PeerLink implements OutgoingStream.Owner {
     private volatile @Nullable OutgoingStream connecting;
     private volatile @Nullable OutgoingStream up;
     private volatile long wantedNanos;
+    private volatile long tickedNanos;
 
     public PeerLink(NodeId peer, LinkSetup setup, BiConsumer<NodeId, Integer> onUp) {
         this.peer = peer;
@@ -59,6 +60,7 @@ public final class PeerLink implements OutgoingStream.Owner {
                 Duration.ofSeconds(1),
                 setup.environment().random());
         this.wantedNanos = setup.time().nanoTime();
+        this.tickedNanos = wantedNanos;
         this.hearing = new Hearing(wantedNanos);
         metrics.gauges(() -> isUp() ? 1 : 0, this::queuedBytes);
     }
@@ -142,8 +144,9 @@ public final class PeerLink implements OutgoingStream.Owner {
 
     public void tick(long nowNanos, boolean stalled) {
         if (stalled) {
-            hearing.heard(nowNanos);
+            hearing.stalled(tickedNanos, nowNanos);
         }
+        tickedNanos = nowNanos;
         OutgoingStream stream = up != null ? up : connecting;
         if (stream != null) {
             stream.tick(nowNanos, stalled);
@@ -250,6 +253,11 @@ public final class PeerLink implements OutgoingStream.Owner {
     @Override
     public void heard(long nowNanos) {
         hearing.heard(nowNanos);
+    }
+
+    @Override
+    public void received(long nowNanos) {
+        hearing.received(nowNanos);
     }
 
     @Override

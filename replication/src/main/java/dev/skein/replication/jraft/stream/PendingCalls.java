@@ -23,12 +23,18 @@ final class PendingCalls {
     /** An answer later than this tells nothing new. */
     private static final long GIVEN_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The longest round trip that the links are timed for, and some time to respond. */
+    static final long TIMELY_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
     private final String peer;
     private final Executor fallback;
     private final AnswerTimes times;
     private final AtomicLong nextId = new AtomicLong(1);
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
     private volatile @Nullable RemotingException ended;
+
+    /** The round trip of the last ping. */
+    private volatile long pingNanos;
 
     /** When those were asked whom nobody waits for any more: their answers still tell how long answers take. */
     private final Map<Long, Long> givenUp = new ConcurrentHashMap<>();
@@ -74,7 +80,8 @@ final class PendingCalls {
         return calls.remove(id) != null;
     }
 
-    void answer(LinkFrame response) {
+    /** Completes a call, and returns whether the response shows that the peer still receives requests. */
+    boolean answer(LinkFrame response) {
         Call call = calls.remove(response.getCallId());
         Long asked = call == null ? givenUp.remove(response.getCallId()) : call.isQuick() ? call.askedNanos : null;
         if (asked != null) {
@@ -83,6 +90,17 @@ final class PendingCalls {
         if (call != null) {
             run(call, () -> complete(call, response));
         }
+        return call != null && isTimely(call, times.askedNanos() - call.askedNanos);
+    }
+
+    /** A ping is compared with the previous one, so that a link that is always slow stays reachable. */
+    private boolean isTimely(Call call, long roundTripNanos) {
+        long limit = TIMELY_NANOS;
+        if (call.kind == LinkFrame.Kind.PING) {
+            limit += pingNanos;
+            pingNanos = roundTripNanos;
+        }
+        return roundTripNanos <= limit;
     }
 
     void expire(long nowNanos) {

@@ -40,6 +40,24 @@ class HearingTest {
         assertTrue(third.isLost(millis(2_300)));
     }
 
+    @Test
+    void aLateResponseDoesNotMakeAPeerReachable() {
+        third.received(millis(1_000));
+        third.said(millis(1_000), List.of());
+        assertTrue(third.isUnheard(millis(1_000)));
+        assertTrue(third.isLost(millis(1_300)));
+        assertTrue(third.responsiveUntilNanos() > millis(1_300));
+    }
+
+    @Test
+    void aLocalStallExcusesOnlyPeersThatWereReachable() {
+        peer.heard(millis(900));
+        peer.stalled(millis(1_000), millis(3_000));
+        third.stalled(millis(1_000), millis(3_000));
+        assertFalse(peer.isUnheard(millis(3_000)));
+        assertTrue(third.isLost(millis(3_000)));
+    }
+
     private static long millis(long millis) {
         return millis * 1_000_000;
     }

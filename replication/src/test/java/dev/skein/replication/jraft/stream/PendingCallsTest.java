@@ -1,8 +1,10 @@
 package dev.skein.replication.jraft.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
@@ -98,6 +100,28 @@ class PendingCallsTest {
                 .setBody(ByteString.copyFromUtf8("nonsense"))
                 .build());
         assertInstanceOf(RemotingException.class, ends.get(0));
+    }
+
+    @Test
+    void onlyATimelyResponseShowsThatThePeerIsReachable() throws Exception {
+        assertTrue(respondAfter(LinkFrame.Kind.APPEND_ENTRIES, 250));
+        assertFalse(respondAfter(LinkFrame.Kind.APPEND_ENTRIES, 700));
+        assertFalse(respondAfter(LinkFrame.Kind.APPEND_ENTRIES, 700));
+        assertFalse(calls.answer(LinkFrame.newBuilder().setCallId(1).build()), "the call has ended");
+    }
+
+    @Test
+    void pingsKeepASlowLinkReachable() throws Exception {
+        assertFalse(respondAfter(LinkFrame.Kind.PING, 700));
+        assertTrue(respondAfter(LinkFrame.Kind.PING, 700));
+        assertFalse(respondAfter(LinkFrame.Kind.PING, 1_500));
+    }
+
+    private boolean respondAfter(LinkFrame.Kind kind, long millis) throws RemotingException {
+        long id = calls.add(kind, callback(null), Long.MAX_VALUE);
+        now.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
+        return calls.answer(RaftResponses.frame(
+                id, ErrorResponse.newBuilder().setErrorCode(0).build()));
     }
 
     private InvokeCallback callback(@Nullable Executor executor) {
