@@ -66,8 +66,7 @@ public final class Changes {
                 }
                 make(change.kind(), step);
                 if (isSeamless) {
-                    // On a busy machine, a replica can lag for a moment without any move.
-                    step.require("samples in which a survival goal was unmet", goals.unmetSamples(), slack - 1);
+                    step.require("samples in which a survival goal was unmet", goals.unmetSamples(), 0);
                 }
             }
             ground.cluster().waitUntilWhole(step.timeout());
