@@ -103,7 +103,8 @@ public final class SkeinServer implements AutoCloseable {
         return new SkeinServer(config, TimeSource.system());
     }
 
-    static SkeinServer start(SkeinConfig config, TimeSource time) {
+    /** The same on other clocks than the machine's. */
+    public static SkeinServer start(SkeinConfig config, TimeSource time) {
         return new SkeinServer(config, time);
     }
 

@@ -1,6 +1,7 @@
 package dev.skein.server.embedded;
 
 import dev.skein.core.Checks;
+import dev.skein.core.TimeSource;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
 import java.util.Collection;
@@ -23,8 +24,10 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private final Map<String, SkeinConfig> configs = new LinkedHashMap<>();
     private final Map<String, SkeinServer> running = new ConcurrentHashMap<>();
+    private final TimeSource time;
 
-    private EmbeddedCluster(List<SkeinConfig> nodes) {
+    private EmbeddedCluster(List<SkeinConfig> nodes, TimeSource time) {
+        this.time = time;
         nodes.forEach(config -> configs.put(config.node().self().id().value(), config));
     }
 
@@ -34,7 +37,12 @@ public final class EmbeddedCluster implements AutoCloseable {
      * @throws dev.skein.server.startup.StartException of the first node that fails
      */
     public static EmbeddedCluster start(List<SkeinConfig> nodes) {
-        EmbeddedCluster cluster = new EmbeddedCluster(nodes);
+        return start(nodes, TimeSource.system());
+    }
+
+    /** The same on other clocks than the machine's. */
+    public static EmbeddedCluster start(List<SkeinConfig> nodes, TimeSource time) {
+        EmbeddedCluster cluster = new EmbeddedCluster(nodes, time);
         try {
             cluster.start(cluster.configs.keySet());
             return cluster;
@@ -50,7 +58,14 @@ public final class EmbeddedCluster implements AutoCloseable {
             Checks.check(configs.containsKey(id), "node", id, "one of " + configs.keySet());
             Checks.check(!running.containsKey(id), "node", id, "a stopped node");
         }
-        inParallel(ids, id -> running.put(id, SkeinServer.start(Objects.requireNonNull(configs.get(id)))));
+        inParallel(ids, id -> running.put(id, SkeinServer.start(Objects.requireNonNull(configs.get(id)), time)));
+    }
+
+    /** Starts a node that joins the running cluster. */
+    public void add(SkeinConfig config) {
+        String id = config.node().self().id().value();
+        Checks.check(configs.putIfAbsent(id, config) == null, "node", id, "a new id");
+        start(List.of(id));
     }
 
     /** The ids of the nodes that run now, in the order of their configurations. */

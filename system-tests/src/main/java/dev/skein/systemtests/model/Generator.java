@@ -1,0 +1,132 @@
+package dev.skein.systemtests.model;
+
+import dev.skein.systemtests.model.nodes.Site;
+import dev.skein.systemtests.model.reference.GroupModel;
+import dev.skein.systemtests.model.reference.Model;
+import dev.skein.systemtests.model.reference.Policy;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+
+/** Makes the sequence of a seed. Each seed has its own weights, so that rare combinations are common in some seeds. */
+final class Generator {
+
+    static final List<String> NAMESPACES = List.of("red", "blue");
+
+    private final SplittableRandom random;
+    private final List<Operation> sequence = new ArrayList<>();
+    private final List<Runnable> choices = new ArrayList<>();
+
+    private Generator(long seed) {
+        random = new SplittableRandom(seed);
+        offer(16, this::publish);
+        offer(1, () -> new Operation.Republish(site(), channel()));
+        offer(6, this::delete);
+        offer(4, () -> new Operation.Attach(site(), channel()));
+        offer(2, Operation.PassHour::new);
+        offer(2, Operation.Erase::new);
+        offer(1, () -> createNamespace(namespace()));
+        offer(3, () -> new Operation.SetRetention(namespace(), policy()));
+        offer(1, () -> new Operation.SetResidency(namespace(), random.nextBoolean()));
+        offer(3, () -> new Operation.Backup(site()));
+        offer(2, () -> new Operation.Restore(namespace(), pick(NAMESPACES), random.nextInt(1, 4), random.nextInt(3)));
+        offer(3, this::startGroup);
+        offer(6, () -> new Operation.Consume(site(), group(), oneIn(3)));
+        offer(1, () -> new Operation.Revoke(site(), pick(List.of(AccessSteps.Kind.values()))));
+        offer(2, () -> new Operation.Restart(oneIn(3) ? Site.STORAGE : List.of(site()), random.nextBoolean()));
+        offer(1, () -> new Operation.ReplaceNode(pick(Site.VOTERS)));
+        choices.addAll(Collections.nCopies(random.nextInt(4), this::outage));
+    }
+
+    /** About so many steps, and then those that consume every group and search the disks. */
+    static List<Operation> sequence(long seed, int steps) {
+        return new Generator(seed).generate(steps);
+    }
+
+    private List<Operation> generate(int steps) {
+        NAMESPACES.forEach(name -> sequence.add(createNamespace(name)));
+        sequence.add(createGroup("first"));
+        while (sequence.size() < steps) {
+            pick(choices).run();
+        }
+        sequence.add(new Operation.Consume(site(), "first", false));
+        sequence.add(new Operation.Consume(site(), "second", false));
+        sequence.add(new Operation.Erase());
+        return List.copyOf(sequence);
+    }
+
+    private void offer(int meanWeight, Supplier<Operation> operation) {
+        int weight = meanWeight / 2 + random.nextInt(meanWeight + 1);
+        choices.addAll(Collections.nCopies(weight, () -> sequence.add(operation.get())));
+    }
+
+    private void outage() {
+        sequence.add(new Operation.BeginOutage(pick(Site.VOTERS)));
+        for (int left = random.nextInt(6); left > 0; left--) {
+            sequence.add(oneIn(3) ? startGroup() : publish());
+        }
+        if (!oneIn(4)) {
+            sequence.add(new Operation.Recover());
+        }
+    }
+
+    private Operation publish() {
+        return new Operation.Publish(
+                site(),
+                channel(),
+                random.nextInt(1, 5),
+                pick(List.of("", "", "x", "y")),
+                oneIn(5) ? random.nextInt(1, 3) : 0,
+                oneIn(4));
+    }
+
+    private Operation delete() {
+        return new Operation.Delete(site(), channel(), random.nextInt(4), random.nextInt(4), oneIn(5));
+    }
+
+    private Operation createNamespace(String name) {
+        return new Operation.CreateNamespace(name, random.nextInt(1, 3), policy(), oneIn(3));
+    }
+
+    private Operation startGroup() {
+        return oneIn(2) ? createGroup(group()) : new Operation.ResetGroup(group(), oneIn(2));
+    }
+
+    private Operation createGroup(String name) {
+        return new Operation.CreateGroup(
+                name, namespace(), pick(List.of("", "room.")), pick(List.of(GroupModel.Kind.values())), oneIn(2));
+    }
+
+    private Policy policy() {
+        int ageHours = oneIn(3) ? random.nextInt(1, 3) : 0;
+        return new Policy(oneIn(2) ? random.nextInt(2, 7) : 0, oneIn(3), ageHours, ageHours > 0 && oneIn(2), oneIn(2));
+    }
+
+    // Names are skewed, so that steps meet on the same data.
+
+    private String namespace() {
+        return NAMESPACES.get(oneIn(5) ? 1 : 0);
+    }
+
+    private String channel() {
+        return namespace() + ":" + (oneIn(2) ? Model.CHANNELS.get(0) : pick(Model.CHANNELS));
+    }
+
+    private String group() {
+        return oneIn(3) ? "second" : "first";
+    }
+
+    private Site site() {
+        return pick(List.of(Site.values()));
+    }
+
+    private boolean oneIn(int times) {
+        return random.nextInt(times) == 0;
+    }
+
+    private <T> T pick(List<T> values) {
+        return values.get(random.nextInt(values.size()));
+    }
+}

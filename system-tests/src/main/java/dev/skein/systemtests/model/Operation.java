@@ -1,0 +1,206 @@
+package dev.skein.systemtests.model;
+
+import dev.skein.systemtests.model.nodes.Site;
+import dev.skein.systemtests.model.reference.GroupModel;
+import dev.skein.systemtests.model.reference.Policy;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One step of a trial. A step whose namespace, group or backup does not exist does nothing, so every subsequence of a
+ * sequence is valid too.
+ */
+sealed interface Operation {
+
+    /** Changes the cluster and the model alike. */
+    void apply(Trial trial) throws IOException;
+
+    /** The prefix of the channels to read afterwards. */
+    default Optional<String> affects() {
+        return Optional.of("");
+    }
+
+    /** Can run while a node is down. Any other step ends the outage first. */
+    sealed interface DuringOutage extends Operation {}
+
+    /** Changes one channel. */
+    sealed interface OnChannel extends Operation {
+        String channel();
+
+        @Override
+        default Optional<String> affects() {
+            return Optional.of(channel());
+        }
+    }
+
+    /** Changes one namespace. */
+    sealed interface OnNamespace extends Operation {
+        String namespace();
+
+        @Override
+        default Optional<String> affects() {
+            return Optional.of(namespace() + ":");
+        }
+    }
+
+    /** Changes no message, except for dead letters. */
+    sealed interface Passive extends Operation {
+        @Override
+        default Optional<String> affects() {
+            return Optional.empty();
+        }
+    }
+
+    /** Publishes messages one by one. An empty key and a TTL of 0 mean none. */
+    record Publish(Site via, String channel, int count, String key, int ttlHours, boolean poison)
+            implements OnChannel, DuringOutage {
+        @Override
+        public void apply(Trial trial) {
+            trial.messages.publish(this);
+        }
+    }
+
+    /** Publishes the channel's last message again, with the same message id. */
+    record Republish(Site via, String channel) implements OnChannel, DuringOutage {
+        @Override
+        public void apply(Trial trial) {
+            trial.messages.republish(this);
+        }
+    }
+
+    /** Deletes a range that ends some serials before the channel's last one. A count of 0 purges up to there. */
+    record Delete(Site via, String channel, int spared, int count, boolean notice) implements OnChannel {
+        @Override
+        public void apply(Trial trial) {
+            trial.messages.delete(this);
+        }
+    }
+
+    /** Attaches a subscriber for the rest of the trial. */
+    record Attach(Site via, String channel) implements Passive, DuringOutage {
+        @Override
+        public void apply(Trial trial) {
+            trial.messages.attach(this);
+        }
+    }
+
+    /** Moves every node's clock ahead. */
+    record PassHour() implements Operation {
+        @Override
+        public void apply(Trial trial) {
+            trial.messages.passHour();
+        }
+    }
+
+    /** Waits for erasure, and searches the disks. */
+    record Erase() implements Passive {
+        @Override
+        public void apply(Trial trial) {
+            trial.namespaces.erase();
+        }
+    }
+
+    /** Creates a namespace, after deleting any of that name. */
+    record CreateNamespace(String namespace, int shards, Policy policy, boolean homeOnly) implements OnNamespace {
+        @Override
+        public void apply(Trial trial) {
+            trial.namespaces.create(this);
+        }
+    }
+
+    record SetRetention(String namespace, Policy policy) implements OnNamespace {
+        @Override
+        public void apply(Trial trial) {
+            trial.namespaces.setRetention(this);
+        }
+    }
+
+    /** Adds or removes the replicas outside the home region. */
+    record SetResidency(String namespace, boolean homeOnly) implements OnNamespace {
+        @Override
+        public void apply(Trial trial) {
+            trial.namespaces.setResidency(this);
+        }
+    }
+
+    /** Adds an increment to the backup. */
+    record Backup(Site via) implements Passive {
+        @Override
+        public void apply(Trial trial) {
+            trial.namespaces.backup(this);
+        }
+    }
+
+    /** Replaces a namespace by a source as it was some increments ago. */
+    record Restore(String source, String namespace, int shards, int incrementsAgo) implements OnNamespace {
+        @Override
+        public void apply(Trial trial) {
+            trial.namespaces.restore(this);
+        }
+    }
+
+    /** Creates a group, after deleting any of that name. */
+    record CreateGroup(String group, String namespace, String prefix, GroupModel.Kind kind, boolean fromLatest)
+            implements Passive, DuringOutage {
+        @Override
+        public void apply(Trial trial) {
+            trial.groups.create(this);
+        }
+    }
+
+    record ResetGroup(String group, boolean fromLatest) implements Passive, DuringOutage {
+        @Override
+        public void apply(Trial trial) {
+            trial.groups.reset(this);
+        }
+    }
+
+    /** Consumes until a group has no lag. With {@code purge}, a channel is purged while a webhook waits for a response. */
+    record Consume(Site via, String group, boolean purge) implements Passive {
+        @Override
+        public void apply(Trial trial) {
+            trial.groups.consume(this);
+        }
+    }
+
+    /** Revokes a new credential while it has a subscription. */
+    record Revoke(Site via, AccessSteps.Kind kind) implements Passive {
+        @Override
+        public void apply(Trial trial) {
+            trial.access.revoke(this);
+        }
+    }
+
+    /** Crashes nodes and starts them again. */
+    record Restart(List<Site> sites, boolean afterSnapshot) implements Operation {
+        @Override
+        public void apply(Trial trial) {
+            trial.topology.restart(this);
+        }
+    }
+
+    /** Moves a voter's replicas to a new node. */
+    record ReplaceNode(Site site) implements Operation {
+        @Override
+        public void apply(Trial trial) throws IOException {
+            trial.topology.replace(site);
+        }
+    }
+
+    /** Crashes a voter, and leaves it down. */
+    record BeginOutage(Site site) implements Passive {
+        @Override
+        public void apply(Trial trial) {
+            trial.topology.beginOutage(site);
+        }
+    }
+
+    /** Loses two voters for good and forces a recovery. During an outage, the survivor is the node that was down. */
+    record Recover() implements Operation, DuringOutage {
+        @Override
+        public void apply(Trial trial) throws IOException {
+            trial.topology.recover();
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package dev.skein.systemtests.model.nodes;
+
+import static dev.skein.systemtests.model.nodes.Calls.await;
+import static dev.skein.systemtests.model.nodes.Calls.eventually;
+import static dev.skein.systemtests.model.nodes.Mismatch.expect;
+import static dev.skein.systemtests.model.nodes.Mismatch.expectEqual;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.MACSigner;
+import dev.skein.client.SkeinClient;
+import dev.skein.client.admin.ClusterStatus;
+import dev.skein.client.balancer.BalancerStatus;
+import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.embedded.EmbeddedCluster;
+import dev.skein.systemtests.model.reference.Model;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** A real cluster in this JVM with access control, and one node at each {@link Site}. */
+public final class Nodes implements AutoCloseable {
+
+    private static final String TOKEN_SECRET = "the tokens of a model trial are signed with this";
+
+    private final Path directory;
+    private final String webhookUrl;
+    private final SteppedClock clock = new SteppedClock();
+    private final Map<Site, Node> nodes = new EnumMap<>(Site.class);
+    private final List<Node> created = new ArrayList<>();
+    private final EmbeddedCluster cluster;
+
+    public Nodes(Path directory, String webhookUrl) throws IOException {
+        this.directory = Files.createDirectories(directory).toAbsolutePath();
+        this.webhookUrl = webhookUrl;
+        Files.writeString(directory.resolve("root.key"), Node.ROOT_KEY);
+        for (Site site : Site.STORAGE) {
+            create(site);
+        }
+        String founding = "regions: [eu, us], nodes: %s, namespaces: [{name: %s, shards: 1, homeRegion: eu}]"
+                .formatted(
+                        created.stream()
+                                .map(node -> "{" + node.identity() + "}")
+                                .toList(),
+                        Model.LETTER_NAMESPACE);
+        cluster = EmbeddedCluster.start(
+                created.stream()
+                        .map(node -> config(node, founding, "id: " + node.id()))
+                        .toList(),
+                clock);
+    }
+
+    public SteppedClock clock() {
+        return clock;
+    }
+
+    public Node at(Site site) {
+        return Objects.requireNonNull(nodes.get(site));
+    }
+
+    /** The node at a site, or another one while that is down. */
+    public Node near(Site site) {
+        return running().contains(at(site)) ? at(site) : at(Site.US);
+    }
+
+    /** The client of the node that is never lost. */
+    public SkeinClient operator() {
+        return at(Site.US).client();
+    }
+
+    public List<Node> running() {
+        return nodes.values().stream()
+                .filter(node -> cluster.running().contains(node.id()))
+                .toList();
+    }
+
+    /** Starts a new node, which takes the place of any earlier one at the site. */
+    public void join(Site site) throws IOException {
+        Node node = create(site);
+        cluster.add(config(node, "seeds: ['" + at(Site.US).peer() + "']", node.identity()));
+    }
+
+    public void crash(List<Node> victims) {
+        cluster.crash(victims.stream().map(Node::id).toList());
+    }
+
+    public void start(List<Node> stopped) {
+        cluster.start(stopped.stream().map(Node::id).toList());
+    }
+
+    /** Waits until every survival goal is met and no replica has to move. */
+    public void awaitSettled() {
+        eventually(() -> {
+            ClusterStatus status = await(operator().admin().status(false));
+            status.namespaces().forEach(each -> expect(each.goalMet(), each.name(), each.goalText(), "its goal met"));
+            expectEqual(
+                    "control voters",
+                    status.control().replicas().stream()
+                            .filter(ClusterStatus.Replica::voter)
+                            .count(),
+                    3L);
+            BalancerStatus balancer = await(operator().balancer().status());
+            expect(balancer.movesRunning() + balancer.movesPending() == 0, "balancer", balancer, "no moves");
+        });
+    }
+
+    /** A token that reads everything for 23 hours. Its user is also its id. */
+    public String token(String user) {
+        long now = clock.now().getEpochSecond();
+        Map<String, Object> claims =
+                Map.of("sub", user, "jti", user, "aud", "skein", "iat", now - 1, "exp", now + 23 * 3_600);
+        try {
+            JWSObject token = new JWSObject(new JWSHeader(JWSAlgorithm.HS256), new Payload(claims));
+            token.sign(new MACSigner(TOKEN_SECRET));
+            return token.serialize();
+        } catch (JOSEException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    @Override
+    public void close() {
+        created.forEach(Node::closeClient);
+        cluster.close();
+    }
+
+    private Node create(Site site) throws IOException {
+        Node node = new Node(site, directory);
+        nodes.put(site, node);
+        created.add(node);
+        return node;
+    }
+
+    private SkeinConfig config(Node node, String membership, String identity) {
+        String role = node.site() == Site.GATEWAY
+                ? "role: gateway"
+                : "dataDirectory: %s, logSegmentBytes: 4MiB, webhooks: {allow: ['%s']}"
+                        .formatted(quoted(node.directory()), webhookUrl);
+        String text =
+                """
+                cluster: {name: model, %s}
+                node: {%s, %s, transport: plaintext, eventLoopThreads: 1, edge: {listen: '%s'},
+                  access: {rootKey: %s, tokens: {secret: '%s', audience: skein, allow: ['subscribe,history=*']}}}
+                """
+                        .formatted(
+                                membership,
+                                identity,
+                                role,
+                                node.gateway(),
+                                quoted(directory.resolve("root.key")),
+                                TOKEN_SECRET);
+        return SkeinConfig.parse(text, node.id() + ".yaml");
+    }
+
+    private static String quoted(Path path) {
+        return "'" + path.toString().replace("'", "''").replace("${", "$${") + "'";
+    }
+}

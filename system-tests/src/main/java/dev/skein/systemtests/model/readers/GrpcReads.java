@@ -1,0 +1,77 @@
+package dev.skein.systemtests.model.readers;
+
+import static dev.skein.systemtests.model.nodes.Calls.await;
+
+import dev.skein.client.HistoryPage;
+import dev.skein.client.HistoryQuery;
+import dev.skein.client.Message;
+import dev.skein.client.PatternListener;
+import dev.skein.client.PatternSubscription;
+import dev.skein.client.Position;
+import dev.skein.client.SkeinException;
+import dev.skein.client.SubscribeOptions;
+import dev.skein.client.Subscription;
+import dev.skein.systemtests.model.nodes.Node;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads everything that a node serves at its gRPC port. */
+final class GrpcReads {
+
+    /** Small, so that pages begin and end inside gaps. */
+    private static final int PAGE_MESSAGES = 4;
+
+    private GrpcReads() {}
+
+    static List<Seen> history(Node node, HistoryQuery query) {
+        List<Seen> messages = new ArrayList<>();
+        Optional<HistoryQuery> next = Optional.of(query.withLimit(PAGE_MESSAGES));
+        while (next.isPresent()) {
+            HistoryPage page = await(node.client().history(next.get()));
+            page.messages().forEach(message -> messages.add(Seen.of(message)));
+            next = page.next();
+        }
+        if (query.backward()) {
+            Collections.reverse(messages);
+        }
+        return messages;
+    }
+
+    static List<Seen> subscription(Node node, String channel, Position after) {
+        Transcript transcript = new Transcript(channel, after.serial());
+        try (Subscription ignored =
+                node.client().subscribe(channel, SubscribeOptions.fromPosition(after), transcript)) {
+            transcript.awaitCaughtUp();
+            return transcript.messages();
+        }
+    }
+
+    static List<Seen> pattern(Node node, String prefix) {
+        CompletableFuture<List<Seen>> result = new CompletableFuture<>();
+        PatternListener listener = new PatternListener() {
+            private final List<Seen> messages = new ArrayList<>();
+
+            @Override
+            public void onMessage(Message message) {
+                messages.add(Seen.of(message));
+            }
+
+            @Override
+            public void onCaughtUp() {
+                result.complete(Seen.byChannel(messages));
+            }
+
+            @Override
+            public void onClosed(Optional<SkeinException> cause) {
+                cause.ifPresent(result::completeExceptionally);
+            }
+        };
+        try (PatternSubscription ignored =
+                node.client().subscribePattern(prefix + "*", SubscribeOptions.fromEarliest(), listener)) {
+            return await(result);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package dev.skein.systemtests.model.readers;
+
+import static dev.skein.systemtests.model.nodes.Calls.await;
+import static dev.skein.systemtests.model.nodes.Calls.eventually;
+import static dev.skein.systemtests.model.nodes.Calls.retry;
+import static dev.skein.systemtests.model.nodes.Mismatch.expect;
+import static dev.skein.systemtests.model.nodes.Mismatch.expectEqual;
+
+import dev.skein.client.ChannelExtent;
+import dev.skein.client.Deletion;
+import dev.skein.client.HistoryQuery;
+import dev.skein.client.Position;
+import dev.skein.systemtests.model.nodes.Calls;
+import dev.skein.systemtests.model.nodes.Mismatch;
+import dev.skein.systemtests.model.nodes.Node;
+import dev.skein.systemtests.model.nodes.Nodes;
+import dev.skein.systemtests.model.nodes.Site;
+import dev.skein.systemtests.model.reference.Model;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
+
+/** Compares every kind of new read, at every running node, with the model. The first result must be right. */
+public final class Readers implements AutoCloseable {
+
+    private final Nodes nodes;
+    private final Model model;
+    private final ExecutorService threads = Executors.newFixedThreadPool(10);
+
+    public Readers(Nodes nodes, Model model) {
+        this.nodes = nodes;
+        this.model = model;
+    }
+
+    /** Waits until history shows the removals that happen in the background, such as retention by age. */
+    public void awaitRemovals(String prefix) {
+        atEachNode(
+                model.channels(prefix),
+                (node, channel) -> eventually(() -> expectEqual(
+                        "history of " + channel + " at " + node.site(),
+                        GrpcReads.history(node, HistoryQuery.oldestFirst(channel)),
+                        Seen.all(model.readable(channel)))));
+    }
+
+    /** Reads the channels that begin with a prefix, and patterns over their namespaces. */
+    public void check(String prefix) {
+        List<String> channels = model.channels(prefix);
+        atEachNode(channels, this::checkChannel);
+        atEachNode(channels.stream().map(Model::namespaceOf).distinct().toList(), (node, namespace) -> {
+            String pattern = namespace + (node.site() == Site.EU_B ? ":room." : ":");
+            compare(
+                    "pattern " + pattern + "* at " + node.site(),
+                    () -> GrpcReads.pattern(node, pattern),
+                    Seen.all(model.readable(pattern)));
+        });
+    }
+
+    private void checkChannel(Node node, String channel) {
+        String where = " of " + channel + " at " + node.site();
+        ChannelExtent extent = retry(() -> await(node.client().describeChannel(channel)));
+        expect(
+                model.allowsLastSerial(channel, extent.lastSerial()),
+                "last serial" + where,
+                extent.lastSerial(),
+                model.channel(channel).lastSerial());
+        List<Seen> expected = Seen.all(model.readable(channel));
+        long through = expected.stream().mapToLong(Seen::serial).max().orElse(0);
+        HttpReads http = new HttpReads(node, nodes.token("reader"), channel, extent);
+        compare(
+                "subscription" + where,
+                () -> GrpcReads.subscription(node, channel, new Position(extent.epoch(), 0)),
+                expected);
+        compare("/events" + where, http::events, expected);
+        compare("/poll" + where, http::poll, expected);
+        compare("WebSocket recovery" + where, () -> new WebSocketRead(http).read(through), expected);
+        compare("history" + where, () -> GrpcReads.history(node, HistoryQuery.oldestFirst(channel)), expected);
+        compare("backward history" + where, () -> GrpcReads.history(node, HistoryQuery.newestFirst(channel)), expected);
+        compare("server API history" + where, http::serverApi, expected);
+        compare("console" + where, http::console, expected);
+        compare(
+                "purge preview" + where,
+                () -> await(node.client().deletions().preview(Deletion.purge(channel)))
+                        .messages(),
+                (long) expected.size());
+    }
+
+    private static <T> void compare(String name, Callable<T> read, T expected) {
+        T value;
+        try {
+            value = retry(read);
+        } catch (Mismatch | AssertionError failed) {
+            throw new Mismatch(name + ": " + failed.getMessage());
+        }
+        expectEqual(name, value, expected);
+    }
+
+    private void atEachNode(List<String> names, BiConsumer<Node, String> check) {
+        List<Future<?>> checks = new ArrayList<>();
+        for (String name : names) {
+            nodes.running().forEach(node -> checks.add(threads.submit(() -> check.accept(node, name))));
+        }
+        checks.forEach(Calls::await);
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

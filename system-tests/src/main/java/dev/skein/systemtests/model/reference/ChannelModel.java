@@ -1,0 +1,71 @@
+package dev.skein.systemtests.model.reference;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** One channel: every serial that it has assigned, and which of them are still readable. */
+public final class ChannelModel {
+
+    private final NavigableMap<Long, Item> assigned = new TreeMap<>();
+    private final NavigableMap<Long, Item> readable = new TreeMap<>();
+
+    /** The serial that the next message with a key replaces. */
+    private final Map<String, Long> latest = new HashMap<>();
+
+    /** Messages whose copies must go too. Plain retention adds none. */
+    private final Set<Item> withdrawn = new HashSet<>();
+
+    public NavigableMap<Long, Item> assigned() {
+        return Collections.unmodifiableNavigableMap(assigned);
+    }
+
+    public NavigableMap<Long, Item> readable() {
+        return Collections.unmodifiableNavigableMap(readable);
+    }
+
+    public long lastSerial() {
+        return assigned.isEmpty() ? 0 : assigned.lastKey();
+    }
+
+    boolean isWithdrawn(Item item) {
+        return withdrawn.contains(item);
+    }
+
+    void append(long serial, Item item, Policy policy) {
+        assigned.put(serial, item);
+        readable.put(serial, item);
+        if (policy.latestPerKey() && !item.key().isEmpty()) {
+            Long replaced = latest.put(item.key(), serial);
+            if (replaced != null) {
+                delete(replaced, replaced);
+            }
+        }
+    }
+
+    void delete(long first, long last) {
+        withdrawn.addAll(assigned.subMap(first, true, last, true).values());
+        readable.subMap(first, true, last, true).clear();
+    }
+
+    void enforce(Policy policy, int hour) {
+        readable.values().removeIf(item -> item.expiryHour() <= hour);
+        readable.values().removeIf(item -> policy.ageHours() > 0 && hour - item.hour() >= policy.ageHours());
+        while (policy.messages() > 0 && readable.size() > policy.messages()) {
+            readable.pollFirstEntry();
+        }
+    }
+
+    ChannelModel copy() {
+        ChannelModel copy = new ChannelModel();
+        copy.assigned.putAll(assigned);
+        copy.readable.putAll(readable);
+        copy.latest.putAll(latest);
+        copy.withdrawn.addAll(withdrawn);
+        return copy;
+    }
+}

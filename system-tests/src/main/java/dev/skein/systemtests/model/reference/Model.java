@@ -1,0 +1,197 @@
+package dev.skein.systemtests.model.reference;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * What a cluster holds, as the manual promises it. It knows no shards, logs or caches. Time moves in whole hours, and
+ * every removal takes effect at once.
+ */
+public final class Model {
+
+    public static final List<String> CHANNELS = List.of("room.1", "room.2", "other");
+    public static final String LETTER_NAMESPACE = "ops";
+    public static final String LETTERS = LETTER_NAMESPACE + ":dead";
+
+    private final Map<String, NamespaceModel> namespaces = new TreeMap<>();
+    private final Map<String, GroupModel> groups = new TreeMap<>();
+
+    /** The original of each dead letter, by the letter's serial. */
+    private final Map<Long, Placed> originals = new HashMap<>();
+
+    private int hour;
+
+    /** A message in its channel. */
+    public record Placed(String channel, long serial, Item item) {}
+
+    public Model() {
+        namespaces.put(LETTER_NAMESPACE, new NamespaceModel(List.of("dead")));
+    }
+
+    public static String namespaceOf(String channel) {
+        return channel.substring(0, channel.indexOf(':'));
+    }
+
+    public int hour() {
+        return hour;
+    }
+
+    public Set<String> namespaces() {
+        return Collections.unmodifiableSet(namespaces.keySet());
+    }
+
+    public NamespaceModel namespace(String name) {
+        return Objects.requireNonNull(namespaces.get(name), name);
+    }
+
+    public boolean hasChannel(String name) {
+        return namespaces.containsKey(namespaceOf(name));
+    }
+
+    public ChannelModel channel(String name) {
+        return Objects.requireNonNull(namespace(namespaceOf(name)).channels.get(name.substring(name.indexOf(':') + 1)));
+    }
+
+    /** The full names of the channels that begin with a prefix. */
+    public List<String> channels(String prefix) {
+        return namespaces.keySet().stream()
+                .flatMap(name -> namespace(name).channels.keySet().stream().map(channel -> name + ":" + channel))
+                .filter(channel -> channel.startsWith(prefix))
+                .toList();
+    }
+
+    /** The readable messages of those channels, by channel and serial. */
+    public List<Placed> readable(String prefix) {
+        List<Placed> messages = new ArrayList<>();
+        for (String name : channels(prefix)) {
+            channel(name).readable().forEach((serial, item) -> messages.add(new Placed(name, serial, item)));
+        }
+        return messages;
+    }
+
+    /** Whether a channel may report this last serial. */
+    public boolean allowsLastSerial(String name, long serial) {
+        ChannelModel channel = channel(name);
+        boolean mayJump = namespace(namespaceOf(name)).mayHaveForgotten()
+                && channel.readable().isEmpty();
+        return mayJump ? serial >= channel.lastSerial() : serial == channel.lastSerial();
+    }
+
+    public Map<String, GroupModel> groups() {
+        return Collections.unmodifiableMap(groups);
+    }
+
+    public List<Placed> owed(GroupModel group) {
+        return readable(group.namespace() + ":" + group.prefix()).stream()
+                .filter(message -> !group.done().contains(message.item()))
+                .toList();
+    }
+
+    /** Whether a namespace has dead letters with payloads, or a group that can add some. Both are stored everywhere. */
+    public boolean isCopied(String name) {
+        return groups.values().stream().anyMatch(group -> group.namespace().equals(name))
+                || readable(LETTERS).stream()
+                        .filter(letter -> letter.item().hasPayload())
+                        .anyMatch(letter -> namespaceOf(Objects.requireNonNull(originals.get(letter.serial()))
+                                        .channel())
+                                .equals(name));
+    }
+
+    public void createNamespace(String name, Policy policy, boolean homeOnly) {
+        namespaces.put(name, new NamespaceModel(CHANNELS));
+        setHomeOnly(name, homeOnly);
+        setPolicy(name, policy);
+    }
+
+    public void deleteNamespace(String name) {
+        namespaces.remove(name);
+        groups.values().removeIf(group -> group.namespace().equals(name));
+        enforce();
+    }
+
+    public void setPolicy(String name, Policy policy) {
+        namespace(name).setPolicy(policy);
+        enforce();
+    }
+
+    public void setHomeOnly(String name, boolean homeOnly) {
+        namespace(name).homeOnly = homeOnly;
+    }
+
+    public void publish(String channel, long serial, Item item) {
+        channel(channel).append(serial, item, namespace(namespaceOf(channel)).policy());
+        enforce();
+    }
+
+    public void delete(String channel, long first, long last) {
+        channel(channel).delete(first, last);
+        enforce();
+    }
+
+    public void passHour() {
+        hour++;
+        enforce();
+    }
+
+    /** Creates or resets a group. */
+    public void startGroup(String name, GroupModel group, boolean fromLatest) {
+        groups.put(name, group);
+        group.done().clear();
+        if (fromLatest) {
+            owed(group).forEach(message -> group.done().add(message.item()));
+        }
+    }
+
+    public void deadLetter(Placed original) {
+        long serial = channel(LETTERS).lastSerial() + 1;
+        Item item = original.item();
+        if (namespace(namespaceOf(original.channel())).homeOnly) {
+            item = item.withoutPayload();
+        }
+        originals.put(serial, original);
+        publish(LETTERS, serial, item);
+    }
+
+    /** What a backup or a stopped node keeps. */
+    public Model snapshot() {
+        Model copy = new Model();
+        namespaces.forEach((name, namespace) -> copy.namespaces.put(name, namespace.copy()));
+        groups.forEach((name, group) -> copy.groups.put(name, group.copyInto(group.namespace())));
+        return copy;
+    }
+
+    /** A restore leaves out groups whose names are taken. */
+    public void restore(Model backup, String source, String target) {
+        namespaces.put(target, backup.namespace(source).copy());
+        backup.groups.forEach((name, group) -> {
+            if (group.namespace().equals(source)) {
+                groups.putIfAbsent(name, group.copyInto(target));
+            }
+        });
+        enforce();
+    }
+
+    /** A forced recovery from a stale node. Namespaces with a replica in another region lose nothing. */
+    public void recoverFrom(Model survivor) {
+        namespaces.replaceAll(
+                (name, present) -> present.homeOnly ? survivor.namespace(name).copy() : present);
+        enforce();
+    }
+
+    private void enforce() {
+        for (NamespaceModel namespace : namespaces.values()) {
+            namespace.channels.values().forEach(channel -> channel.enforce(namespace.policy(), hour));
+        }
+        originals.forEach((serial, original) -> {
+            if (!hasChannel(original.channel()) || channel(original.channel()).isWithdrawn(original.item())) {
+                channel(LETTERS).delete(serial, serial);
+            }
+        });
+    }
+}

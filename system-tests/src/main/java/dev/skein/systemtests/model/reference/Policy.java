@@ -1,0 +1,13 @@
+package dev.skein.systemtests.model.reference;
+
+/**
+ * A namespace's retention. 0 means no limit.
+ *
+ * @param messages the most readable messages in a channel
+ * @param asBytes whether that limit is given to the server in bytes
+ * @param ageHours a message is gone at this age
+ * @param forgets whether empty channels are forgotten; needs an age
+ */
+public record Policy(int messages, boolean asBytes, int ageHours, boolean forgets, boolean latestPerKey) {
+    public static final Policy UNLIMITED = new Policy(0, false, 0, false, false);
+}
