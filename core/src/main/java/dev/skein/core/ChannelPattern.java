@@ -1,22 +1,24 @@
 package dev.skein.core;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Which channels a permission concerns: one ({@code namespace:name}), those that begin alike ({@code namespace:prefix*}, also
  * {@code namespace:*}), or every channel ({@code *}). There is no other wildcard, no namespace is implied, and case counts.
  *
- * <p>Names are of few characters, so that two patterns that look alike are alike: letters from other alphabets, slashes, percent
- * signs and blanks are refused. A channel with such characters in its name is matched literally, by a prefix.
+ * <p>Every valid channel name can be written, and is compared exactly, without Unicode normalisation. A star that is
+ * part of a name is written {@code \*}, so that a misplaced wildcard is refused and does not silently match nothing.
+ * Backslashes directly before a star are doubled; all others stand for themselves.
  */
 public final class ChannelPattern {
 
     private static final String EVERY = "*";
-    private static final String NAME_MARKS = "._-:@#$+=,~!";
+    private static final Pattern BASIC = Pattern.compile("[\\w.:@#$+=,~!*-]*");
     private static final int SHOWN_MAX = 80;
 
     private static final String EXPECTED = "namespace:name, namespace:prefix* or *; names of 1 to "
-            + ChannelName.NAME_BYTES_MAX + " ASCII letters, digits and " + NAME_MARKS;
+            + ChannelName.NAME_BYTES_MAX + " bytes without control characters; \\* for a star in a name";
 
     private final String text;
 
@@ -42,17 +44,35 @@ public final class ChannelPattern {
         }
         int colon = text.indexOf(':');
         check(colon > 0, text);
+        StringBuilder name = new StringBuilder();
+        boolean open = false;
+        int backslashes = 0;
+        for (int i = colon + 1; i < text.length(); i++) {
+            char c = text.charAt(i);
+            check(!open, text);
+            if (c == '*') {
+                name.setLength(name.length() - (backslashes + 1) / 2);
+                open = backslashes % 2 == 0;
+            }
+            if (!open) {
+                name.append(c);
+            }
+            backslashes = c == '\\' ? backslashes + 1 : 0;
+        }
+        String namespace = text.substring(0, colon);
         try {
-            ChannelName.checkNamespace(text.substring(0, colon));
+            ChannelName.checkNamespace(namespace);
+            String start =
+                    open && name.isEmpty() ? namespace + ":" : new ChannelName(namespace, name.toString()).full();
+            return new ChannelPattern(text, start, open);
         } catch (IllegalArgumentException invalid) {
             throw new IllegalArgumentException(problem(text), invalid);
         }
-        boolean open = text.endsWith(EVERY);
-        String start = open ? text.substring(0, text.length() - 1) : text;
-        String name = start.substring(colon + 1);
-        check(open || !name.isEmpty(), text);
-        check(name.length() <= ChannelName.NAME_BYTES_MAX && name.chars().allMatch(ChannelPattern::isOfNames), text);
-        return new ChannelPattern(text, start, open);
+    }
+
+    /** Whether a text has characters that nodes below feature level 7 refuse in a pattern. */
+    public static boolean isExtended(String text) {
+        return !BASIC.matcher(text).matches();
     }
 
     /**
@@ -73,7 +93,7 @@ public final class ChannelPattern {
         return start == null ? "" : start.substring(0, start.indexOf(':'));
     }
 
-    /** The text without its wildcard: every covered full name begins with it. */
+    /** The text without its wildcard and escapes: every covered full name begins with it. */
     public String prefix() {
         return start == null ? "" : start;
     }
@@ -107,10 +127,6 @@ public final class ChannelPattern {
     @Override
     public String toString() {
         return text;
-    }
-
-    private static boolean isOfNames(int c) {
-        return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || NAME_MARKS.indexOf(c) >= 0;
     }
 
     private static void check(boolean holds, String text) {

@@ -83,18 +83,9 @@ class ChannelPatternTest {
                 "chat:*.x",
                 "Chat:room",
                 "ch*t:room",
-                "chat:ro om",
                 "chat:room\n",
-                "chat:room/1",
-                "chat:..\\x",
-                "chat:%2a",
-                "chat:ro?m",
-                "chat:[a]",
-                "chat:\uFF0A",
                 "ch\u0430t:room",
-                "chat:r\u043Eom",
                 "chat\uFF1Aroom",
-                "chat:room\u200B*",
                 "chat:*\u0000"
             })
     void tricksAreRefused(String trick) {
@@ -112,5 +103,26 @@ class ChannelPatternTest {
         IllegalArgumentException refused =
                 assertThrows(IllegalArgumentException.class, () -> ChannelPattern.parse(longest + "a"));
         assertTrue(refused.getMessage().length() < 300, refused.getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a b", "devices/1", "auth0|7", "grün", "a\\b", "%2a", "ro?m", "[a]", "r\u043Eom"})
+    void everyValidNameIsMatchedLiterally(String name) {
+        assertTrue(ChannelPattern.parse("chat:" + name).covers("chat:" + name));
+        assertTrue(ChannelPattern.parse("chat:" + name + "*").covers("chat:" + name + "1"));
+        assertFalse(ChannelPattern.parse("chat:" + name).covers("chat:room"));
+        assertTrue(ChannelPattern.isExtended("chat:" + name));
+        assertFalse(ChannelPattern.isExtended("chat:aZ0._-:@#$+=,~!*"));
+    }
+
+    @Test
+    void aStarInANameIsEscaped() {
+        ChannelPattern star = ChannelPattern.parse("chat:a\\*");
+        assertTrue(star.covers("chat:a*"));
+        assertFalse(star.covers("chat:ab"));
+        assertFalse(star.covers(ChannelPattern.parse("chat:a*")));
+        assertTrue(ChannelPattern.parse("chat:a\\**").covers("chat:a*b"));
+        assertTrue(ChannelPattern.parse("chat:a\\\\*").covers("chat:a\\b"));
+        assertEquals("chat:a\\*", ChannelPattern.parse("chat:a\\\\\\*").prefix());
     }
 }

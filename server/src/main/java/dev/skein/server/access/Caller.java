@@ -123,9 +123,7 @@ public final class Caller {
     /** Whether one capability grants a permission on every channel that a pattern covers. Null, or why not. */
     public @Nullable Error mayOnAll(Permission permission, ChannelPattern channels) {
         Error problem = problem();
-        // A pattern covers the text of every pattern that it includes. A guest's pattern could cover private channels.
-        int held = grant.isAnonymous() ? 0 : grant.capabilities().on(channels.toString());
-        if (problem != null || (held & Capabilities.bit(permission)) != 0) {
+        if (problem != null || (!grant.isAnonymous() && grant.capabilities().hasOnAll(permission, channels))) {
             return problem;
         }
         String word = CapabilityRules.word(permission);
@@ -208,10 +206,9 @@ public final class Caller {
      */
     public @Nullable Error mayGrant(List<Capability> capabilities) {
         for (Capability capability : capabilities) {
-            // A pattern covers the text of every pattern that it includes.
-            int held = grant.capabilities().on(capability.getChannels());
             for (Permission permission : capability.getPermissionsList()) {
-                if (CapabilityRules.isSeparateFromAdmin(permission) && (held & Capabilities.bit(permission)) == 0) {
+                if (CapabilityRules.isSeparateFromAdmin(permission)
+                        && !grant.capabilities().hasOnAll(permission, ChannelPattern.parse(capability.getChannels()))) {
                     String word = CapabilityRules.word(permission);
                     return denied(
                             "permission",

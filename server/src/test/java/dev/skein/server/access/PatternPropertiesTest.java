@@ -40,7 +40,7 @@ final class PatternPropertiesTest {
         parse(text).ifPresent(pattern -> {
             int star = text.indexOf('*');
             assertTrue(star < 0 || star == text.length() - 1, text);
-            assertTrue(text.equals("*") || text.matches("[a-z][a-z0-9_-]*:[\\x21-\\x7e]*"), text);
+            assertTrue(text.equals("*") || text.matches("[a-z][a-z0-9_-]*:\\P{Cc}+"), text);
         });
     }
 

@@ -55,6 +55,12 @@ public final class Capabilities {
         return mask;
     }
 
+    /** Whether one capability grants a permission on every channel of a pattern. */
+    public boolean hasOnAll(Permission permission, ChannelPattern channels) {
+        return entries.stream()
+                .anyMatch(entry -> (entry.permissions & bit(permission)) != 0 && entry.channels.covers(channels));
+    }
+
     /** Whether the whole cluster may be operated. */
     public boolean mayOperate() {
         return has(Permission.PERMISSION_ADMIN);

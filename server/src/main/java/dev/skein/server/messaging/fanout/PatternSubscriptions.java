@@ -49,7 +49,10 @@ public final class PatternSubscriptions {
             ChannelPattern pattern, SubscribePatternRequest request, Loop loop, PatternOutlet outlet) {
         NamespaceFacts namespace = shards.namespace(pattern.namespace())
                 .orElseThrow(() -> new ReplicationException(shards.unknown(pattern.namespace())));
-        requireLevel();
+        requireLevel(FeatureLevel.CONSUMER_GROUPS, "pattern subscriptions");
+        if (ChannelPattern.isExtended(pattern.toString())) {
+            requireLevel(FeatureLevel.COMBINED, "these characters in a pattern");
+        }
         List<PatternPosition> positions =
                 request.hasResumeToken() ? positions(request.getResumeToken(), pattern, namespace) : List.of();
         PatternSubscription opened = new PatternSubscription(this, pattern, namespace, loop, outlet);
@@ -73,13 +76,12 @@ public final class PatternSubscriptions {
     }
 
     /** Below the level, another node may be of a release that cannot be polled. */
-    private void requireLevel() {
+    private void requireLevel(int needed, String feature) {
         int level = shards.featureLevel();
-        int needed = FeatureLevel.CONSUMER_GROUPS;
         if (level < needed) {
             throw new ReplicationException(Errors.of(
                     Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                    Checks.text("feature level of the cluster", level, needed + " for pattern subscriptions"),
+                    Checks.text("feature level of the cluster", level, needed + " for " + feature),
                     Map.of("needed", String.valueOf(needed), "level", String.valueOf(level))));
         }
     }

@@ -69,7 +69,7 @@ class TokenVerifierTest {
     @ValueSource(strings = {"hs", "rs", "es", "ed"})
     void aChangedTokenIsForged(String kid) {
         String token = ISSUER.token(kid, claims(same -> {}));
-        String[] parts = token.split("\\.");
+        String[] parts = token.split("\\.", -1);
         String richer = Tokens.encoded(Tokens.json(claims(claims -> claims.put("sub", "\"root\""))));
         refused(parts[0] + "." + richer + "." + parts[2]);
         refused(parts[0] + "." + parts[1] + ".");
@@ -150,8 +150,8 @@ class TokenVerifierTest {
                 bad("double star", caps("default:**", "\"publish\"")),
                 bad("any namespace", caps("*:*", "\"publish\"")),
                 bad("no namespace", caps("room", "\"publish\"")),
-                bad("a slash", caps("default:a/*", "\"publish\"")),
-                bad("a look-alike", caps("default:r\u043Eom", "\"publish\"")),
+                bad("a star in the middle", caps("default:a*b", "\"publish\"")),
+                bad("a look-alike namespace", caps("def\u0430ult:room", "\"publish\"")),
                 bad(
                         "something else in caps",
                         claims -> claims.put(
