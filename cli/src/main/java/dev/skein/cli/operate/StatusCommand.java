@@ -73,6 +73,7 @@ public final class StatusCommand implements Callable<Integer> {
                 + status.answeredBy());
         output.line(featureLevel(status));
         StatusFindings.outages(status).forEach(outage -> output.line("UNAVAILABLE: " + outage));
+        status.warnings().forEach(warning -> output.line("WARNING: " + warning));
         output.line("");
         nodes(status).lines().forEach(output::line);
         status.nodes().stream()
@@ -246,6 +247,8 @@ public final class StatusCommand implements Callable<Integer> {
                 status.featureLevel(),
                 "available",
                 StatusFindings.outages(status).isEmpty(),
+                "warnings",
+                status.warnings(),
                 "problems",
                 StatusFindings.all(status),
                 "balancer",

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param control the control group, as a shard
  * @param featureLevel the committed feature level of the cluster
  * @param balancer what the balancer is doing; empty if the node that answered runs none
+ * @param warnings risky settings of the node that answered
  */
 public record ClusterStatus(
         String clusterId,
@@ -24,11 +25,26 @@ public record ClusterStatus(
         List<NamespaceHealth> namespaces,
         Shard control,
         int featureLevel,
-        Optional<BalancerStatus> balancer) {
+        Optional<BalancerStatus> balancer,
+        List<String> warnings) {
 
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         namespaces = List.copyOf(namespaces);
+        warnings = List.copyOf(warnings);
+    }
+
+    /** A status without warnings. */
+    public ClusterStatus(
+            String clusterId,
+            String clusterName,
+            String answeredBy,
+            List<Node> nodes,
+            List<NamespaceHealth> namespaces,
+            Shard control,
+            int featureLevel,
+            Optional<BalancerStatus> balancer) {
+        this(clusterId, clusterName, answeredBy, nodes, namespaces, control, featureLevel, balancer, List.of());
     }
 
     /** A cluster without a balancer. */

@@ -48,6 +48,7 @@ public final class AccessControl implements AutoCloseable {
     /** Of keys that have a quota, by their id; others count nothing. */
     private final Map<String, Usage> usage = new ConcurrentHashMap<>();
 
+    private volatile Optional<ChannelHooks> hooks = Optional.empty();
     private volatile AccessState state;
     private String lastProblem = "";
 
@@ -67,6 +68,16 @@ public final class AccessControl implements AutoCloseable {
         refusals = new RefusalCounts(time, metrics);
         tokens = new TokenVerifier(config.issuers(), config.guests().orElse(List.of()), time, this::keysChanged);
         tokens.registerMetrics(metrics);
+        config.warnings().forEach(log::warn);
+    }
+
+    /** Applies the node's hooks to users outside the gateway. Call it before the ports open. */
+    public void useHooks(ChannelHooks started) {
+        hooks = Optional.of(started);
+    }
+
+    Optional<ChannelHooks> hooks() {
+        return hooks;
     }
 
     /** Takes over a newer control state. */

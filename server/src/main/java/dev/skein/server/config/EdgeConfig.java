@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param proxied whether a proxy stands before the port, which may let anybody in, also to a loopback address
  * @param advertised where browsers reach it; empty: where it listens
  * @param hooks the backend's endpoints that are asked about clients
+ * @param hosts the host names that requests may use besides loopback; empty: any
  */
 public record EdgeConfig(
         String listen,
@@ -23,11 +24,12 @@ public record EdgeConfig(
         Optional<Tls> tls,
         boolean proxied,
         Optional<String> advertised,
-        List<HookConfig> hooks) {
+        List<HookConfig> hooks,
+        List<String> hosts) {
 
     /** A port that is reached where it listens. */
     public EdgeConfig(String listen, List<String> origins, Optional<Tls> tls, boolean proxied) {
-        this(listen, origins, tls, proxied, Optional.empty(), List.of());
+        this(listen, origins, tls, proxied, Optional.empty(), List.of(), List.of());
     }
 
     /**
@@ -74,7 +76,8 @@ public record EdgeConfig(
                             origin,
                             "your own sites, because a hook forwards cookies and any page could act as its visitor"));
         }
-        return new EdgeConfig(address, origins, tls, transport == Transport.PROXIED, advertised, hooks);
+        return new EdgeConfig(
+                address, origins, tls, transport == Transport.PROXIED, advertised, hooks, section.texts(Options.HOSTS));
     }
 
     /** Whether others than processes of this machine may reach the port. */

@@ -16,9 +16,26 @@ import java.util.stream.Collectors;
  * @param allow the capabilities of its tokens that have no {@code caps} claim
  * @param accepts which types of token it may sign
  * @param clientPort whether the client port accepts its tokens too, and not only the gateway
+ * @param holders who holds its tokens
  */
 public record IssuerConfig(
-        String name, KeySource keys, ClaimRules claims, List<Capability> allow, Accepts accepts, boolean clientPort) {
+        String name,
+        KeySource keys,
+        ClaimRules claims,
+        List<Capability> allow,
+        Accepts accepts,
+        boolean clientPort,
+        Holders holders) {
+
+    /** Who holds a credential. This decides where private channels, namespace options and hooks apply to it. */
+    public enum Holders {
+        /** They apply at every port. */
+        USERS,
+        /** They apply nowhere. */
+        SERVICES,
+        /** They apply only to clients of the gateway. */
+        UNSPECIFIED
+    }
 
     /** Types of token. A subscription token has a {@code channel} claim. */
     public enum Accepts {
@@ -29,7 +46,8 @@ public record IssuerConfig(
 
     /** An issuer with the defaults of its profile. */
     public static IssuerConfig of(String name, KeySource keys, ClaimRules claims) {
-        return new IssuerConfig(name, keys, claims, List.of(), Accepts.ALL, !claims.isCentrifugo());
+        return new IssuerConfig(
+                name, keys, claims, List.of(), Accepts.ALL, !claims.isCentrifugo(), Holders.UNSPECIFIED);
     }
 
     static IssuerConfig read(Section section) {
@@ -41,8 +59,9 @@ public record IssuerConfig(
                 claims,
                 CapabilityRules.read(section, Options.TOKEN_ALLOW, List.of()),
                 section.get(Options.ACCEPTS),
-                // Centrifugo's permissions are a namespace's gateway options, which the client port does not apply.
-                section.get(Options.TOKEN_CLIENT_PORT, !claims.isCentrifugo()));
+                // Tokens that were issued for Centrifugo are meant for the gateway.
+                section.get(Options.TOKEN_CLIENT_PORT, !claims.isCentrifugo()),
+                section.get(Options.HOLDERS));
     }
 
     private static KeySource keys(Section section) {

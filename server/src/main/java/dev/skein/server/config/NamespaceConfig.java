@@ -51,6 +51,8 @@ public record NamespaceConfig(
         boolean autoHome,
         List<String> regions) {
 
+    private static final String AUTO = "auto";
+
     /** What every publisher must send. */
     public enum Payload {
         ANY,
@@ -75,11 +77,18 @@ public record NamespaceConfig(
         List<String> regions = residency.isEmpty() ? clusterRegions : residency;
         Goal goal = section.get(Options.SURVIVAL_GOAL, regions.size() >= 3 ? Goal.REGION : Goal.ZONE);
         Section retention = section.section(Options.RETENTION);
+        String home = homeRegion(section, regions);
+        // A region that is really called "auto" keeps its meaning.
+        boolean auto = home.equals(AUTO) && !regions.contains(AUTO);
+        boolean autoHome = section.get(Options.AUTO_HOME, auto);
+        if (auto && !autoHome) {
+            section.refuse(Options.AUTO_HOME, false, "true or missing, because homeRegion is auto");
+        }
         return new NamespaceConfig(
                 section.get(Options.NAMESPACE),
                 section.integer(Options.SHARDS),
                 goal,
-                homeRegion(section, regions),
+                auto ? regions.stream().findFirst().orElse("") : home,
                 voters(section, goal),
                 section.get(Options.FSYNC),
                 retention.get(Options.AGE),
@@ -92,7 +101,7 @@ public record NamespaceConfig(
                 PresenceConfig.read(section),
                 EdgeRuleWords.read(section.section(Options.EDGE_RULES)),
                 section.get(Options.PAYLOAD),
-                section.get(Options.AUTO_HOME),
+                autoHome,
                 residency);
     }
 
@@ -139,7 +148,8 @@ public record NamespaceConfig(
 
     private static String homeRegion(Section section, List<String> regions) {
         Option<String> option = Options.HOME_REGION.restricted(
-                region -> regions.isEmpty() || regions.contains(region), "one of " + String.join(", ", regions));
+                region -> regions.isEmpty() || regions.contains(region) || region.equals(AUTO),
+                "one of " + String.join(", ", regions));
         return section.get(option, regions.isEmpty() ? "" : regions.get(0));
     }
 

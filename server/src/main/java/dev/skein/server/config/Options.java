@@ -50,6 +50,9 @@ final class Options {
     private static final ValueType<String> ORIGIN = ValueType.text(
             Pattern.compile("(?i)\\*|[a-z]+://[^/\\s]+").asMatchPredicate(),
             "an origin such as https://chat.example.com, or *");
+    private static final ValueType<String> HOST_NAME = ValueType.text(
+            Pattern.compile("[\\w.*-]+|\\[[\\p{XDigit}:.]+]").asMatchPredicate(),
+            "a host without scheme and port, such as chat.example.com or *.example.com");
     private static final ValueType<String> SECRET_TEXT =
             ValueType.text(AccessConfig::isSecret, "1 to " + Secret.LENGTH_MAX + " characters");
     private static final ValueType<String> URL =
@@ -127,8 +130,8 @@ final class Options {
     static final Option<Goal> SURVIVAL_GOAL = NAMESPACES.word("survivalGoal", Goal.ZONE)
             .byDefault("`region` with three or more regions, otherwise `zone`")
             .help("region or zone: what acknowledged messages outlive. Region costs a round trip between regions.");
-    static final Option<String> HOME_REGION = NAMESPACES.text("homeRegion", PLACE).values("one of `cluster.regions`")
-            .byDefault("the first")
+    static final Option<String> HOME_REGION = NAMESPACES.text("homeRegion", PLACE)
+            .values("one of `cluster.regions`, or `auto` for the first with `autoHome`").byDefault("the first")
             .help("Where leaders prefer to be: publishing is fastest there.");
     static final Option<Boolean> AUTO_HOME = NAMESPACES.value("autoHome", false, ValueType.FLAG)
             .help("Each shard's leader follows its publishers, starting in the home region.");
@@ -286,6 +289,11 @@ final class Options {
     static final Option<String> USER_CLAIM = TOKENS.value("userClaim", "sub", filled("the name of a claim"))
             .help("The claim that names the user.");
     static final Option<String> TOKEN_ALLOW = rules(TOKENS).help("Capabilities of tokens without a caps claim.");
+    static final Option<IssuerConfig.Holders> HOLDERS = TOKENS.word("holders", IssuerConfig.Holders.UNSPECIFIED)
+            .help("Who holds these tokens: users or services.")
+            .details("Private channels, namespace options and hooks apply to users at every port, and users cannot"
+                    + " consume groups. Services are limited only by their capabilities. If unspecified, a token"
+                    + " without `caps` is a user's, and one with `caps` skips those rules at the gRPC port.");
     static final Option<IssuerConfig.Accepts> ACCEPTS = TOKENS.word("accepts", IssuerConfig.Accepts.ALL)
             .help("Token types: all, connection or subscription.");
     static final Option<Boolean> TOKEN_CLIENT_PORT = TOKENS.value("clientPort", true, ValueType.FLAG)
@@ -332,6 +340,10 @@ final class Options {
     static final Option<String> ORIGINS = EDGE.text("origins", ORIGIN).list().byDefault("`[]`")
             .help("Allowed browser origins; other clients are not checked.")
             .details("A `*` matches any characters. Pages of other origins get 403.");
+    static final Option<String> HOSTS = EDGE.text("hosts", HOST_NAME).list().byDefault("`[]`")
+            .help("Host names under which the gateway responds, besides loopback. Empty: any.")
+            .details("Set it on a node without `access`, to prevent DNS rebinding. A `*` matches any characters. Other"
+                    + " hosts get 403, except at `/health` and `/ready`.");
 
     static final Option<String> HOOKS = EDGE.mapping("hooks").list().alias("proxies")
             .help("HTTP endpoints that the gateway asks about its clients, in the format of Centrifugo's proxy.");

@@ -20,10 +20,14 @@ final class YamlSource {
     static final int BYTES_MAX = 3 << 20;
     static final String TOO_DEEP = "nested too deeply (expected: at most " + YamlTree.DEPTH_MAX + " levels)";
 
+    static final String NO_BREAK = "a no-break space (U+00A0) beside a key (expected: an ordinary space)";
+
     /** The parser takes quadratic time in the length of a line. */
     private static final int LINE_LENGTH_MAX = 256 << 10;
 
     private static final Pattern GAP_AFTER_KEY = Pattern.compile("^[ -]*+[\\w-]++:[ \t]+");
+
+    private static final Pattern NO_BREAK_AFTER_KEY = Pattern.compile("^[ -]*+[\\w-]++:\u00a0");
 
     private final String name;
     private final List<String> lines = new ArrayList<>();
@@ -107,6 +111,10 @@ final class YamlSource {
         int noBreak = line.substring(0, start).indexOf('\u00a0');
         if (noBreak >= 0) {
             throw refuse(lines.size(), noBreak, "a no-break space (U+00A0) in the indentation (expected: spaces)");
+        }
+        Matcher afterKey = NO_BREAK_AFTER_KEY.matcher(line.substring(0, end));
+        if (afterKey.find()) {
+            throw refuse(lines.size(), afterKey.end() - 1, NO_BREAK);
         }
         Matcher gap = GAP_AFTER_KEY.matcher(line.substring(0, end));
         return gap.replaceFirst(found -> found.group().replace('\t', ' '));

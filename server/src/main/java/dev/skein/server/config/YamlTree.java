@@ -71,6 +71,9 @@ final class YamlTree {
             }
             tree = value.isNull() ? tree : value;
         }
+        if (tree.isMissingNode()) {
+            throw source.refuse("the file is empty (expected: the mappings cluster and node)");
+        }
         return tree;
     }
 
@@ -105,6 +108,9 @@ final class YamlTree {
                 throw source.refuse(
                         entry.getKeyNode().getStartMark(),
                         "a key is a list or a mapping (expected: a name; is this a template that was not rendered?)");
+            }
+            if (key.getValue().indexOf('\u00a0') >= 0) {
+                throw source.refuse(key.getStartMark(), YamlSource.NO_BREAK);
             }
             Node first = seen.put(key.getValue(), key);
             if (first != null) {

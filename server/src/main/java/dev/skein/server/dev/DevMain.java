@@ -75,6 +75,19 @@ public final class DevMain implements Callable<Integer> {
     private @Nullable String tokenSecret;
 
     @Option(
+            names = "--token-holders",
+            paramLabel = "WHO",
+            description = "Who holds the tokens: users, to whom private channels, namespace options and hooks apply at"
+                    + " every port, or services.")
+    private String tokenHolders = "unspecified";
+
+    @Option(
+            names = "--allow-host",
+            paramLabel = "NAME",
+            description = "Let the gateway respond under this host name too, and not only under loopback. Repeatable.")
+    private List<String> hosts = new ArrayList<>();
+
+    @Option(
             names = "--webhook-allow",
             paramLabel = "URL",
             description = "Allow webhooks to URLs with this prefix, such as http://127.0.0.1:8080. Repeatable.")
@@ -154,7 +167,7 @@ public final class DevMain implements Callable<Integer> {
 
     private int runIn(Path directory, DevNode node, Runnable afterSignal) {
         ExitCode ended = new ForegroundNode(err(), server -> announce(node, directory), afterSignal)
-                .run(node.config(directory, webhookAllow, hooks));
+                .run(node.config(directory, webhookAllow, hooks, hosts, tokenHolders));
         if (ended == ExitCode.DATA_DIRECTORY_REFUSED) {
             fail(ended, "--data needs a new directory, or one that skein dev used before.");
         }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The addresses and the configuration of a development node. Its four ports are those of a local cluster's first node.
@@ -41,7 +42,7 @@ record DevNode(int port, Optional<String> tokenSecret) {
               id: dev
               transport: plaintext
               metrics: '%s'
-              edge: {listen: '%s', origins: ['http://localhost:*', 'http://127.0.0.1:*'], hooks: %s}
+              edge: {listen: '%s', origins: ['http://localhost:*', 'http://127.0.0.1:*'], hooks: %s, hosts: %s}
               webhooks: {allow: %s}
               logSegmentBytes: 16MiB
               dataDirectory: %s
@@ -50,7 +51,7 @@ record DevNode(int port, Optional<String> tokenSecret) {
     private static final String ACCESS =
             """
               access:
-                tokens: {secret: %1$s, audience: skein}
+                tokens: {secret: %1$s, audience: skein, holders: %2$s}
                 apiKeys: [{name: dev, key: %1$s, clientPort: true}]
             """;
 
@@ -89,17 +90,31 @@ record DevNode(int port, Optional<String> tokenSecret) {
     /**
      * @param webhookAllow the entries of {@code node.webhooks.allow}
      * @param hooks the endpoints of the gateway's hooks, by event
+     * @param hosts the names under which the gateway responds, besides loopback
+     * @param holders who holds the tokens
      */
-    SkeinConfig config(Path data, List<String> webhookAllow, Map<String, String> hooks) {
+    SkeinConfig config(
+            Path data, List<String> webhookAllow, Map<String, String> hooks, List<String> hosts, String holders) {
         String directory = quote(data.toAbsolutePath().toString().replace("$", "$$"));
-        String access =
-                tokenSecret.map(secret -> ACCESS.formatted(literal(secret))).orElse("");
+        String access = tokenSecret
+                .map(secret -> ACCESS.formatted(literal(secret), literal(holders)))
+                .orElse("");
         List<String> hookEntries = hooks.entrySet().stream()
                 .map(hook -> HOOK.formatted(literal(hook.getKey()), literal(hook.getValue())))
                 .toList();
         List<String> allowEntries = webhookAllow.stream().map(DevNode::literal).toList();
+        List<String> hostEntries = Stream.concat(hosts.stream(), Stream.of("localhost"))
+                .map(DevNode::literal)
+                .toList();
         String node = CONFIGURATION.formatted(
-                address(firstPort()), client(), metrics(), gateway(), hookEntries, allowEntries, directory);
+                address(firstPort()),
+                client(),
+                metrics(),
+                gateway(),
+                hookEntries,
+                hostEntries,
+                allowEntries,
+                directory);
         return SkeinConfig.parse(node + access, "skein dev");
     }
 

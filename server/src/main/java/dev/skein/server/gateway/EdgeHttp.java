@@ -8,6 +8,7 @@ import dev.skein.server.gateway.feed.EventResponse;
 import dev.skein.server.gateway.feed.FeedRequests;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.EndlessResponse;
+import dev.skein.server.gateway.http.Hosts;
 import dev.skein.server.gateway.http.Origins;
 import dev.skein.server.gateway.http.RequestDeadline;
 import dev.skein.server.gateway.http.SameOrigin;
@@ -31,6 +32,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -51,12 +53,18 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final String FULL = "this node is draining, unavailable or at its session limit; try another node";
     private static final String CONSOLE_OFF =
             "the console is off: on a port that other machines can reach, it needs node.access";
+    private static final String FOREIGN_HOST =
+            "Host: not allowed (expected: loopback, or a name in node.edge.hosts or skein dev --allow-host)";
+    /** Load balancers request these by address. */
+    private static final Set<String> PROBES = Set.of("/health", "/ready");
+
     private static final String CONNECT = "cf_connect";
     private static final byte[] PLAIN_CONNECT = {'{', '}'};
 
     private final EdgeSessions sessions;
     private final EdgeApi api;
     private final Origins origins;
+    private final Hosts hosts;
     private final Optional<ConsolePages> console;
     private final Supplier<String> readiness;
     private final FeedRequests feeds;
@@ -71,12 +79,14 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
             EdgeSessions sessions,
             EdgeApi api,
             Origins origins,
+            Hosts hosts,
             Optional<ConsolePages> console,
             Supplier<String> readiness) {
         this.readiness = readiness;
         this.sessions = sessions;
         this.api = api;
         this.origins = origins;
+        this.hosts = hosts;
         this.console = console;
         this.feeds = new FeedRequests(sessions);
     }
@@ -90,6 +100,8 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
         } else if (!request.decoderResult().isSuccess()) {
             Answers.badRequest(
                     context, request, malformed(request.decoderResult().cause()));
+        } else if (!hosts.allow(request.headers().get(HttpHeaderNames.HOST)) && !PROBES.contains(request.uri())) {
+            Answers.send(context, request, HttpResponseStatus.FORBIDDEN, FOREIGN_HOST);
         } else if (!isOwnPage(context, request)
                 && !origins.allow(request.headers().get(HttpHeaderNames.ORIGIN))) {
             Answers.refuseOrigin(context, request);
@@ -128,6 +140,7 @@ final class EdgeHttp extends SimpleChannelInboundHandler<FullHttpRequest> {
                 && SameOrigin.matches(request.headers(), context.pipeline().get(SslHandler.class) != null)
                 && (sessions.parts().access().isPresent()
                         || SameOrigin.isLoopback(request.headers())
+                        || hosts.listOrigin(request.headers().get(HttpHeaderNames.ORIGIN, ""))
                         || ConsolePages.isFile(new QueryStringDecoder(request.uri()).rawPath()));
     }
 

@@ -2,10 +2,13 @@ package dev.skein.server.gateway;
 
 import com.google.common.collect.Iterables;
 import dev.skein.core.ByteBudget;
+import dev.skein.server.config.Address;
+import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.console.Console;
 import dev.skein.server.gateway.api.BodyLimit;
 import dev.skein.server.gateway.api.EdgeApi;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.http.Hosts;
 import dev.skein.server.gateway.http.Origins;
 import dev.skein.server.gateway.http.RequestDeadline;
 import dev.skein.server.gateway.protocol.EdgeLimits;
@@ -44,18 +47,16 @@ public final class EdgePort implements AutoCloseable {
     /**
      * Opens the port.
      *
-     * @param address where to listen
+     * @param config where to listen, and the allowed origins and hosts
      * @param tls protects the connections; empty: nothing does
-     * @param origins web pages that may connect, as patterns
      * @param console to be served there; empty: none
      * @param readiness why the node is not ready; empty if it is
      * @param acceptor takes connections in; like the next of the kind that {@link EdgeSockets} has
      * @throws IOException when it can't be had
      */
     public static EdgePort open(
-            InetSocketAddress address,
+            EdgeConfig config,
             Optional<EdgeTls> tls,
-            List<String> origins,
             Optional<Console> console,
             Supplier<String> readiness,
             EdgeSessions sessions,
@@ -65,7 +66,8 @@ public final class EdgePort implements AutoCloseable {
         EdgeParts parts = sessions.parts();
         EdgeApi api = new EdgeApi(sessions);
         ByteBudget bodies = new ByteBudget(EdgeLimits.API_BUFFER_BYTES_MAX);
-        Origins allowed = new Origins(origins);
+        Origins allowed = new Origins(config.origins());
+        Hosts hosts = new Hosts(config.hosts());
         Optional<ConsolePages> pages = console.map(shown -> new ConsolePages(shown, parts.access()));
         Entrance entrance = new Entrance(parts.loops(), Iterables.size(connections));
         ServerBootstrap bootstrap = new ServerBootstrap()
@@ -89,17 +91,38 @@ public final class EdgePort implements AutoCloseable {
                                                 EdgeLimits.FRAME_BYTES_MAX, HEADER_BYTES_MAX, CHUNK_BYTES_MAX))
                                 .addLast("limit", new BodyLimit(api, bodies))
                                 .addLast("body", new HttpObjectAggregator(EdgeLimits.API_BODY_BYTES_MAX))
-                                .addLast("edge", new EdgeHttp(sessions, api, allowed, pages, readiness));
+                                .addLast("edge", new EdgeHttp(sessions, api, allowed, hosts, pages, readiness));
                     }
                 });
         EdgeSockets.use(bootstrap);
-        var bound = bootstrap.bind(address).awaitUninterruptibly();
+        var bound = bootstrap.bind(Address.socket(config.listen())).awaitUninterruptibly();
         if (!bound.isSuccess()) {
 
             throw bound.cause() instanceof IOException refused ? refused : new IOException(bound.cause());
         }
         sessions.started();
         return new EdgePort(bound.channel());
+    }
+
+    /** Opens a port that responds under any host name. */
+    public static EdgePort open(
+            InetSocketAddress address,
+            Optional<EdgeTls> tls,
+            List<String> origins,
+            Optional<Console> console,
+            Supplier<String> readiness,
+            EdgeSessions sessions,
+            EventLoopGroup acceptor,
+            EventLoopGroup connections)
+            throws IOException {
+        return open(
+                new EdgeConfig(io.netty.util.NetUtil.toSocketAddressString(address), origins, Optional.empty(), false),
+                tls,
+                console,
+                readiness,
+                sessions,
+                acceptor,
+                connections);
     }
 
     /** The port, the real one if 0 was asked for. */

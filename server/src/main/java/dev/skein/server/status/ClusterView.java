@@ -31,6 +31,7 @@ public final class ClusterView {
     private final Replication replication;
     private final RouterNode router;
     private final Supplier<MemberRecord> facts;
+    private final List<String> warnings;
 
     /** @param facts this node's own facts, newest */
     public ClusterView(
@@ -40,6 +41,19 @@ public final class ClusterView {
             Replication replication,
             RouterNode router,
             Supplier<MemberRecord> facts) {
+        this(self, cluster, clusterId, replication, router, facts, List.of());
+    }
+
+    /** A view whose status also reports this node's risky settings. */
+    public ClusterView(
+            NodeId self,
+            ClusterConfig cluster,
+            String clusterId,
+            Replication replication,
+            RouterNode router,
+            Supplier<MemberRecord> facts,
+            List<String> warnings) {
+        this.warnings = warnings;
         this.self = self;
         this.cluster = cluster;
         this.clusterId = clusterId;
@@ -51,6 +65,10 @@ public final class ClusterView {
     /** The node that answers. */
     public NodeId self() {
         return self;
+    }
+
+    public List<String> warnings() {
+        return warnings;
     }
 
     /** The answer to Status. */

@@ -1,0 +1,151 @@
+package dev.skein.server.gateway.channel;
+
+import com.google.protobuf.ByteString;
+import dev.skein.core.ChannelPattern;
+import dev.skein.core.TimeSource;
+import dev.skein.core.text.Printable;
+import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.edge.v1.ClientInfo;
+import dev.skein.proto.edge.v1.HookResult;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.access.Caller;
+import dev.skein.server.access.ChannelHooks;
+import dev.skein.server.config.HookConfig.Event;
+import dev.skein.server.config.NodeConfig;
+import dev.skein.server.gateway.hook.ClientHooks;
+import dev.skein.server.gateway.hook.ClientRequest;
+import dev.skein.server.gateway.hook.HookOutcome;
+import dev.skein.server.gateway.hook.Hooks;
+import dev.skein.server.gateway.protocol.Farewell;
+import dev.skein.server.gateway.protocol.Publications;
+import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.loop.Loop;
+import dev.skein.wire.Errors;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/** Asks the gateway's subscribe and publish hooks about users at the gRPC port. Thread-safe. */
+public final class ClientPortHooks implements ChannelHooks {
+    private static final ClientRequest GRPC = new ClientRequest("grpc", Map.of());
+
+    private final Hooks hooks;
+    private final TimeSource time;
+    private final List<ChannelPattern> subscribeScopes;
+
+    public ClientPortHooks(Hooks hooks, NodeConfig node, TimeSource time) {
+        this.hooks = hooks;
+        this.time = time;
+        this.subscribeScopes = node.edge().stream()
+                .flatMap(edge -> edge.hooks().stream())
+                .filter(hook -> hook.event() == Event.SUBSCRIBE)
+                .flatMap(hook -> hook.scope().isEmpty() ? Stream.of("*") : hook.scope().stream())
+                .map(ChannelPattern::parse)
+                .toList();
+    }
+
+    @Override
+    public boolean cover(Permission permission, String channel) {
+        return switch (permission) {
+            case PERMISSION_SUBSCRIBE -> hooks.ofChannel(Event.SUBSCRIBE, channel) != null;
+            case PERMISSION_PUBLISH -> hooks.ofChannel(Event.PUBLISH, channel) != null;
+            default -> false;
+        };
+    }
+
+    @Override
+    public boolean coverAny(ChannelPattern channels) {
+        return subscribeScopes.stream().anyMatch(scope -> scope.covers(channels) || channels.covers(scope));
+    }
+
+    @Override
+    public ChannelHooks.Client open(Caller caller, Loop loop) {
+        return new Requests(caller, loop);
+    }
+
+    private static ChannelHooks.Denial denial(HookOutcome outcome) {
+        if (outcome instanceof HookOutcome.Refused refused) {
+            var error = refused.error();
+            return new ChannelHooks.Denial(error(error.getTemporary(), error.getCode(), error.getMessage()), false);
+        }
+        Farewell farewell = ((HookOutcome.Disconnected) outcome).farewell();
+        return new ChannelHooks.Denial(error(farewell.isTemporary(), farewell.code(), farewell.reason()), true);
+    }
+
+    private static Error error(boolean temporary, int code, String message) {
+        String text = "refused by a hook with code " + code + ": " + Printable.excerpt(message);
+        return temporary
+                ? Errors.overloaded(text)
+                : Errors.of(Reason.REASON_PERMISSION_DENIED, text, Map.of("hook_code", String.valueOf(code)));
+    }
+
+    private final class Requests implements ChannelHooks.Client {
+        private final String id = UUID.randomUUID().toString();
+        private final Caller caller;
+        private final ClientHooks client;
+
+        Requests(Caller caller, Loop loop) {
+            this.caller = caller;
+            this.client = new ClientHooks(hooks, loop, time, GRPC, id, false);
+        }
+
+        @Override
+        public Runnable subscribe(String channel, LongConsumer approved, Consumer<ChannelHooks.Denial> denied) {
+            ClientHooks.Call call = ask(Event.SUBSCRIBE, channel, ByteString.EMPTY, outcome -> {
+                if (!(outcome instanceof HookOutcome.Approved approval)) {
+                    denied.accept(denial(outcome));
+                } else if (approval.expiresMs() <= time.wallMillis()) {
+                    denied.accept(denial(new HookOutcome.Refused(Refusal.EXPIRED.error())));
+                } else {
+                    approved.accept(approval.expiresMs());
+                }
+            });
+            return () -> client.cancel(call);
+        }
+
+        @Override
+        public void publish(
+                String channel,
+                MessageBody message,
+                Consumer<ChannelHooks.Approval> approved,
+                Consumer<ChannelHooks.Denial> denied) {
+            ask(Event.PUBLISH, channel, message.getPayload(), outcome -> {
+                if (outcome instanceof HookOutcome.Approved approval) {
+                    approved.accept(rewrite(message, approval.result()));
+                } else {
+                    denied.accept(denial(outcome));
+                }
+            });
+        }
+
+        private ChannelHooks.Approval rewrite(MessageBody message, HookResult result) {
+            // Without the client id, so that a retry on another connection is recognised as the same message.
+            ClientInfo publisher = ClientInfo.newBuilder()
+                    .setUser(caller.user())
+                    .setConnInfo(caller.connectionClaims().info())
+                    .build();
+            ByteString data = result.getData().isEmpty() ? message.getPayload() : result.getData();
+            String messageId =
+                    result.getIdempotencyKey().isEmpty() ? message.getMessageId() : result.getIdempotencyKey();
+            MessageBody body = Publications.body(data, publisher, result.getSkipHistory() ? "" : messageId);
+            return new ChannelHooks.Approval(Publications.withTags(body, result.getTagsMap()), result.getSkipHistory());
+        }
+
+        private ClientHooks.Call ask(Event event, String channel, ByteString data, Consumer<HookOutcome> then) {
+            client.attach(caller.connectionClaims().meta());
+            return client.inChannel(
+                    Objects.requireNonNull(hooks.ofChannel(event, channel)), caller.user(), channel, data, then);
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
+    }
+}
