@@ -78,7 +78,8 @@ final class CommandPlanner {
         return PlannedCommands.concerns(command)
                 || command.hasCreateKey()
                 || command.hasCreateGroup()
-                || command.getChangeGroup().hasWebhook();
+                || command.getChangeGroup().hasWebhook()
+                || command.getChangeGroup().hasUpdate();
     }
 
     private synchronized CompletableFuture<Long> inTurn(ControlCommand command) {

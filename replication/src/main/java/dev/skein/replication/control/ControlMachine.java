@@ -93,6 +93,7 @@ public final class ControlMachine {
     }
 
     private void change(ControlState.Builder next, long index, ControlCommand command) throws Refusal {
+        FeatureGate.checkPatterns(next, command);
         switch (command.getCommandCase()) {
             case REGISTER_NODE ->
                 registerNode(next, index, command.getRegisterNode().getNode());

@@ -1,5 +1,6 @@
 package dev.skein.replication.control;
 
+import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.error.v1.Error;
@@ -64,7 +65,9 @@ public final class FeatureGate {
 
     /** Refuses a command that the committed level does not allow; see {@link #require(ControlState, int, String)}. */
     static void require(ControlState state, ControlCommand command) {
-        if (command.hasDeleteNamespace()) {
+        if (hasExtendedPattern(command)) {
+            require(state, FeatureLevel.COMBINED, "these characters in a pattern");
+        } else if (command.hasDeleteNamespace()) {
             require(state, FeatureLevel.DELETION, "deleting a namespace");
         } else if (command.hasFinishRestore() || !command.getRestoreId().isEmpty()) {
             require(state, FeatureLevel.DELETION, "restoring a namespace");
@@ -78,9 +81,27 @@ public final class FeatureGate {
             require(state, FeatureLevel.ELASTIC, "removing any node");
         } else if (command.hasImportRevocations() || command.hasHoldRevocations()) {
             require(state, FeatureLevel.COMBINED, "the revocation table");
+        } else if (command.getChangeGroup().hasUpdate()) {
+            require(state, FeatureLevel.COMBINED, "changing a group's settings");
         } else if (command.hasCreateGroup() || command.hasChangeGroup()) {
             require(state, FeatureLevel.CONSUMER_GROUPS, "consumer groups");
         }
+    }
+
+    /** Apply refuses what an earlier release refused, so that a replay of its log gives the same state. */
+    static void checkPatterns(ControlStateOrBuilder state, ControlCommand command) throws ControlMachine.Refusal {
+        if (level(state) < FeatureLevel.COMBINED && hasExtendedPattern(command)) {
+            throw ControlMachine.refuse(
+                    Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                    Checks.text(
+                            "feature level of the cluster", level(state), FeatureLevel.COMBINED + " for this pattern"));
+        }
+    }
+
+    private static boolean hasExtendedPattern(ControlCommand command) {
+        return ChannelPattern.isExtended(command.getCreateGroup().getSpec().getChannels())
+                || command.getCreateKey().getKey().getCapabilitiesList().stream()
+                        .anyMatch(capability -> ChannelPattern.isExtended(capability.getChannels()));
     }
 
     /** Why a node may not be a member, or null if it supports the committed level. */
