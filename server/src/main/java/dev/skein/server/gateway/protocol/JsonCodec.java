@@ -44,7 +44,7 @@ public final class JsonCodec implements Codec {
                     throw new BadFrameException("a command that is not a JSON object");
                 }
                 Command.Builder command = Command.newBuilder();
-                JsonFields.read(parser, frame, command);
+                JsonFields.read(parser, frame, command, JsonFields.EXACT_NAMES);
                 commands.add(command.build());
             }
         } catch (IOException | RuntimeException malformed) {
@@ -92,11 +92,16 @@ public final class JsonCodec implements Codec {
      * @throws BadFrameException when it can't be read, or isn't all that there is
      */
     public void read(byte[] text, Message.Builder into) throws BadFrameException {
+        read(text, into, JsonFields.EXACT_NAMES);
+    }
+
+    /** The same with another rule for the names of fields. */
+    public void read(byte[] text, Message.Builder into, JsonFields.Names names) throws BadFrameException {
         try (JsonParser parser = JsonText.parser(text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new BadFrameException("not a JSON object");
             }
-            JsonFields.read(parser, text, into);
+            JsonFields.read(parser, text, into, names);
             if (parser.nextToken() != null) {
                 throw new BadFrameException("more than one JSON value");
             }

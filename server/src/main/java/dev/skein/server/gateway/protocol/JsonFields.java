@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The protocol's messages as JSON objects: fields by their names, bytes as the JSON values that they are, whole numbers of any size as
@@ -47,6 +48,16 @@ public final class JsonFields {
             .flatMap(List::stream)
             .collect(Collectors.toUnmodifiableSet());
 
+    static final Names EXACT_NAMES =
+            (into, name, isNull) -> into.getDescriptorForType().findFieldByName(name);
+
+    /** Finds the field that a member of an object stands for. */
+    public interface Names {
+        /** Returns null to skip the member. {@code isNull} says whether its value is JSON's null. */
+        @Nullable
+        FieldDescriptor find(MessageOrBuilder into, String name, boolean isNull);
+    }
+
     private JsonFields() {}
 
     private static List<FieldDescriptor> fields(Descriptor type, String... names) {
@@ -58,26 +69,28 @@ public final class JsonFields {
      *
      * @param text what the parser reads
      */
-    static void read(JsonParser parser, byte[] text, Message.Builder into) throws IOException {
+    static void read(JsonParser parser, byte[] text, Message.Builder into, Names names) throws IOException {
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            FieldDescriptor field = into.getDescriptorForType().findFieldByName(parser.currentName());
+            String name = parser.currentName();
             JsonToken value = parser.nextToken();
+            FieldDescriptor field = names.find(into, name, value == JsonToken.VALUE_NULL);
             if (field == null || value == JsonToken.VALUE_NULL && !isBytes(field)) {
                 parser.skipChildren();
             } else if (field.isMapField()) {
-                readMap(parser, text, field, into);
+                readMap(parser, text, field, into, names);
             } else if (field.isRepeated()) {
                 require(value == JsonToken.START_ARRAY, field);
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    into.addRepeatedField(field, value(parser, text, field, into));
+                    into.addRepeatedField(field, value(parser, text, field, into, names));
                 }
             } else {
-                into.setField(field, value(parser, text, field, into));
+                into.setField(field, value(parser, text, field, into, names));
             }
         }
     }
 
-    private static void readMap(JsonParser parser, byte[] text, FieldDescriptor field, Message.Builder into)
+    private static void readMap(
+            JsonParser parser, byte[] text, FieldDescriptor field, Message.Builder into, Names names)
             throws IOException {
         require(parser.currentToken() == JsonToken.START_OBJECT, field);
         FieldDescriptor keys = field.getMessageType().findFieldByNumber(1);
@@ -86,20 +99,20 @@ public final class JsonFields {
             Message.Builder entry = into.newBuilderForField(field);
             entry.setField(keys, parser.currentName());
             parser.nextToken();
-            entry.setField(values, value(parser, text, values, entry));
+            entry.setField(values, value(parser, text, values, entry, names));
             into.addRepeatedField(field, entry.build());
         }
     }
 
     /** The present value, of a field or of one of its elements. */
-    private static Object value(JsonParser parser, byte[] text, FieldDescriptor field, Message.Builder of)
+    private static Object value(JsonParser parser, byte[] text, FieldDescriptor field, Message.Builder of, Names names)
             throws IOException {
         if (field.getJavaType() != JavaType.MESSAGE) {
             return scalar(parser, text, field);
         }
         require(parser.currentToken() == JsonToken.START_OBJECT, field);
         Message.Builder nested = of.newBuilderForField(field);
-        read(parser, text, nested);
+        read(parser, text, nested, names);
         return nested.build();
     }
 
