@@ -33,9 +33,15 @@ public interface ShardScanner {
     /**
      * Like {@link #scan}, but from the newest entries, which stay in memory while the shard is watched. Does not block.
      *
-     * @return empty if the position is not among them
+     * @return empty if the position is not among them, or a message after it may have been removed
      */
     Optional<ScanPage> scanRecent(ChannelPattern pattern, ShardPosition from, int eventsMax, int bytesMax);
+
+    /**
+     * Like {@link #scanRecent}, for a subscriber that was attached before the messages after the position were stored.
+     * It includes trimmed and superseded messages within their {@link RemovalGrace}.
+     */
+    Optional<ScanPage> scanLive(ChannelPattern pattern, ShardPosition from, int eventsMax, int bytesMax);
 
     /**
      * Counts the retained matching messages after a position from the index, without reading the log. Messages whose

@@ -1,11 +1,14 @@
 package dev.skein.replication.shard;
 
+import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.TailBatch;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.channel.Gaps;
+import dev.skein.replication.shard.channel.TrimmedChannels;
 import dev.skein.replication.shard.read.ChannelListeners;
 import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.wire.ChannelKey;
@@ -36,7 +39,7 @@ final class Followers {
     }
 
     /** The part of a batch that somebody follows, in log order for each channel. */
-    List<Delivery> pick(List<TailSlice> slices, List<TailGap> gaps) {
+    List<Delivery> pick(List<TailSlice> slices, List<TailGap> gaps, TrimmedChannels trimmed) {
         if (byChannel.isEmpty()) {
             return List.of();
         }
@@ -54,6 +57,12 @@ final class Followers {
                 add(slices.get(slice), open, deliveries);
             }
         }
+        trimmed.forEach((channel, through) -> {
+            Delivery delivery = delivery(ChannelKey.of(channel), open, deliveries);
+            if (delivery != null) {
+                delivery.gaps.add(Gaps.of(1, through, GapCause.GAP_CAUSE_RETENTION));
+            }
+        });
         return deliveries;
     }
 

@@ -15,6 +15,7 @@ import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.Mutation;
+import dev.skein.replication.RemovalGrace;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardExport;
 import dev.skein.replication.ShardReplica.Following;
@@ -26,6 +27,7 @@ import dev.skein.replication.presence.ShardPresence;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.channel.TrimTotals;
+import dev.skein.replication.shard.channel.TrimmedChannels;
 import dev.skein.replication.shard.consumer.ConsumerReader;
 import dev.skein.replication.shard.presence.PresenceHolder;
 import dev.skein.replication.shard.presence.PresenceReader;
@@ -387,7 +389,7 @@ public final class ShardMachine implements AutoCloseable {
                     0,
                     logTimeMillis()));
         }
-        followers.pick(slices, List.of()).forEach(delivery -> delivery.run(epoch()));
+        followers.pick(slices, List.of(), new TrimmedChannels()).forEach(delivery -> delivery.run(epoch()));
     }
 
     /** Tells all followers that the tail is lost: the replica is fenced or closes. The store stays open. */
@@ -424,10 +426,11 @@ public final class ShardMachine implements AutoCloseable {
                 throw e;
             }
             show();
-            deliveries = batch.breaksTails ? List.of() : followers.pick(batch.tails, batch.tailGaps);
+            deliveries = batch.breaksTails ? List.of() : followers.pick(batch.tails, batch.tailGaps, trimmed.batch());
             batch.tailGaps.forEach(each -> scanner.removed(each.channel(), each.gap()));
             batch.tails.clear();
             batch.tailGaps.clear();
+            trimmed.batch().clear();
         }
         if (batch.breaksTails) {
             batch.breaksTails = false;
@@ -448,6 +451,7 @@ public final class ShardMachine implements AutoCloseable {
 
     /** After the state was replaced as a whole. */
     private void restart() {
+        trimmed.batch().clear();
         state = new ShardState(store, trimmed);
         markLevel.accept(state.progress.policy.getFeatureLevel());
         state.loaded();
@@ -467,6 +471,16 @@ public final class ShardMachine implements AutoCloseable {
         holders = state.presence.holders();
         trimmed.show();
         housekeeping.show(state);
-        scanner.show(state.progress, state.tails, !state.breaksTails && state.tailGaps.isEmpty());
+        long outdated = state.tailGaps.isEmpty() ? trimmed.batch().lastShardSerial() : state.progress.shardSerial;
+        scanner.show(state.progress, state.tails, !state.breaksTails && !hasDeleted(), outdated);
+    }
+
+    private boolean hasDeleted() {
+        for (TailGap each : state.tailGaps) {
+            if (!RemovalGrace.appliesTo(each.gap().getCause())) {
+                return true;
+            }
+        }
+        return false;
     }
 }

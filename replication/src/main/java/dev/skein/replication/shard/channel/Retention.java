@@ -256,6 +256,7 @@ public final class Retention {
         Run run = takeOldest(head);
         if (run.lastSerial() >= readable) {
             listener.trimmed(head, run, readable);
+            totals.batch().add(head, run);
             gaps.dropTrimmed(head);
             // Retention may have uncovered a gap.
             if (head.firstReadable() > head.firstSerial) {

@@ -49,10 +49,11 @@ public final class LogScanner implements ShardScanner {
     /**
      * The batch has become visible in the store, or the state was replaced.
      *
-     * @param onlyAppended whether the slices are all that has changed for readers
+     * @param continues false if the batch has deleted or restored messages, or begun an epoch
+     * @param outdated it may have trimmed or superseded messages up to this shard serial
      */
-    public void show(Progress progress, List<TailSlice> slices, boolean onlyAppended) {
-        recent.show(progress, slices, onlyAppended, !watches.isEmpty());
+    public void show(Progress progress, List<TailSlice> slices, boolean continues, long outdated) {
+        recent.show(progress, slices, continues, outdated, !watches.isEmpty());
         // A watch that is added after this check is followed by a scan, which sees the batch.
         if (!watches.isEmpty()) {
             watches.appended(slices);
@@ -109,7 +110,12 @@ public final class LogScanner implements ShardScanner {
 
     @Override
     public Optional<ScanPage> scanRecent(ChannelPattern pattern, ShardPosition from, int eventsMax, int bytesMax) {
-        return recent.scan(pattern, from, eventsMax, bytesMax);
+        return recent.scan(pattern, from, eventsMax, bytesMax, false);
+    }
+
+    @Override
+    public Optional<ScanPage> scanLive(ChannelPattern pattern, ShardPosition from, int eventsMax, int bytesMax) {
+        return recent.scan(pattern, from, eventsMax, bytesMax, true);
     }
 
     @Override

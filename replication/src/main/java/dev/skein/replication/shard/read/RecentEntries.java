@@ -3,6 +3,7 @@ package dev.skein.replication.shard.read;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.TimeSource;
+import dev.skein.replication.RemovalGrace;
 import dev.skein.replication.ScanPage;
 import dev.skein.replication.ShardPosition;
 import dev.skein.replication.shard.row.Progress;
@@ -14,7 +15,6 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A shard's newest entries as apply saw them, so that readers who keep up need neither the store nor the log. It holds
@@ -26,8 +26,7 @@ final class RecentEntries {
     private static final long BYTES_MAX = 8 << 20;
     private static final int SLICE_BYTES = 128;
 
-    /** Also how long a message can be read here after retention has removed it. */
-    private static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+    private static final long AGE_NANOS_MAX = RemovalGrace.NANOS;
 
     /** Shared by all shards of the process. */
     private static final ByteBudget BUDGET = ByteBudget.ofHeap();
@@ -42,6 +41,9 @@ final class RecentEntries {
     private long floor;
     private long bytes;
     private long wantedUntilNanos;
+
+    /** Messages up to this shard serial may have been trimmed or superseded. */
+    private long outdatedThrough;
 
     private volatile ShardPosition end = ShardPosition.START;
 
@@ -58,12 +60,15 @@ final class RecentEntries {
     /**
      * The batch has become visible in the store, or the state was replaced.
      *
-     * @param onlyAppended whether the slices are all that has changed for readers
+     * @param continues false if the batch has deleted or restored messages, or begun an epoch
+     * @param outdated it may have trimmed or superseded messages up to this shard serial
      * @param watched whether somebody waits for new messages
      */
-    synchronized void show(Progress progress, List<TailSlice> slices, boolean onlyAppended, boolean watched) {
+    synchronized void show(
+            Progress progress, List<TailSlice> slices, boolean continues, long outdated, boolean watched) {
+        outdatedThrough = Math.max(outdatedThrough, outdated);
         long now = time.nanoTime();
-        boolean keep = onlyAppended && progress.epoch() == end.epoch() && (watched || wantedUntilNanos - now > 0);
+        boolean keep = continues && progress.epoch() == end.epoch() && (watched || wantedUntilNanos - now > 0);
         int from = 0;
         // A state that replaces a broken one has no slices for the boundaries that its predecessor left.
         for (int i = 0; keep && !slices.isEmpty() && i < boundaries.size(); i++) {
@@ -135,14 +140,15 @@ final class RecentEntries {
         return end;
     }
 
-    /** See {@link dev.skein.replication.ShardScanner#scanRecent}. */
-    Optional<ScanPage> scan(ChannelPattern pattern, ShardPosition from, int eventsMax, int bytesMax) {
+    /** See {@link dev.skein.replication.ShardScanner#scanRecent}, or {@code scanLive} if {@code live} is set. */
+    Optional<ScanPage> scan(ChannelPattern pattern, ShardPosition from, int eventsMax, int bytesMax, boolean live) {
         List<Entry> following;
         ScanCollector page;
         synchronized (this) {
             wantedUntilNanos = time.nanoTime() + AGE_NANOS_MAX;
             expire();
-            if (from.shardSerial() < floor || (from.epoch() != 0 && from.epoch() != end.epoch())) {
+            long lowest = live ? floor : Math.max(floor, outdatedThrough);
+            if (from.shardSerial() < lowest || (from.epoch() != 0 && from.epoch() != end.epoch())) {
                 return Optional.empty();
             }
             following = after(from.shardSerial());

@@ -12,6 +12,9 @@ final class MessageQueue {
     /** Its length is a power of two. */
     private @Nullable TailMessage[] room = new TailMessage[FIRST_ROOM];
 
+    /** When each message was added, at the same index. */
+    private long[] addedNanos = new long[FIRST_ROOM];
+
     private int head;
     private int size;
 
@@ -25,11 +28,17 @@ final class MessageQueue {
         return Objects.requireNonNull(room[head + number & room.length - 1]);
     }
 
-    void add(TailMessage message) {
+    long addedNanos(int number) {
+        Objects.checkIndex(number, size);
+        return addedNanos[(head + number) & (room.length - 1)];
+    }
+
+    void add(TailMessage message, long nowNanos) {
         if (size == room.length) {
             grow();
         }
         room[head + size & room.length - 1] = message;
+        addedNanos[(head + size) & (room.length - 1)] = nowNanos;
         size++;
     }
 
@@ -42,6 +51,7 @@ final class MessageQueue {
         if (size == 0) {
             // An idle channel keeps no room of its busy times.
             room = room.length > FIRST_ROOM ? new TailMessage[FIRST_ROOM] : room;
+            addedNanos = addedNanos.length > FIRST_ROOM ? new long[FIRST_ROOM] : addedNanos;
             head = 0;
         }
         return oldest;
@@ -49,10 +59,13 @@ final class MessageQueue {
 
     private void grow() {
         TailMessage[] larger = new TailMessage[room.length * 2];
+        long[] times = new long[larger.length];
         for (int number = 0; number < size; number++) {
             larger[number] = get(number);
+            times[number] = addedNanos(number);
         }
         room = larger;
+        addedNanos = times;
         head = 0;
     }
 }

@@ -112,6 +112,7 @@ public final class PatternSubscription {
 
     private void located(Shard shard, ScanShardResponse found) {
         positions[shard.id.number()] = found.getThrough();
+        shard.lastAtStart = found.getLastShardSerial();
         if (--locating == 0) {
             started();
         }
@@ -197,7 +198,11 @@ public final class PatternSubscription {
     }
 
     private ScanShardRequest.Builder request(Shard shard) {
-        return ScanShardRequest.newBuilder().setShard(shard.id.number()).setPattern(pattern.toString());
+        long reached = positions[shard.id.number()].getShardSerial();
+        return ScanShardRequest.newBuilder()
+                .setShard(shard.id.number())
+                .setPattern(pattern.toString())
+                .setCatchingUp(shard.lastAtStart == UNKNOWN || reached < shard.lastAtStart);
     }
 
     private void call(

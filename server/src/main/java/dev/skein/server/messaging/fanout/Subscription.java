@@ -74,7 +74,7 @@ public final class Subscription {
     /** Ephemeral messages before this slot were there before the subscription. */
     private long attachSlot;
 
-    /** Messages up to this serial may have been superseded before the start, so the ring must not supply them. */
+    /** Messages up to this serial may have been removed before the start, so the ring must not supply them. */
     private long storeThrough;
 
     private boolean reading;
@@ -205,7 +205,7 @@ public final class Subscription {
         epoch = point.epoch();
         next = point.nextSerial();
         caughtUpAt = point.lastSerial();
-        storeThrough = Math.min(tail.ring().supersededThrough(), point.lastSerial());
+        storeThrough = Math.min(tail.ring().outdatedThrough(), point.lastSerial());
         if (point.ancestor() == 0) {
             outlet.started(this, epoch, next - 1, point.lastSerial());
         } else {

@@ -1,11 +1,11 @@
 package dev.skein.server.messaging.fanout;
 
 import dev.skein.core.TimeSource;
-import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.Mutation;
+import dev.skein.replication.RemovalGrace;
 import dev.skein.replication.TailBatch;
 import dev.skein.replication.TailMessage;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * one before it repeats.
  *
  * <p>Nothing is handed out once it has expired: it leaves the ring with everything before it, and the store tells the gap. So does a
- * deleted message.
+ * deleted message, and a trimmed or superseded one after its {@link RemovalGrace}.
  */
 final class TailRing {
 
@@ -57,8 +57,8 @@ final class TailRing {
     private long unusedFrom;
     private long unusedTo = -1;
 
-    /** Messages up to this serial may have been superseded. */
-    private long supersededThrough;
+    /** Messages up to this serial may have been trimmed or superseded. */
+    private long outdatedThrough;
 
     /** Nothing in the ring expires before this. */
     private long soonestExpiry = Long.MAX_VALUE;
@@ -85,23 +85,24 @@ final class TailRing {
         exact = true;
     }
 
-    /** Earlier messages were deleted or superseded. Readers that are in the ring already still get superseded ones. */
+    /** The shard has removed earlier messages. */
     synchronized void removed(HistoryGap gap) {
-        if (gap.getCause() == GapCause.GAP_CAUSE_SUPERSEDED) {
-            supersededThrough = Math.max(supersededThrough, gap.getLastSerial());
+        if (RemovalGrace.appliesTo(gap.getCause())) {
+            outdatedThrough = Math.max(outdatedThrough, gap.getLastSerial());
         } else if (!Mutation.DELETED_STAYS_CACHED.isOn()) {
             dropThrough(gap.getLastSerial());
         }
     }
 
-    /** A new reader must take the messages up to this serial from the store, which knows the superseded ones. */
-    synchronized long supersededThrough() {
-        return supersededThrough;
+    /** A new reader must take the messages up to this serial from the store, which knows the removed ones. */
+    synchronized long outdatedThrough() {
+        return outdatedThrough;
     }
 
-    /** The source is gone; messages may be missed until the next one has started. */
+    /** The source is gone; messages and removals may be missed until the next one has started. */
     synchronized void interrupted() {
         exact = false;
+        outdatedThrough = Math.max(outdatedThrough, lastSerial);
     }
 
     /** Whether the channel was seen to jump over these serials, as it does after its shard has forgotten channels. */
@@ -117,8 +118,9 @@ final class TailRing {
         if (differs(batch.epoch())) {
             started = false;
         }
+        long nowNanos = time.nanoTime();
         for (TailMessage each : batch.messages()) {
-            append(batch.epoch(), each);
+            append(batch.epoch(), each, nowNanos);
         }
         epoch = batch.epoch();
         evict();
@@ -131,7 +133,7 @@ final class TailRing {
      * @return a slot, or {@link #NOT_COVERED}
      */
     synchronized long join(long nextSerial, long attachSlot) {
-        dropExpired();
+        dropUnreadable();
         if (!started || nextSerial < coveredFrom) {
             return NOT_COVERED;
         }
@@ -144,7 +146,7 @@ final class TailRing {
 
     /** Where somebody goes on who has seen everything up to a position; null when the ring can't tell. */
     synchronized @Nullable StartPoint after(Position seen) {
-        dropExpired();
+        dropUnreadable();
         long next = StartResolver.nextAfter(seen.getSerial());
         boolean known =
                 started && epoch != 0 && epoch == seen.getEpoch() && next >= coveredFrom && next <= lastSerial + 1;
@@ -175,7 +177,7 @@ final class TailRing {
 
     /** Entries from a slot on; {@code lost} when the slot has left the ring. */
     synchronized Slice take(long slot, int countMax, long sliceBytesMax) {
-        dropExpired();
+        dropUnreadable();
         if (slot < firstSlot) {
             return Slice.LOST;
         }
@@ -216,12 +218,13 @@ final class TailRing {
 
     /** Gives back what is more than its share, so that rings which come later have room, too. */
     synchronized void shrink(long share) {
+        dropUnreadable();
         while (bytes > share) {
             drop(1);
         }
     }
 
-    private void append(long batchEpoch, TailMessage each) {
+    private void append(long batchEpoch, TailMessage each, long nowNanos) {
         if (!started) {
             restart(batchEpoch, each.ephemeral() ? each.serial() : each.serial() - 1);
         }
@@ -237,7 +240,7 @@ final class TailRing {
             }
             restart(batchEpoch, before);
         }
-        entries.add(each);
+        entries.add(each, nowNanos);
         soonestExpiry = Math.min(soonestExpiry, each.expiresMillis());
         add(each.encoded().size());
         lastSerial = each.serial();
@@ -271,7 +274,7 @@ final class TailRing {
         firstSlot++;
         started = true;
         epoch = newEpoch;
-        supersededThrough = 0;
+        outdatedThrough = 0;
         lastSerial = serial;
         coveredFrom = serial + 1;
         newestMillis = 0;
@@ -280,6 +283,15 @@ final class TailRing {
     private void evict() {
         while (entries.size() > 0
                 && (entries.size() > messagesMax || bytes > bytesMax || budget.exceeded(entries.size() == 1))) {
+            drop(1);
+        }
+    }
+
+    private void dropUnreadable() {
+        dropExpired();
+        while (coveredFrom <= outdatedThrough
+                && entries.size() > 0
+                && time.nanoTime() - entries.addedNanos(0) > RemovalGrace.NANOS) {
             drop(1);
         }
     }

@@ -2,6 +2,7 @@ package dev.skein.server.messaging.peer;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -272,9 +273,9 @@ final class FollowAdapter implements StreamObserver<FollowRequest> {
 
         @Override
         public void removed(HistoryGap gap) {
-            forward(
-                    this,
-                    FollowEvent.newBuilder().setFollowId(id).setRemoved(gap).build());
+            FollowEvent.Builder event = FollowEvent.newBuilder().setFollowId(id);
+            boolean trimmed = gap.getCause() == GapCause.GAP_CAUSE_RETENTION;
+            forward(this, (trimmed ? event.setTrimmed(gap) : event.setRemoved(gap)).build());
         }
 
         @Override

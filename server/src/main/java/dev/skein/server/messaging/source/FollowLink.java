@@ -99,6 +99,7 @@ final class FollowLink {
             case FOLLOWING -> entry.listener.started(extent(event.getFollowing()));
             case BATCH -> appended(entry, event.getBatch());
             case REMOVED -> entry.listener.removed(event.getRemoved());
+            case TRIMMED -> entry.listener.removed(event.getTrimmed());
             case ENDED -> entry.listener.lost();
             case EVENT_NOT_SET -> {}
         }

@@ -6,10 +6,12 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.ScanShardRequest;
 import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.ScanPage;
 import dev.skein.replication.ShardPosition;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.ShardScanner;
 import dev.skein.server.loop.Loop;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,8 @@ public final class ShardPoll implements ShardScanner.Listener {
     }
 
     private CompletableFuture<ScanShardResponse> locate() {
+        // Makes the shard keep its next entries in memory: they may come before the subscription's first poll.
+        scanner.scanRecent(pattern, scanner.end(), 1, 1);
         return replica.confirmRead()
                 .thenCompose(confirmed -> request.hasSinceMs()
                         ? readers.read(() -> scanner.seek(request.getSinceMs()))
@@ -105,8 +109,11 @@ public final class ShardPoll implements ShardScanner.Listener {
         scanning = true;
         appended.set(false);
         ShardPosition start = from;
-        CompletableFuture<ScanShardResponse> page = scanner.scanRecent(pattern, start, EVENTS_MAX, bytesMax)
-                .map(recent -> CompletableFuture.completedFuture(ScanWire.response(recent)))
+        Optional<ScanPage> inMemory = request.getCatchingUp()
+                ? scanner.scanRecent(pattern, start, EVENTS_MAX, bytesMax)
+                : scanner.scanLive(pattern, start, EVENTS_MAX, bytesMax);
+        CompletableFuture<ScanShardResponse> page = inMemory.map(
+                        recent -> CompletableFuture.completedFuture(ScanWire.response(recent)))
                 .orElseGet(() ->
                         readers.read(() -> ScanWire.response(scanner.scan(pattern, start, EVENTS_MAX, bytesMax))));
         if (page.isDone() && !page.isCompletedExceptionally()) {

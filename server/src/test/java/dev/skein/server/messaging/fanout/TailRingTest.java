@@ -11,6 +11,7 @@ import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.replication.ChannelExtent;
+import dev.skein.replication.RemovalGrace;
 import dev.skein.replication.TailBatch;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.loopback.ManualLoop;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class TailRingTest {
 
@@ -283,6 +286,33 @@ class TailRingTest {
         clock.advance(50);
         assertEquals(TailRing.NOT_COVERED, ring.join(2, 0));
         assertEquals(0, budget.bytes());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GAP_CAUSE_RETENTION", "GAP_CAUSE_SUPERSEDED"})
+    void onlyAReaderThatKeepsUpGetsAnOutdatedMessage(GapCause cause) {
+        started(1, 0);
+        long slot = ring.join(1, 0);
+        append(1, 1, 2);
+        ring.removed(HistoryGap.newBuilder()
+                .setFirstSerial(1)
+                .setLastSerial(1)
+                .setCause(cause)
+                .build());
+        assertEquals(1, ring.outdatedThrough());
+        assertEquals(List.of(1L, 2L), from(slot));
+
+        clock.advance(RemovalGrace.NANOS / 1_000_000 + 1);
+        assertTrue(ring.take(slot, 10, 1_000).lost());
+        assertEquals(List.of(2L), from(ring.join(2, 0)));
+    }
+
+    @Test
+    void withoutASourceEveryMessageMayBeOutdated() {
+        started(1, 0);
+        append(1, 1, 2);
+        ring.interrupted();
+        assertEquals(2, ring.outdatedThrough());
     }
 
     private TailMessage expiring(long serial, long afterMillis) {
