@@ -14,4 +14,7 @@ public sealed interface CommandOutcome {
 
     /** It was refused, or its outcome isn't known; the error says which. */
     record Refused(Error error) implements CommandOutcome {}
+
+    /** A command without a result was applied. */
+    record Applied() implements CommandOutcome {}
 }

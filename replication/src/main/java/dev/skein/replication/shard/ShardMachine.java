@@ -20,6 +20,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardExport;
 import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.ShardReplica.TailListener;
+import dev.skein.replication.consumer.ShardLetters;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
@@ -29,6 +30,7 @@ import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.channel.TrimTotals;
 import dev.skein.replication.shard.channel.TrimmedChannels;
 import dev.skein.replication.shard.consumer.ConsumerReader;
+import dev.skein.replication.shard.letter.LetterReader;
 import dev.skein.replication.shard.presence.PresenceHolder;
 import dev.skein.replication.shard.presence.PresenceReader;
 import dev.skein.replication.shard.presence.PresenceTable;
@@ -304,7 +306,7 @@ public final class ShardMachine implements AutoCloseable {
                 throw new ReplicationException(refusal.get());
             }
 
-            return RemovalRules.resolve(removal, view, progress, head).build();
+            return LetterReader.preview(view, removal, head, RemovalRules.resolve(removal, view, progress, head));
         }
     }
 
@@ -338,6 +340,11 @@ public final class ShardMachine implements AutoCloseable {
     /** See {@link dev.skein.replication.presence.ShardPresence#watch}. */
     public ShardPresence.Watch watchMembers(String channel, ShardPresence.Listener listener) {
         return watches.add(channel, listener);
+    }
+
+    /** The tables of dead letters. */
+    public ShardLetters letters() {
+        return new LetterReader(store, guard, time);
     }
 
     /** The progress of consumer groups. */

@@ -8,6 +8,7 @@ import dev.skein.core.Checks;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.ConsumerCommand;
 import dev.skein.proto.replication.v1.ImportBatch;
+import dev.skein.proto.replication.v1.LetterCommand;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.ShardEntry;
@@ -37,6 +38,7 @@ public final class EntryView {
     private @Nullable Cleanup cleanup;
     private @Nullable Removal removal;
     private @Nullable ImportBatch restore;
+    private @Nullable LetterCommand letters;
     private long newEpoch;
 
     private EntryView() {}
@@ -79,6 +81,10 @@ public final class EntryView {
 
     public @Nullable ImportBatch restore() {
         return restore;
+    }
+
+    public @Nullable LetterCommand letters() {
+        return letters;
     }
 
     /** 0: none. */
@@ -142,6 +148,9 @@ public final class EntryView {
             ConsumerCommand command = ConsumerCommand.parseFrom(value.toByteString());
             checkKnown("a consumer command", command);
             consumers.add(command);
+        } else if (field == ShardEntry.LETTERS_FIELD_NUMBER) {
+            letters = LetterCommand.parseFrom(value.toByteString());
+            checkKnown("a dead-letter command", letters);
         } else {
             throw unknown("a shard entry", field);
         }

@@ -66,6 +66,9 @@ public final class Keys {
     /** Group name, bucket to the channels in which retention removed messages before they were consumed. */
     public static final byte CONSUMER_LOSSES = 'B';
 
+    /** The tables of dead letters: see {@code LetterRows}. */
+    public static final byte LETTERS = 'd';
+
     /** Raft index, kind to an {@link ErasureTask}. Local to a replica, like the next two: no snapshot holds it. */
     public static final byte ERASURES = 'Y';
 

@@ -55,6 +55,7 @@ final class IndexImport {
         }
         SnapshotSections.DELETION.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
         SnapshotSections.CONSUMERS.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
+        remove(load, Keys.start(Keys.LETTERS), Keys.end(Keys.LETTERS));
         load.writeChunk();
         state.read(directory, load);
         load.writeChunk();

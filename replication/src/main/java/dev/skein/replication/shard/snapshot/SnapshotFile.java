@@ -163,6 +163,9 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
                 rows += writeTable(out, view, table);
             }
         }
+        if (progress.hasLevel(FeatureLevel.COMBINED)) {
+            rows += writeTable(out, view, Keys.LETTERS);
+        }
         out.writeByte(END_OF_TABLES);
         return rows;
     }
