@@ -127,7 +127,7 @@ final class FollowLink {
         List<Entry> orphans;
         synchronized (this) {
             Stream present = stream;
-            if (present == null || which != null && which != present) {
+            if (present == null || (which != null && which != present)) {
                 return;
             }
             stream = null;
