@@ -14,6 +14,7 @@ import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.server.dispatch.DeadLetterPublisher;
 import dev.skein.server.gateway.EdgePort;
 import dev.skein.server.gateway.api.ServerApiCalls;
+import dev.skein.server.gateway.channel.ClientPortHooks;
 import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.grpc.ConsumerCalls;
@@ -61,6 +62,8 @@ final class RunningMessaging implements AutoCloseable {
             Audit audit) {
         this.context = context;
         Hooks hooks = cleanup.add(Hooks.start(context.config().node(), context.time(), context.metrics()));
+        access.ifPresent(control ->
+                control.useHooks(new ClientPortHooks(hooks, context.config().node(), context.time())));
         services = new MessagingServices(
                 new MessagingServices.Parts(
                         new NodeIdentity(
@@ -118,9 +121,8 @@ final class RunningMessaging implements AutoCloseable {
                     ? Optional.empty()
                     : Optional.of(cleanup.add(EdgeTls.start(config.tls().get(), context.time(), context.metrics())));
             EdgePort opened = EdgePort.open(
-                    Address.socket(config.listen()),
+                    config,
                     tls,
-                    config.origins(),
                     showsConsole ? Optional.of(console) : Optional.empty(),
                     readiness,
                     sessions,

@@ -10,6 +10,7 @@ import dev.skein.router.RouterNode;
 import dev.skein.server.admin.Bootstrap;
 import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.audit.log.AuditLog;
+import dev.skein.server.config.AccessConfig;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.config.SkeinConfig;
@@ -154,7 +155,14 @@ public final class SkeinServer implements AutoCloseable {
             shedder = new Shedder(context, facts, router, messaging.sessions());
             ControlPlane control =
                     new ControlPlane(id(), replication, peers, router::leaderOf, house.timed(), time, context.random());
-            ClusterView view = new ClusterView(id(), config.cluster(), context.clusterId(), replication, router, facts);
+            ClusterView view = new ClusterView(
+                    id(),
+                    config.cluster(),
+                    context.clusterId(),
+                    replication,
+                    router,
+                    facts,
+                    config.node().access().map(AccessConfig::warnings).orElse(List.of()));
             RoleServices.Shared shared = new RoleServices.Shared(
                     context,
                     house,
