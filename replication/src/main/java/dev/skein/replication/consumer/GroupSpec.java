@@ -44,6 +44,14 @@ public record GroupSpec(
      * @param attemptsMax failed deliveries after which it becomes a dead letter; 0: no limit
      * @param backoff the delay after the first failure, which doubles with each further one
      * @param deadLetterChannel full name; if empty, the message is dropped after its last attempt
+     * @param receiver changes when a webhook's URL or secret does, which ends the backoff
      */
-    public record Retries(int attemptsMax, Duration backoff, Duration backoffMax, Optional<String> deadLetterChannel) {}
+    public record Retries(
+            int attemptsMax, Duration backoff, Duration backoffMax, Optional<String> deadLetterChannel, int receiver) {
+
+        /** For a group without a webhook. */
+        public Retries(int attemptsMax, Duration backoff, Duration backoffMax, Optional<String> deadLetterChannel) {
+            this(attemptsMax, backoff, backoffMax, deadLetterChannel, 0);
+        }
+    }
 }

@@ -1,18 +1,21 @@
 package dev.skein.replication.consumer;
 
+import dev.skein.proto.admin.v1.FailingMessage;
+import java.util.Comparator;
 import java.util.List;
 
 /**
  * A consumer group in one shard.
  *
- * @param lagMessages matching messages that are not acknowledged, including those in flight. Messages that were deleted
- *     or have expired may be counted until the group reaches them
+ * @param lagMessages matching messages that are not acknowledged, including those in flight. In a large backlog,
+ *     expired messages may be counted until the group reaches them
  * @param lagMillis the age of the oldest of them; 0 without lag
  * @param estimated a large backlog is still being counted, or is yet to be counted again after a removal
  * @param inFlight messages in leases
  * @param retrying messages that have failed and are not yet acknowledged or dead letters
  * @param rows the rows of replicated state besides the group's cursor
  * @param totals since the generation began, except for the failures
+ * @param failing the first of the retrying messages, in {@link #FAILING_ORDER}
  */
 public record GroupStatus(
         long generation,
@@ -23,7 +26,17 @@ public record GroupStatus(
         long retrying,
         long rows,
         Totals totals,
-        List<Worker> workers) {
+        List<Worker> workers,
+        List<FailingMessage> failing) {
+
+    /** Failing messages in a status. Reached: the others are only counted. */
+    public static final int FAILING_LISTED_MAX = 100;
+
+    /** Most attempts first. */
+    public static final Comparator<FailingMessage> FAILING_ORDER = Comparator.comparingInt(FailingMessage::getAttempts)
+            .reversed()
+            .thenComparing(FailingMessage::getChannel)
+            .thenComparingLong(FailingMessage::getSerial);
 
     /**
      * Counters.

@@ -27,4 +27,20 @@ public interface ShardGroups {
      * @return fails with a {@code ReplicationException} unless this replica leads and knows the group
      */
     CompletableFuture<GroupStatus> status(String group);
+
+    /**
+     * Delivers failing messages now, without using an attempt.
+     *
+     * @param channel empty: all
+     * @param serial 0: all
+     * @return how many were waiting. Fails as {@link #status}
+     */
+    CompletableFuture<Integer> retry(String group, String channel, long serial);
+
+    /**
+     * Treats a failing message as if it had had its last attempt.
+     *
+     * @return 1 once that is stored, or 0 if the message is not failing. Fails as {@link #status}
+     */
+    CompletableFuture<Integer> skip(String group, String channel, long serial);
 }

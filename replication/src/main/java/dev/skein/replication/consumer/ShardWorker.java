@@ -9,6 +9,9 @@ import java.util.List;
  */
 public interface ShardWorker {
 
+    /** The reason with which a node rejects the {@linkplain Lease#suspect suspect} that a lost worker held. */
+    String WORKER_LOST = "the worker was lost";
+
     /** Allows that many more messages. Credit is used up by delivery, and acknowledgements do not return it. */
     void credit(int messages);
 
@@ -27,8 +30,18 @@ public interface ShardWorker {
      */
     void reject(long lease, Duration delay, String reason);
 
-    /** Ends a lease without counting a failure, as a worker does with messages that it has not begun to process. */
-    void release(long lease);
+    /**
+     * Ends a lease without counting a failure, as a worker does with messages that it has not begun to process.
+     *
+     * @param delay before their next delivery. It is not stored, so it ends with the leadership
+     */
+    void release(long lease, Duration delay);
+
+    /** Ends the backoff of the group's failing messages. The extra delivery uses no attempt. */
+    void retryWaiting();
+
+    /** The lease time that the worker was told. Its leases stay this long if the group's are shortened. */
+    void leaseAtLeast(Duration lease);
 
     /** Lets a lease run for this long from now; zero: for the group's lease time. */
     void extend(long lease, Duration duration);

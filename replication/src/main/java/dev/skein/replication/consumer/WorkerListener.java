@@ -19,6 +19,9 @@ public interface WorkerListener {
     /** These leases have run out. Their unacknowledged messages will be delivered again. */
     void expired(List<Long> leases);
 
+    /** Messages of a lease are no longer readable. The lease goes on, so that one in progress is not overtaken. */
+    default void removed(long lease, List<Long> serials) {}
+
     /** The response to {@link ShardWorker#recallCredit}; may be 0. */
     default void creditReturned(int messages) {}
 

@@ -17,6 +17,7 @@ final class Attachment {
     /** The leases of this turn, which are sent together. */
     List<Lease> unsent = new ArrayList<>();
 
+    long leaseNanosMin;
     long lastLeaseId;
     int credit;
 

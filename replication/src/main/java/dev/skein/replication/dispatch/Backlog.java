@@ -57,7 +57,9 @@ final class Backlog {
         outdated |= lostNow != lost;
         lost = lostNow;
         boolean recount = outdated && !recounting && nowNanos >= nextRecountNanos;
-        if (recount || scanned.shardSerial() >= countedThrough.shardSerial()) {
+        // Nothing reports an expiry, so a backlog that takes one step is counted afresh each time.
+        boolean small = log.end().shardSerial() - scanned.shardSerial() < RUNS_PER_STEP;
+        if (recount || small || scanned.shardSerial() >= countedThrough.shardSerial()) {
             countedThrough = scanned;
             messages = 0;
             outdated = false;

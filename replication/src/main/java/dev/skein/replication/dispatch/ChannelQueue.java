@@ -4,10 +4,15 @@ import dev.skein.proto.replication.v1.ChannelProgress;
 import dev.skein.proto.replication.v1.DoneSerials;
 import dev.skein.proto.replication.v1.MessageRetry;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +41,11 @@ final class ChannelQueue {
 
     /** While it is behind: no message after {@link #loadedThrough} is older than this. */
     long behindMillis;
+
+    /** How many of its {@link #unloaded} messages were no longer readable in the survey of this number. */
+    long unreadable;
+
+    long survey;
 
     /** Slots in all, and those of them that are leased or failed. */
     int slots;
@@ -72,6 +82,9 @@ final class ChannelQueue {
     private NavigableMap<Long, Long> storedDone = Collections.emptyNavigableMap();
     private NavigableMap<Long, MessageRetry> storedRetries = Collections.emptyNavigableMap();
 
+    /** The stored failures that are retried as soon as they have a slot. */
+    private Set<Long> storedEarly = Set.of();
+
     /** A channel whose messages before this serial are done. */
     ChannelQueue(String name, long firstSerial) {
         this.name = name;
@@ -87,6 +100,7 @@ final class ChannelQueue {
         channel.hasRow = true;
         channel.stored = true;
         if (row.getDoneAheadCount() + row.getRetriesCount() > 0) {
+            channel.storedEarly = new HashSet<>();
             channel.storedDone = new TreeMap<>();
             channel.storedRetries = new TreeMap<>();
             row.getDoneAheadList().forEach(range -> channel.storedDone.put(range.getFirst(), range.getLast()));
@@ -115,6 +129,7 @@ final class ChannelQueue {
         Slot slot = new Slot(this, serial, shardSerial, timeMillis);
         if (retry != null) {
             failed(slot, retry);
+            slot.early = storedEarly.remove(serial);
         }
         slot.previous = last;
         if (last == null) {
@@ -172,20 +187,49 @@ final class ChannelQueue {
 
     /** Messages that the scan has passed, that are not done and have no slot. Needs {@link #scannedThrough}. */
     long unloaded() {
-        long count = behind ? scannedThrough - loadedThrough : 0;
-        for (Map.Entry<Long, Long> range : storedDone.entrySet()) {
-            count -= Math.max(0, range.getValue() - Math.max(range.getKey() - 1, loadedThrough));
-        }
-        return Math.max(0, count);
+        return unloaded((from, through) -> through - from + 1);
     }
 
-    /** Messages that have failed and are not done. */
-    int failures() {
-        int count = storedRetries.size();
-        for (Slot slot = first; slot != null && slot.serial <= highestFailed; slot = slot.next) {
-            count += slot.retry == null ? 0 : 1;
+    /** The same, with a function that counts the messages in a range of serials. */
+    long unloaded(LongBinaryOperator messages) {
+        if (!behind) {
+            return 0;
         }
-        return count;
+        long count = 0;
+        long from = loadedThrough + 1;
+        for (Map.Entry<Long, Long> done : storedDone.entrySet()) {
+            long through = Math.min(done.getKey() - 1, scannedThrough);
+            count += from <= through ? messages.applyAsLong(from, through) : 0;
+            from = Math.max(from, done.getValue() + 1);
+        }
+        return count + (from <= scannedThrough ? messages.applyAsLong(from, scannedThrough) : 0);
+    }
+
+    /** A message that has failed and is not done. It has no slot until this dispatcher has read it. */
+    record Failure(ChannelQueue channel, MessageRetry retry, @Nullable Slot slot) {}
+
+    List<Failure> failures() {
+        List<Failure> failures = new ArrayList<>();
+        for (Slot slot = first; slot != null && slot.serial <= highestFailed; slot = slot.next) {
+            if (slot.retry != null && !slot.removed) {
+                failures.add(new Failure(this, slot.retry, slot));
+            }
+        }
+        storedRetries.values().forEach(retry -> failures.add(new Failure(this, retry, null)));
+        return failures;
+    }
+
+    void retryWhenLoaded(long serial) {
+        storedEarly.add(serial);
+    }
+
+    void replaceStored(MessageRetry retry) {
+        storedRetries.put(retry.getSerial(), retry);
+    }
+
+    /** Drops the stored failures in a range of serials. Returns whether there were any. */
+    boolean removeStored(long from, long through) {
+        return hasStoredRetries() && storedRetries.keySet().removeIf(serial -> from <= serial && serial <= through);
     }
 
     /** Log time of the first message that is not done, or a lower bound. */

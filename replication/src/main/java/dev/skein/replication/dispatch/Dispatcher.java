@@ -12,13 +12,16 @@ import dev.skein.replication.consumer.GroupStatus;
 import dev.skein.replication.consumer.LeasedMessage;
 import dev.skein.replication.shard.consumer.ConsumerReader;
 import dev.skein.wire.Errors;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /**
  * Dispatches one generation of one group in one shard, from its stored progress until the first thing goes wrong.
@@ -32,6 +35,11 @@ final class Dispatcher {
 
     /** The dispatcher's owner. Callbacks run on the dispatcher's thread, are followed by a turn, and end with it. */
     interface Host extends Commits.Proposals {
+
+        /** The group's present definition. Its name, generation, channels and order never change. */
+        GroupSpec spec();
+
+        int featureLevel();
 
         /** A monotonic clock that starts above 0. */
         long nanos();
@@ -57,7 +65,6 @@ final class Dispatcher {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final GroupSpec spec;
     private final Host host;
     private final GroupLog log;
     private final Backlog backlog;
@@ -69,17 +76,19 @@ final class Dispatcher {
     private final LossReports losses;
     private final Leases leases;
     private final LagSurvey survey;
+    private final FailingMessages failing;
+    private final Queue<CompletableFuture<Integer>> actions = new ArrayDeque<>();
     private final List<CompletableFuture<GroupStatus>> surveys = new ArrayList<>();
     private final List<Runnable> recalls = new ArrayList<>();
     private int probeMessages = 1;
-    private boolean paused;
+
     private boolean hadWorkers;
     private long surveyAskedNanos;
     private long stalledSinceNanos = NEVER;
     private long lastWorkerNanos;
 
-    Dispatcher(GroupSpec spec, Host host, GroupLog log, ConsumerReader.StoredGroup stored, long firstVersion) {
-        this.spec = spec;
+    Dispatcher(Host host, GroupLog log, ConsumerReader.StoredGroup stored, long firstVersion) {
+        GroupSpec spec = host.spec();
         this.host = host;
         this.log = log;
         ShardPosition floor = log.position(stored.header().getFloor());
@@ -87,11 +96,11 @@ final class Dispatcher {
         window = new Window(log, spec.ordered(), floor, backlog, this::scheduleStoredFailure);
         timers = new Timers(host::nanos);
         commits = new Commits(window, host, stored.header(), firstVersion, host.nanos());
-        failures = new Failures(spec, host, log, window, commits, timers);
+        failures = new Failures(host, log, window, commits, timers);
         losses = new LossReports(spec, log, window, commits);
-        leases = new Leases(spec.lease(), host, new Leases.Parts(window, workers, commits, failures, losses, timers));
+        leases = new Leases(host, new Leases.Parts(window, workers, commits, failures, losses, timers));
         survey = new LagSurvey(log, window, backlog);
-        paused = spec.paused();
+        failing = new FailingMessages(window, failures, commits, leases);
         lastWorkerNanos = host.nanos();
         stored.channels().stream()
                 .sorted(Comparator.comparingLong(ChannelProgress::getTimeMs))
@@ -111,14 +120,27 @@ final class Dispatcher {
     }
 
     /** A paused group grants no leases. Those that exist run their course. */
-    void pause(boolean pause) {
-        paused = pause;
+    private boolean isPaused() {
+        return host.spec().paused();
+    }
+
+    FailingMessages failing() {
+        return failing;
+    }
+
+    /** Runs an operator's action, and reports its result once its effects are stored. */
+    void act(ToIntFunction<FailingMessages> action, CompletableFuture<Integer> result) {
+        actions.add(result);
+        int messages = action.applyAsInt(failing);
+        commits.whenStored(() -> {
+            actions.remove().complete(messages);
+        });
     }
 
     /** Returns the refusal, if any. */
     Optional<Error> attach(Attachment worker) {
         if (workers.all().size() >= DispatchLimits.WORKERS_MAX) {
-            String name = "workers of group " + spec.name();
+            String name = "workers of group " + host.spec().name();
             String text = Checks.text(name, workers.all().size() + 1, "at most " + DispatchLimits.WORKERS_MAX);
             return Optional.of(Errors.overloaded(text, 1_000));
         }
@@ -159,6 +181,7 @@ final class Dispatcher {
     void status(CompletableFuture<GroupStatus> result) {
         if (surveys.isEmpty()) {
             surveyAskedNanos = host.nanos();
+            survey.begin(host.wallMillis());
         }
         surveys.add(result);
     }
@@ -180,7 +203,7 @@ final class Dispatcher {
         long next = leases.expire();
         timers.runDue();
         scan();
-        if ((!paused && workers.next() != null) || !surveys.isEmpty()) {
+        if ((!isPaused() && workers.next() != null) || leases.inFlight() > 0 || !surveys.isEmpty()) {
             // After the scan, so that a gap precedes the messages that follow it.
             losses.poll();
         }
@@ -195,7 +218,7 @@ final class Dispatcher {
     }
 
     private boolean isActive() {
-        return !paused && (workers.credit() > 0 || leases.inFlight() > 0);
+        return !isPaused() && (workers.credit() > 0 || leases.inFlight() > 0);
     }
 
     /** Without demand it reads only up to the next matching message, which tells that there is work and its age. */
@@ -214,7 +237,7 @@ final class Dispatcher {
 
     /** Lets the scan go on if a worker is idle while the buffer holds only messages of blocked channels. */
     private boolean makeRoom(long now) {
-        if (paused || window.readyChannels() > 0 || workers.next() == null || !window.canScan()) {
+        if (isPaused() || window.readyChannels() > 0 || workers.next() == null || !window.canScan()) {
             stalledSinceNanos = NEVER;
         } else if (stalledSinceNanos == NEVER || now - stalledSinceNanos >= STALL_NANOS_MAX) {
             window.shed(stalledSinceNanos == NEVER);
@@ -225,7 +248,7 @@ final class Dispatcher {
 
     /** Returns whether it stopped only to keep the turn short. */
     private boolean deliver() {
-        if (paused || !hasWork()) {
+        if (isPaused() || !hasWork()) {
             return false;
         }
         boolean more = false;
@@ -265,7 +288,7 @@ final class Dispatcher {
                 return false;
             }
             if (!losses.blocks(channel)) {
-                int size = spec.ordered() ? workers.leaseSize(worker, window.readyChannels() + 1) : 1;
+                int size = host.spec().ordered() ? workers.leaseSize(worker, window.readyChannels() + 1) : 1;
                 List<LeasedMessage> messages = new ArrayList<>();
                 List<Slot> slots = window.take(channel, Math.min(size, room), nowMillis, messages);
                 if (!slots.isEmpty()) {
@@ -292,7 +315,7 @@ final class Dispatcher {
     private GroupStatus status(LagSurvey.Lag lag) {
         ConsumerProgress header = log.header();
         return new GroupStatus(
-                spec.generation(),
+                host.spec().generation(),
                 lag.messages(),
                 lag.millis(),
                 lag.estimated(),
@@ -304,11 +327,13 @@ final class Dispatcher {
                 workers.all().stream()
                         .filter(worker -> !worker.closing)
                         .map(worker -> new GroupStatus.Worker(worker.name, worker.inFlight))
-                        .toList());
+                        .toList(),
+                failing.list());
     }
 
     void close(Error why) {
         workers.all().forEach(worker -> worker.listener.ended(Optional.of(why)));
         surveys.forEach(result -> result.completeExceptionally(new ReplicationException(why)));
+        actions.forEach(result -> result.completeExceptionally(new ReplicationException(why)));
     }
 }

@@ -1,11 +1,13 @@
 package dev.skein.replication.dispatch;
 
 import dev.skein.core.Backoff;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ConsumerAdvance;
 import dev.skein.proto.replication.v1.MessageRetry;
 import dev.skein.replication.TailMessage;
 import dev.skein.replication.consumer.DeadLetters;
 import dev.skein.replication.consumer.GroupSpec;
+import dev.skein.replication.consumer.Lease;
 import dev.skein.replication.consumer.LeasedMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -20,36 +22,49 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A failure is stored before anything follows from it. So the delivery count survives a failover, and once a dead
  * letter may exist no leader delivers the message again: it only repeats the publish, which is idempotent.
+ *
+ * <p>When a worker is lost or lets a lease expire, any of its messages may be the cause. Such an interruption never
+ * makes a dead letter. A message that is interrupted repeatedly becomes a {@linkplain Lease#suspect suspect}, and is
+ * retried apart from the others. Only if it is interrupted then too do its interruptions count as attempts.
  */
 final class Failures {
 
+    enum Cause {
+        REJECTED,
+        /** The worker was lost or the lease expired. */
+        INTERRUPTED,
+        /** The same, while the message was its worker's only suspect. */
+        INTERRUPTED_ALONE
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+
+    /** Most workers are lost for other reasons than a message, so the first redelivery runs at full speed. */
+    private static final int INTERRUPTIONS_OF_SUSPECT = 2;
 
     private static final int LETTERS_IN_FLIGHT_MAX = 64;
     private static final long LETTER_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final GroupSpec spec;
     private final Dispatcher.Host host;
     private final GroupLog log;
     private final Window window;
     private final Commits commits;
     private final Timers timers;
-    private final Backoff backoff;
+
     private final ArrayDeque<Slot> dead = new ArrayDeque<>();
     private int lettersInFlight;
     private long nextWarningNanos;
     private long count;
+    private String letterProblem = "";
 
-    Failures(GroupSpec spec, Dispatcher.Host host, GroupLog log, Window window, Commits commits, Timers timers) {
-        this.spec = spec;
+    Failures(Dispatcher.Host host, GroupLog log, Window window, Commits commits, Timers timers) {
+
         this.host = host;
         this.log = log;
         this.window = window;
         this.commits = commits;
         this.timers = timers;
-        this.backoff =
-                Backoff.withoutJitter(spec.retries().backoff(), spec.retries().backoffMax());
     }
 
     /** Failed deliveries since this dispatcher started. */
@@ -58,29 +73,64 @@ final class Failures {
     }
 
     /** @param delay negative: the group's backoff */
-    void fail(Slot slot, Duration delay, String reason) {
+    void fail(Slot slot, Cause cause, Duration delay, String reason) {
         count++;
         MessageRetry.Builder retry =
-                MessageRetry.newBuilder().setSerial(slot.serial).setAttempts(slot.attempts() + 1);
-        if (isLast(retry.getAttempts())) {
-            retry.setReason(truncate(reason));
-        } else {
-            retry.setNotBeforeMs(
-                    host.wallMillis() + delay(retry.getAttempts(), delay).toMillis());
+                slot.retry == null ? MessageRetry.newBuilder().setSerial(slot.serial) : slot.retry.toBuilder();
+        boolean combined = host.featureLevel() >= FeatureLevel.COMBINED;
+        boolean excused = combined && cause == Cause.INTERRUPTED;
+        if (!slot.early) {
+            retry.setAttempts(retry.getAttempts() + 1).setInterrupted(retry.getInterrupted() + (excused ? 1 : 0));
         }
-        window.fail(slot, retry.build());
+        int counted = retry.getAttempts() - (cause == Cause.INTERRUPTED_ALONE ? 0 : retry.getInterrupted());
+        long dueMillis = host.wallMillis() + delay(retry.getAttempts(), delay).toMillis();
+        if (slot.early && delay.isNegative()) {
+            // Otherwise early deliveries could put off the regular one, and so the dead letter, for ever.
+            dueMillis = Math.min(dueMillis, retry.getNotBeforeMs());
+        }
+        retry.setNotBeforeMs(!excused && isLast(counted) ? 0 : dueMillis)
+                .setDelayRequested(combined && !delay.isNegative())
+                .setReason(truncate(reason));
+        store(slot, retry.build());
+    }
+
+    /** Records the failure of a slot that no worker holds, and continues with it once that is stored. */
+    void store(Slot slot, MessageRetry retry) {
+        window.fail(slot, retry);
         commits.request();
-        commits.whenStored(() -> schedule(slot));
+        commits.whenStored(() -> {
+            if (slot.state == Slot.State.FAILED && retry.equals(slot.retry)) {
+                schedule(slot);
+            }
+        });
     }
 
     boolean isLast(int attempts) {
-        return spec.retries().attemptsMax() > 0 && attempts >= spec.retries().attemptsMax();
+        int max = host.spec().retries().attemptsMax();
+        return max > 0 && attempts >= max;
+    }
+
+    /** Whether the message has had its last attempt. Raising the group's limit does not undo that. */
+    static boolean isDead(MessageRetry retry) {
+        return retry.getNotBeforeMs() == 0;
+    }
+
+    boolean isSuspect(Slot slot) {
+        int interrupted = slot.retry == null ? 0 : slot.retry.getInterrupted();
+        return interrupted >= INTERRUPTIONS_OF_SUSPECT || (interrupted > 0 && isLast(slot.attempts() + 1));
+    }
+
+    /** Why the last dead letter was not stored; empty if it was. */
+    String letterProblem() {
+        return letterProblem;
     }
 
     /** The delay after that many failures, unless the worker has asked for one. */
     Duration delay(int attempts, Duration requested) {
         if (requested.isNegative()) {
-            return backoff.delay(attempts - 1);
+            GroupSpec.Retries retries = host.spec().retries();
+            return Backoff.withoutJitter(retries.backoff(), retries.backoffMax())
+                    .delay(attempts - 1);
         }
         return requested.compareTo(DispatchLimits.DELAY_MAX) < 0 ? requested : DispatchLimits.DELAY_MAX;
     }
@@ -93,16 +143,29 @@ final class Failures {
 
     /** Continues with a slot whose failure is stored. */
     void schedule(Slot slot) {
-        if (isLast(slot.attempts())) {
-            dead.add(slot);
-            return;
+        MessageRetry retry = Objects.requireNonNull(slot.retry);
+        if (isDead(retry)) {
+            // A message that was skipped before it had a slot may get here before that is stored.
+            commits.whenStored(() -> dead.add(slot));
+        } else {
+            postpone(slot, slot.early ? 0 : retry.getNotBeforeMs() - host.wallMillis());
         }
-        long millis = Objects.requireNonNull(slot.retry).getNotBeforeMs() - host.wallMillis();
-        timers.after(TimeUnit.MILLISECONDS.toNanos(Math.min(millis, DispatchLimits.DELAY_MAX.toMillis())), () -> {
-            if (slot.state == Slot.State.FAILED) {
-                window.giveBack(slot.channel, List.of(slot));
-            }
-        });
+    }
+
+    /** Delays a slot that its worker has given back without a failure. */
+    void release(Slot slot, Duration delay) {
+        postpone(slot, delay.toMillis());
+        slot.released = true;
+    }
+
+    /** Holds a slot back for this long, but does not let it block its channel after its message has expired. */
+    private void postpone(Slot slot, long millis) {
+        long millisMax = Math.min(DispatchLimits.DELAY_MAX.toMillis(), slot.expiresMillis - host.wallMillis());
+        slot.state = Slot.State.FAILED;
+        slot.cancelTimer();
+        slot.timer = timers.after(
+                TimeUnit.MILLISECONDS.toNanos(Math.min(millis, millisMax)),
+                () -> window.giveBack(slot.channel, List.of(slot)));
     }
 
     void publishDeadLetters() {
@@ -113,6 +176,7 @@ final class Failures {
     }
 
     private void publish(Slot slot) {
+        GroupSpec spec = host.spec();
         boolean wanted = slot.state == Slot.State.FAILED
                 && spec.retries().deadLetterChannel().isPresent();
         TailMessage message = wanted ? log.message(slot.channel.name, slot.serial) : null;
@@ -130,7 +194,8 @@ final class Failures {
             if (failure.isEmpty()) {
                 finish(slot, 1);
             } else {
-                warn(failure.get());
+                letterProblem = truncate(String.valueOf(failure.get().getMessage()));
+                warn(spec, failure.get());
                 timers.after(LETTER_PAUSE_NANOS, () -> publish(slot));
             }
         });
@@ -138,6 +203,7 @@ final class Failures {
 
     private void finish(Slot slot, int letters) {
         lettersInFlight--;
+        letterProblem = "";
         if (slot.state == Slot.State.FAILED) {
             window.done(slot);
         }
@@ -145,7 +211,7 @@ final class Failures {
         commit.setDeadLettered(commit.getDeadLettered() + letters);
     }
 
-    private void warn(Throwable failure) {
+    private void warn(GroupSpec spec, Throwable failure) {
         if (host.nanos() >= nextWarningNanos) {
             nextWarningNanos = host.nanos() + WARNING_PAUSE_NANOS;
             LOG.warn(

@@ -6,6 +6,7 @@ import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.replication.v1.ChannelLoss;
 import dev.skein.proto.replication.v1.ConsumerFloor;
 import dev.skein.proto.replication.v1.ConsumerProgress;
+import dev.skein.proto.replication.v1.Removal;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.ScanPage;
@@ -80,6 +81,17 @@ final class GroupLog {
                 .withinLogBytes(LOG_BYTES_MAX));
     }
 
+    /** How many messages of a range are still readable, from the index. */
+    long countReadable(String channel, long firstSerial, long lastSerial) {
+        reads++;
+        return machine.previewRemoval(Removal.newBuilder()
+                        .setChannel(channel)
+                        .setFirstSerial(firstSerial)
+                        .setLastSerial(lastSerial)
+                        .build())
+                .getMessages();
+    }
+
     /** Counts the reads by serial, so that a caller can bound its work. */
     int reads() {
         return reads;
@@ -107,6 +119,11 @@ final class GroupLog {
             step = Math.min(step, Integer.MAX_VALUE);
         }
         return low;
+    }
+
+    /** Retention has removed the serials before this one. */
+    long firstSerial(String channel) {
+        return machine.extent(channel).firstSerial();
     }
 
     ConsumerProgress header() {

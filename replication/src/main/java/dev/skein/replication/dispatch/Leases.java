@@ -1,10 +1,14 @@
 package dev.skein.replication.dispatch;
 
+import dev.skein.core.FeatureLevel;
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.replication.v1.ConsumerAdvance;
 import dev.skein.replication.consumer.Ack;
 import dev.skein.replication.consumer.AckResult;
 import dev.skein.replication.consumer.Lease;
 import dev.skein.replication.consumer.LeasedMessage;
+import dev.skein.replication.consumer.ShardWorker;
+import dev.skein.replication.dispatch.Failures.Cause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Grants and ends a group's leases. A call for a lease that has ended changes nothing, which fences its worker. */
@@ -27,7 +32,7 @@ final class Leases {
             Window window, Workers workers, Commits commits, Failures failures, LossReports losses, Timers timers) {}
 
     private final Dispatcher.Host host;
-    private final long leaseNanos;
+
     private final Window window;
     private final Workers workers;
     private final Commits commits;
@@ -37,9 +42,9 @@ final class Leases {
     private long nextExpiryNanos = Long.MAX_VALUE;
     private int inFlight;
 
-    Leases(Duration lease, Dispatcher.Host host, Parts parts) {
+    Leases(Dispatcher.Host host, Parts parts) {
         this.host = host;
-        this.leaseNanos = lease.toNanos();
+
         this.window = parts.window();
         this.workers = parts.workers();
         this.commits = parts.commits();
@@ -53,38 +58,58 @@ final class Leases {
     }
 
     void grant(Attachment worker, List<Slot> slots, List<LeasedMessage> messages) {
+        HeldLease lease = hold(worker, slots, null);
         for (Slot slot : slots) {
             worker.bytes += slot.bytes;
+            slot.lease = lease;
+            lease.expiresMillis = Math.min(lease.expiresMillis, slot.expiresMillis);
         }
+        watch(lease);
         worker.inFlight += slots.size();
         inFlight += slots.size();
         Slot first = slots.get(0);
-        long id = hold(worker, slots, null);
-        workers.give(
-                worker, new Lease(id, first.channel.name, epoch(), first.attempts() + 1, messages, Optional.empty()));
+        lease.suspect = failures.isSuspect(first);
+        give(lease, first.channel.name, first.attempts(), messages);
     }
 
     void grant(Attachment worker, LossReports.Report report) {
-        long id = hold(worker, List.of(), report);
-        String channel = report.loss.getChannel();
+        give(hold(worker, List.of(), report), report.loss.getChannel(), report.attempts, List.of());
+    }
+
+    private void give(HeldLease lease, String channel, int attempts, List<LeasedMessage> messages) {
+        // Workers derive message ids from it, so all leaders must begin to send it together.
+        long generation =
+                host.featureLevel() >= FeatureLevel.COMBINED ? host.spec().generation() : 0;
+        long epoch = window.position().epoch();
+        Optional<HistoryGap> gap = Optional.ofNullable(lease.report).map(LossReports.Report::gap);
         workers.give(
-                worker, new Lease(id, channel, epoch(), report.attempts + 1, List.of(), Optional.of(report.gap())));
+                lease.worker,
+                new Lease(lease.id, channel, epoch, attempts + 1, messages, gap, generation, lease.suspect));
     }
 
-    private long epoch() {
-        return window.position().epoch();
+    private long leaseNanos(Attachment worker) {
+        return Math.max(host.spec().lease().toNanos(), worker.leaseNanosMin);
     }
 
-    private long hold(Attachment worker, List<Slot> slots, LossReports.@Nullable Report report) {
-        HeldLease lease = new HeldLease(++worker.lastLeaseId, slots, report);
+    private HeldLease hold(Attachment worker, List<Slot> slots, LossReports.@Nullable Report report) {
+        HeldLease lease = new HeldLease(worker, ++worker.lastLeaseId, slots, report);
         worker.leases.put(lease.id, lease);
-        setDeadline(lease, host.nanos() + leaseNanos);
-        return lease.id;
+        setDeadline(lease, host.nanos() + leaseNanos(worker));
+        return lease;
     }
 
     private void setDeadline(HeldLease lease, long deadlineNanos) {
         lease.deadlineNanos = deadlineNanos;
-        nextExpiryNanos = Math.min(nextExpiryNanos, deadlineNanos);
+        watch(lease);
+    }
+
+    /** Lets {@link #expire} run when the lease or one of its messages expires. */
+    private void watch(HeldLease lease) {
+        long nanos = lease.deadlineNanos - host.nanos();
+        if (lease.expiresMillis != Long.MAX_VALUE) {
+            nanos = Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(lease.expiresMillis - host.wallMillis()));
+        }
+        nextExpiryNanos = Math.min(nextExpiryNanos, host.nanos() + nanos);
     }
 
     void acknowledge(Attachment worker, List<Ack> acks) {
@@ -114,7 +139,7 @@ final class Leases {
             commit.setAcknowledged(commit.getAcknowledged() + lease.acknowledged - before);
         }
         if (lease.acknowledged < lease.slots.size()) {
-            lease.deadlineNanos = Math.max(lease.deadlineNanos, host.nanos() + leaseNanos);
+            lease.deadlineNanos = Math.max(lease.deadlineNanos, host.nanos() + leaseNanos(worker));
             return;
         }
         worker.leases.remove(lease.id);
@@ -124,6 +149,7 @@ final class Leases {
     }
 
     private void letGo(Attachment worker, Slot slot) {
+        slot.lease = null;
         worker.bytes -= slot.bytes;
         worker.inFlight--;
         inFlight--;
@@ -137,7 +163,7 @@ final class Leases {
                     lease,
                     host.nanos()
                             + (standard
-                                    ? leaseNanos
+                                    ? leaseNanos(worker)
                                     : failures.delay(1, duration).toNanos()));
         }
         workers.resume(worker);
@@ -146,17 +172,25 @@ final class Leases {
     void reject(Attachment worker, long id, Duration delay, String reason) {
         HeldLease lease = worker.leases.remove(id);
         if (lease != null) {
-            fail(worker, lease, delay, reason);
+            boolean lost = lease.suspect && reason.equals(ShardWorker.WORKER_LOST);
+            fail(lease, lost ? Cause.INTERRUPTED_ALONE : Cause.REJECTED, delay, reason);
         }
         workers.resume(worker);
     }
 
-    void release(Attachment worker, long id) {
+    void release(Attachment worker, long id, Duration delay) {
         HeldLease lease = worker.leases.remove(id);
         if (lease != null) {
-            release(worker, lease);
+            release(lease, delay);
         }
         workers.resume(worker);
+    }
+
+    /** Takes a lease from its worker without a failure. */
+    void revoke(HeldLease lease) {
+        lease.worker.leases.remove(lease.id);
+        release(lease, Duration.ZERO);
+        lease.worker.listener.expired(List.of(lease.id));
     }
 
     /** Ends all leases of a worker that has left. */
@@ -167,30 +201,48 @@ final class Leases {
         Collections.reverse(leases);
         for (HeldLease lease : leases) {
             if (failed) {
-                fail(worker, lease, BACKOFF, "the worker was lost");
+                // Only its node knows whether a suspect had reached the worker, and has rejected it if so.
+                fail(lease, Cause.INTERRUPTED, BACKOFF, ShardWorker.WORKER_LOST);
             } else {
-                release(worker, lease);
+                release(lease, Duration.ZERO);
             }
         }
     }
 
-    private void release(Attachment worker, HeldLease lease) {
-        if (lease.report != null) {
-            losses.giveBack(lease.report);
+    private void release(HeldLease lease, Duration delay) {
+        LossReports.Report report = lease.report;
+        if (report != null) {
+            timers.after(delay.toNanos(), () -> losses.giveBack(report));
             return;
         }
-        List<Slot> open = lease.open();
-        open.forEach(slot -> letGo(worker, slot));
-        window.giveBack(open.get(0).channel, open);
+        end(lease, delay.isZero() ? null : first -> failures.release(first, delay));
     }
 
-    private void fail(Attachment worker, HeldLease lease, Duration delay, String reason) {
+    /**
+     * Returns a lease's open messages to their channel, except for those that were removed.
+     *
+     * @param holdBack takes the first message instead, unless that was removed
+     */
+    private void end(HeldLease lease, @Nullable Consumer<Slot> holdBack) {
+        Slot first = lease.open().get(0);
+        List<Slot> returned = new ArrayList<>();
+        for (Slot slot : lease.open()) {
+            letGo(lease.worker, slot);
+            if (slot.removed) {
+                window.skip(slot);
+            } else if (slot == first && holdBack != null) {
+                holdBack.accept(slot);
+            } else {
+                returned.add(slot);
+            }
+        }
+        window.giveBack(first.channel, returned);
+    }
+
+    private void fail(HeldLease lease, Cause cause, Duration delay, String reason) {
         LossReports.Report report = lease.report;
         if (report == null) {
-            List<Slot> open = lease.open();
-            open.forEach(slot -> letGo(worker, slot));
-            failures.fail(open.get(0), delay, reason);
-            window.giveBack(open.get(0).channel, open.subList(1, open.size()));
+            end(lease, first -> failures.fail(first, cause, delay, reason));
         } else if (failures.isLast(++report.attempts)) {
             losses.acknowledge(report);
         } else {
@@ -210,19 +262,23 @@ final class Leases {
     }
 
     private void expire(Attachment worker, long now) {
+        long nowMillis = host.wallMillis();
         List<Long> expired = new ArrayList<>();
         for (Iterator<HeldLease> leases = worker.leases.values().iterator(); leases.hasNext(); ) {
             HeldLease lease = leases.next();
             if (now >= lease.deadlineNanos) {
                 leases.remove();
-                fail(worker, lease, BACKOFF, "the lease expired");
+                fail(lease, lease.suspect ? Cause.INTERRUPTED_ALONE : Cause.INTERRUPTED, BACKOFF, "the lease expired");
                 expired.add(lease.id);
             } else {
-                nextExpiryNanos = Math.min(nextExpiryNanos, lease.deadlineNanos);
+                if (nowMillis >= lease.expiresMillis) {
+                    lease.markRemoved(slot -> nowMillis >= slot.expiresMillis);
+                }
+                watch(lease);
             }
         }
         if (!expired.isEmpty()) {
-            suspend(worker, now + leaseNanos);
+            suspend(worker, now + leaseNanos(worker));
             worker.listener.expired(expired);
         }
     }
@@ -232,7 +288,7 @@ final class Leases {
             workers.resume(worker);
             return;
         }
-        timers.after(leaseNanos, () -> {
+        timers.after(leaseNanos(worker), () -> {
             if (worker.suspendedUntilNanos == untilNanos) {
                 workers.resume(worker);
             }

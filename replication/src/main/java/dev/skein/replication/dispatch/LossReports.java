@@ -7,6 +7,7 @@ import dev.skein.proto.replication.v1.ConsumerProgress;
 import dev.skein.replication.consumer.GroupSpec;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -86,6 +87,9 @@ final class LossReports {
                     spec.name(),
                     header.getLostUnlisted());
             clearingUnlisted = true;
+            for (ChannelQueue channel : List.copyOf(window.rows.all())) {
+                window.removed(channel.name, 1, log.firstSerial(channel.name) - 1);
+            }
             commits.request().setReportedUnlisted(header.getLostUnlisted());
             commits.whenStored(() -> clearingUnlisted = false);
         }

@@ -27,7 +27,7 @@ final class RunningGroup implements Dispatcher.Host, ShardScanner.Listener {
 
     private final ShardDispatch shard;
     private final DispatchContext context;
-    private final GroupSpec spec;
+
     private final Dispatcher dispatcher;
     private final ShardScanner.Watch watch;
     private final AtomicInteger removalsQueued = new AtomicInteger();
@@ -35,6 +35,7 @@ final class RunningGroup implements Dispatcher.Host, ShardScanner.Listener {
     /** Whether an event awaits a turn. Set by any thread. */
     private volatile boolean woken = true;
 
+    private GroupSpec spec;
     private long nextTurnNanos;
     private boolean closed;
 
@@ -43,8 +44,8 @@ final class RunningGroup implements Dispatcher.Host, ShardScanner.Listener {
         this.context = context;
         this.spec = spec;
         GroupLog log = new GroupLog(spec, shard.machine(), this::bufferBytesMax);
-        dispatcher = new Dispatcher(
-                spec, this, log, stored, ThreadLocalRandom.current().nextLong());
+        dispatcher =
+                new Dispatcher(this, log, stored, ThreadLocalRandom.current().nextLong());
         watch = shard.machine().scanner().watch(spec.channels(), this);
         context.dispatchers().incrementAndGet();
     }
@@ -96,7 +97,12 @@ final class RunningGroup implements Dispatcher.Host, ShardScanner.Listener {
     /** Follows the definition, and gives a turn in which the scan passes messages that do not match. */
     void tick(GroupSpec current) {
         call(running -> {
-            running.pause(current.paused());
+            boolean repaired =
+                    (spec.paused() && !current.paused()) || !spec.retries().equals(current.retries());
+            spec = current;
+            if (repaired) {
+                running.failing().retry("", 0);
+            }
             if (running.isDormant()) {
                 close(shard.unavailable(spec.name(), "is idle"));
             }
@@ -148,6 +154,16 @@ final class RunningGroup implements Dispatcher.Host, ShardScanner.Listener {
     @Override
     public void lost() {
         post(running -> close(shard.unavailable(spec.name(), "is restarting")));
+    }
+
+    @Override
+    public GroupSpec spec() {
+        return spec;
+    }
+
+    @Override
+    public int featureLevel() {
+        return shard.machine().featureLevel();
     }
 
     @Override

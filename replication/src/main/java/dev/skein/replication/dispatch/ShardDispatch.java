@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -106,10 +107,24 @@ public final class ShardDispatch implements ShardGroups {
 
     @Override
     public CompletableFuture<GroupStatus> status(String group) {
-        CompletableFuture<GroupStatus> result = new CompletableFuture<>();
+        return ask(group, Dispatcher::status);
+    }
+
+    @Override
+    public CompletableFuture<Integer> retry(String group, String channel, long serial) {
+        return ask(group, (dispatcher, result) -> dispatcher.act(failing -> failing.retry(channel, serial), result));
+    }
+
+    @Override
+    public CompletableFuture<Integer> skip(String group, String channel, long serial) {
+        return ask(group, (dispatcher, result) -> dispatcher.act(failing -> failing.skip(channel, serial), result));
+    }
+
+    private <T> CompletableFuture<T> ask(String group, BiConsumer<Dispatcher, CompletableFuture<T>> request) {
+        CompletableFuture<T> result = new CompletableFuture<>();
         withGroup(
                 group,
-                found -> found.call(dispatcher -> dispatcher.status(result)),
+                found -> found.call(dispatcher -> request.accept(dispatcher, result)),
                 why -> result.completeExceptionally(new ReplicationException(why)));
         return result;
     }

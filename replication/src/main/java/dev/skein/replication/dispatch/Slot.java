@@ -11,7 +11,7 @@ final class Slot {
         /** May be leased. */
         WAITING,
         LEASED,
-        /** Waits for its next attempt, or for its dead letter to be stored. */
+        /** Waits out a delay, or for its dead letter to be stored. */
         FAILED,
         /** No longer in its channel's list: done, or to be read again. */
         GONE
@@ -39,6 +39,22 @@ final class Slot {
 
     State state = State.WAITING;
 
+    /** Set while it is leased. */
+    @Nullable
+    HeldLease lease;
+
+    /** Set while it waits out a delay. */
+    Timers.@Nullable Timer timer;
+
+    /** That delay follows a release, not a failure. */
+    boolean released;
+
+    /** Its next or present delivery comes before the end of the backoff, and uses no attempt. */
+    boolean early;
+
+    /** The message was removed while it was leased. */
+    boolean removed;
+
     @Nullable
     Slot previous;
 
@@ -54,5 +70,13 @@ final class Slot {
 
     int attempts() {
         return retry == null ? 0 : retry.getAttempts();
+    }
+
+    void cancelTimer() {
+        released = false;
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
     }
 }

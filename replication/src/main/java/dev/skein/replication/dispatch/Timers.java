@@ -1,7 +1,7 @@
 package dev.skein.replication.dispatch;
 
 import java.util.Comparator;
-import java.util.PriorityQueue;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /** Tasks that are due at a time of the dispatcher's clock. Tasks of equal times run in the order of the calls. */
@@ -10,10 +10,14 @@ final class Timers {
     /** Bounds a turn, because a task may read from the disk. */
     private static final int TASKS_PER_TURN_MAX = 256;
 
-    private record Timer(long dueNanos, long order, Runnable task) {}
+    record Timer(Timers owner, long dueNanos, long order, Runnable task) {
+        void cancel() {
+            owner.timers.remove(this);
+        }
+    }
 
-    private final PriorityQueue<Timer> timers =
-            new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos).thenComparingLong(Timer::order));
+    private final TreeSet<Timer> timers =
+            new TreeSet<>(Comparator.comparingLong(Timer::dueNanos).thenComparingLong(Timer::order));
 
     private final LongSupplier clock;
     private long added;
@@ -22,17 +26,21 @@ final class Timers {
         this.clock = clock;
     }
 
-    void after(long nanos, Runnable task) {
-        timers.add(new Timer(clock.getAsLong() + nanos, added++, task));
+    Timer after(long nanos, Runnable task) {
+        Timer timer = new Timer(this, clock.getAsLong() + nanos, added++, task);
+        timers.add(timer);
+        return timer;
     }
 
     void runDue() {
         for (int i = 0; i < TASKS_PER_TURN_MAX && nextNanos() <= clock.getAsLong(); i++) {
-            timers.remove().task().run();
+            Timer due = timers.first();
+            due.cancel();
+            due.task().run();
         }
     }
 
     long nextNanos() {
-        return timers.isEmpty() ? Long.MAX_VALUE : timers.element().dueNanos();
+        return timers.isEmpty() ? Long.MAX_VALUE : timers.first().dueNanos();
     }
 }

@@ -12,8 +12,11 @@ import dev.skein.replication.consumer.LeasedMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,6 +138,7 @@ final class Window {
         Slot slot = channel.load(message.serial(), shardSerial, message.timeMillis());
         if (slot != null && slot.retry != null) {
             slot.state = Slot.State.FAILED;
+            slot.expiresMillis = message.expiresMillis();
             channel.held++;
             onStoredFailure.accept(slot);
         } else if (slot != null) {
@@ -262,6 +266,7 @@ final class Window {
     private void forget(Slot slot) {
         slot.channel.held -= slot.state == Slot.State.WAITING ? 0 : 1;
         slot.state = Slot.State.GONE;
+        slot.cancelTimer();
         slot.channel.unlink(slot);
         unbuffer(slot);
     }
@@ -275,6 +280,12 @@ final class Window {
     }
 
     void fail(Slot slot, MessageRetry retry) {
+        if (slot.state == Slot.State.WAITING) {
+            slot.channel.waiting.remove(slot);
+            slot.channel.held++;
+        }
+        slot.cancelTimer();
+        slot.early = false;
         slot.state = Slot.State.FAILED;
         rows.failed(slot, retry);
     }
@@ -283,6 +294,7 @@ final class Window {
     void giveBack(ChannelQueue channel, List<Slot> slots) {
         for (int i = slots.size() - 1; i >= 0; i--) {
             slots.get(i).state = Slot.State.WAITING;
+            slots.get(i).cancelTimer();
             channel.held--;
             channel.waiting.addFirst(slots.get(i));
         }
@@ -293,20 +305,38 @@ final class Window {
         offer(channel);
     }
 
-    /** Drops the buffered and failed messages of a range that was deleted or lost. Leased ones run their course. */
+    /** A range of a channel's messages is no longer readable. */
     void removed(String name, long firstSerial, long lastSerial) {
         ChannelQueue channel = rows.get(name);
-        if (channel == null) {
-            return;
+        if (channel != null) {
+            if (channel.removeStored(firstSerial, lastSerial)) {
+                rows.changed(channel);
+            }
+            remove(channel, lastSerial, slot -> slot.serial >= firstSerial);
         }
+    }
+
+    void removeExpired(long nowMillis) {
+        List.copyOf(rows.all())
+                .forEach(channel -> remove(channel, Long.MAX_VALUE, slot -> nowMillis >= slot.expiresMillis));
+    }
+
+    /** Drops buffered and failed messages. A leased one is only marked, and its worker is told. */
+    private void remove(ChannelQueue channel, long lastSerial, Predicate<Slot> isRemoved) {
         int before = channel.slots;
+        Set<HeldLease> leases = new LinkedHashSet<>();
         for (Slot slot = channel.first; slot != null && slot.serial <= lastSerial; ) {
             Slot next = slot.next;
-            if (slot.serial >= firstSerial && slot.state != Slot.State.LEASED) {
-                forget(slot);
+            if (isRemoved.test(slot)) {
+                if (slot.lease == null) {
+                    forget(slot);
+                } else {
+                    leases.add(slot.lease);
+                }
             }
             slot = next;
         }
+        leases.forEach(lease -> lease.markRemoved(slot -> slot.serial <= lastSerial && isRemoved.test(slot)));
         if (channel.slots < before) {
             channel.waiting.removeIf(slot -> slot.state == Slot.State.GONE);
             rows.changed(channel);

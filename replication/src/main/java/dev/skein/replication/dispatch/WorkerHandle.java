@@ -61,8 +61,18 @@ final class WorkerHandle implements ShardWorker {
     }
 
     @Override
-    public void release(long lease) {
-        post(dispatcher -> dispatcher.leases().release(worker, lease));
+    public void release(long lease, Duration delay) {
+        post(dispatcher -> dispatcher.leases().release(worker, lease, delay));
+    }
+
+    @Override
+    public void retryWaiting() {
+        post(dispatcher -> dispatcher.failing().endBackoff());
+    }
+
+    @Override
+    public void leaseAtLeast(Duration lease) {
+        post(dispatcher -> worker.leaseNanosMin = lease.toNanos());
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,8 @@ class DispatcherModelTest {
         private final Set<Id> confirmed = new HashSet<>();
         private final Set<Id> deleted = new HashSet<>();
         private final Set<Id> dead = new HashSet<>();
+        private final Set<Id> skipped = new HashSet<>();
+        private final Map<Id, Integer> interruptions = new HashMap<>();
         private final boolean deletes;
         private int lettersSeen;
 
@@ -131,7 +134,7 @@ class DispatcherModelTest {
             if (choice < 9) {
                 lease.worker.link.reject(lease.lease.id(), Duration.ofMillis(random.nextInt(300) - 50), "no");
             } else {
-                lease.worker.link.release(lease.lease.id());
+                lease.worker.link.release(lease.lease.id(), Duration.ofMillis(random.nextInt(2) * 150L));
             }
         }
 
@@ -147,7 +150,7 @@ class DispatcherModelTest {
         }
 
         private void disturb() {
-            int choice = random.nextInt(5);
+            int choice = random.nextInt(6);
             if (choice == 0) {
                 shard.failOver();
             } else if (choice == 1) {
@@ -155,7 +158,9 @@ class DispatcherModelTest {
             } else if (choice == 2 && !workers.isEmpty()) {
                 TestWorker worker = workers.get(random.nextInt(workers.size()));
                 worker.link.close(random.nextBoolean());
-                open.removeIf(lease -> lease.worker == worker);
+                interrupt(lease -> lease.worker == worker);
+            } else if (choice == 3) {
+                operate();
             } else if (deletes) {
                 lastSerials.forEach((channel, last) -> {
                     long serial = Math.max(1, last - random.nextInt(6));
@@ -165,19 +170,35 @@ class DispatcherModelTest {
             }
         }
 
+        private void interrupt(Predicate<Open> ended) {
+            open.stream()
+                    .filter(ended)
+                    .forEach(lease -> interruptions.merge(lease.messages.element(), 1, Integer::sum));
+            open.removeIf(ended);
+        }
+
+        private void operate() {
+            var unused = shard.askStatus()
+                    .thenAccept(status -> status.failing().stream().limit(2).forEach(failing -> {
+                        skipped.add(new Id(failing.getChannel(), failing.getSerial()));
+                        shard.dispatch.skip(DispatchingShard.GROUP, failing.getChannel(), failing.getSerial());
+                    }));
+            shard.dispatch.retry(DispatchingShard.GROUP, "", 0);
+        }
+
         private void observe() {
             for (; lettersSeen < shard.letters.size(); lettersSeen++) {
                 DeadLetters.Letter letter = shard.letters.get(lettersSeen).getKey();
                 Id id = new Id(letter.channel(), letter.message().serial());
                 assertFalse(confirmed.contains(id), id + " is confirmed and a dead letter");
-                assertEquals(ATTEMPTS_MAX, letter.attempts());
+                assertTrue(letter.attempts() >= ATTEMPTS_MAX || skipped.contains(id), id + " had attempts left");
                 dead.add(id);
             }
             for (TestWorker worker : workers) {
                 worker.confirmed.forEach(
                         ack -> confirmed.addAll(sent.get(worker).get(ack)));
                 worker.confirmed.clear();
-                open.removeIf(
+                interrupt(
                         lease -> lease.worker == worker && (worker.ended || worker.expired.contains(lease.lease.id())));
             }
             for (TestWorker worker : workers) {
@@ -199,7 +220,7 @@ class DispatcherModelTest {
             }
             Id first = ids.element();
             assertTrue(lease.deliveryCount() >= deliveryCounts.getOrDefault(first, 1), first + ": its count fell");
-            assertTrue(lease.deliveryCount() <= ATTEMPTS_MAX);
+            assertTrue(lease.deliveryCount() <= ATTEMPTS_MAX + interruptions.getOrDefault(first, 0));
             deliveryCounts.put(first, lease.deliveryCount());
             if (ordered) {
                 checkOrder(lease, ids);
@@ -225,10 +246,11 @@ class DispatcherModelTest {
         private void checkLag() {
             GroupStatus status =
                     shard.askStatus().exceptionally(restarting -> null).join();
-            if (status != null && !deletes) {
-                long published = all().count();
-                long most = published - confirmed.size();
-                long least = all().filter(id -> !acknowledged.contains(id) && !dead.contains(id))
+            if (status != null) {
+                long most = all().filter(id -> !confirmed.contains(id) && !deleted.contains(id))
+                        .count();
+                long least = all().filter(
+                                id -> !acknowledged.contains(id) && !dead.contains(id) && !deleted.contains(id))
                         .count();
                 long lag = status.lagMessages();
                 assertTrue(least <= lag && lag <= most, "lag " + lag + " is not within " + least + " and " + most);

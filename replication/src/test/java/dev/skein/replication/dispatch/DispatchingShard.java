@@ -6,11 +6,13 @@ import dev.skein.core.ChannelPattern;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.testing.VirtualTime;
 import dev.skein.proto.admin.v1.Retention;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ConsumerCommand;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.Removal;
+import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.consumer.DeadLetters;
 import dev.skein.replication.consumer.DispatchContext;
@@ -42,6 +44,7 @@ final class DispatchingShard implements Leadership {
 
     private static final long TICK_MILLIS = 200;
 
+    final ShardDispatch dispatch;
     final TestShard shard = new TestShard(new InMemoryShardStore());
 
     /** Every call to publish a dead letter, and its result. */
@@ -55,7 +58,7 @@ final class DispatchingShard implements Leadership {
 
     private final VirtualTime time = new VirtualTime();
     private final ArrayDeque<Map.Entry<ConsumerCommand, Consumer<Optional<Error>>>> proposed = new ArrayDeque<>();
-    private final ShardDispatch dispatch;
+
     private final DispatchContext context;
     private long term = 1;
     private long version;
@@ -67,7 +70,7 @@ final class DispatchingShard implements Leadership {
     DispatchingShard(Retention.Builder retention, long bufferBytes) {
         shard.now = time.wallMillis();
         shard.policy(TestShard.POLICY.toBuilder()
-                .setFeatureLevel(FeatureLevel.CONSUMER_GROUPS)
+                .setFeatureLevel(FeatureLevel.COMBINED)
                 .setRetention(retention)
                 .build());
         dispatch = new ShardDispatch(TestShard.ID, shard.machine, this, time, time::wallMillis);
@@ -108,6 +111,17 @@ final class DispatchingShard implements Leadership {
                     "default:" + channel, Collections.nCopies(messages, "text").toArray(String[]::new)));
         }
         apply(ShardEntry.newBuilder().addSections(section));
+    }
+
+    void publishExpiring(String channel, long ttlMillis) {
+        apply(ShardEntry.newBuilder()
+                .addSections(PublishSection.newBuilder()
+                        .addChannels(SectionChannel.newBuilder()
+                                .setChannel("default:" + channel)
+                                .addMessages(MessageBody.newBuilder()
+                                        .setTtlMs(ttlMillis)
+                                        .build()
+                                        .toByteString()))));
     }
 
     void delete(String channel, long firstSerial, long lastSerial) {

@@ -24,6 +24,7 @@ final class TestWorker implements WorkerListener {
     final List<Ack> confirmed = new ArrayList<>();
     final List<Ack> fenced = new ArrayList<>();
     final List<Long> expired = new ArrayList<>();
+    final List<Long> removed = new ArrayList<>();
     ShardWorker link;
     boolean ended;
     Optional<Error> error = Optional.empty();
@@ -97,6 +98,11 @@ final class TestWorker implements WorkerListener {
     @Override
     public void expired(List<Long> ids) {
         expired.addAll(ids);
+    }
+
+    @Override
+    public void removed(long lease, List<Long> serials) {
+        removed.addAll(serials);
     }
 
     @Override

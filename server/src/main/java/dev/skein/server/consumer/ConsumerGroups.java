@@ -12,6 +12,7 @@ import dev.skein.proto.admin.v1.GroupDescription;
 import dev.skein.proto.admin.v1.GroupStart;
 import dev.skein.proto.client.v1.JoinGroup;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.node.v1.InspectShardRequest;
 import dev.skein.proto.node.v1.InspectShardResponse;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
@@ -156,8 +157,11 @@ public final class ConsumerGroups {
     public CompletableFuture<List<GroupDescription>> list() {
         return failing(() -> describe(state().getGroupsList(), inspector::inspect))
                 .thenApply(all -> all.stream()
-                        .map(each ->
-                                each.toBuilder().clearShards().clearWorkers().build())
+                        .map(each -> each.toBuilder()
+                                .clearShards()
+                                .clearWorkers()
+                                .clearFailing()
+                                .build())
                         .toList());
     }
 
@@ -184,6 +188,15 @@ public final class ConsumerGroups {
             ends.forEach(report -> start.addAfterEpochs(report.response().getEpoch()));
         }
         return start.build();
+    }
+
+    /** Retries or skips failing messages in the shards of some channels, and returns their number. */
+    public CompletableFuture<Long> act(ChannelPattern channels, InspectShardRequest action) {
+        return all(ShardDefinitions.shards(replication.control(), channels).stream()
+                        .map(shard -> inspector.inspect(shard, List.of(), action))
+                        .toList())
+                .thenApply(reports ->
+                        reports.stream().mapToLong(ConsumerGroups::affected).sum());
     }
 
     /** Completes when the leaders of a group's shards follow its present definition, or after a short time. */
@@ -245,6 +258,14 @@ public final class ConsumerGroups {
                 .completeOnTimeout(
                         InspectShardResponse.getDefaultInstance(), METRICS_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .thenApply(response -> new Report(shard, groups, self.value(), response)));
+    }
+
+    private static long affected(Report report) {
+        if (report.response().hasError()) {
+            throw new ReplicationException(
+                    Reason.REASON_OUTCOME_UNKNOWN, report.response().getError().getText());
+        }
+        return report.response().getAffected();
     }
 
     private static long end(Report report) {

@@ -21,13 +21,16 @@ public final class DeliveryBatch {
     private static final int BYTES_MAX = 512 << 10;
 
     private final long epoch;
+    private final long generation;
     private final List<Run> runs = new ArrayList<>();
     private int count;
     private int bytes;
 
-    private DeliveryBatch(long epoch) {
+    private DeliveryBatch(long epoch, long generation) {
         this.epoch = epoch;
-        this.bytes = CodedOutputStream.computeUInt64Size(Deliveries.EPOCH_FIELD_NUMBER, epoch);
+        this.generation = generation;
+        this.bytes = CodedOutputStream.computeUInt64Size(Deliveries.EPOCH_FIELD_NUMBER, epoch)
+                + CodedOutputStream.computeUInt64Size(Deliveries.GENERATION_FIELD_NUMBER, generation);
     }
 
     /** The frames for leases of one shard, whose deliveries have consecutive ids. */
@@ -37,7 +40,7 @@ public final class DeliveryBatch {
         for (Lease lease : leases) {
             ByteString[] contents = contents(lease, shard);
             for (int from = 0; from < contents.length; ) {
-                from = open(batches, lease.epoch()).add(new Run(lease, id, contents, from));
+                from = open(batches, lease).add(new Run(lease, id, contents, from));
             }
             id += contents.length;
         }
@@ -71,6 +74,7 @@ public final class DeliveryBatch {
             for (Run run : runs) {
                 run.writeTo(out);
             }
+            out.writeUInt64(Deliveries.GENERATION_FIELD_NUMBER, generation);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -91,10 +95,10 @@ public final class DeliveryBatch {
         return bytes;
     }
 
-    private static DeliveryBatch open(List<DeliveryBatch> batches, long epoch) {
+    private static DeliveryBatch open(List<DeliveryBatch> batches, Lease lease) {
         DeliveryBatch last = batches.isEmpty() ? null : batches.get(batches.size() - 1);
-        if (last == null || last.epoch != epoch || last.bytes >= BYTES_MAX) {
-            last = new DeliveryBatch(epoch);
+        if (last == null || last.epoch != lease.epoch() || last.bytes >= BYTES_MAX) {
+            last = new DeliveryBatch(lease.epoch(), lease.generation());
             batches.add(last);
         }
         return last;

@@ -2,12 +2,15 @@ package dev.skein.server.consumer;
 
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.ConsumerGroup;
+import dev.skein.proto.admin.v1.FailingMessage;
 import dev.skein.proto.admin.v1.GroupDescription;
 import dev.skein.proto.admin.v1.GroupLag;
 import dev.skein.proto.admin.v1.GroupShard;
 import dev.skein.proto.admin.v1.GroupWorker;
 import dev.skein.proto.node.v1.ShardGroupStatus;
+import dev.skein.replication.consumer.GroupStatus;
 import dev.skein.replication.control.GroupRules;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +23,7 @@ final class GroupSummary {
 
     private final GroupDescription.Builder description = GroupDescription.newBuilder();
     private final GroupLag.Builder total = GroupLag.newBuilder();
+    private final List<FailingMessage> failing = new ArrayList<>();
     private final Map<String, Long> inFlightByWorker = new HashMap<>();
 
     private GroupSummary() {}
@@ -66,6 +70,7 @@ final class GroupSummary {
                 .setRetrying(total.getRetrying() + lag.getRetrying())
                 .setDeadLetters(total.getDeadLetters() + lag.getDeadLetters())
                 .setEstimated(total.getEstimated() || lag.getEstimated());
+        failing.addAll(status.getFailingList());
         status.getWorkersList()
                 .forEach(worker -> inFlightByWorker.merge(worker.getName(), worker.getInFlight(), Long::sum));
     }
@@ -76,6 +81,10 @@ final class GroupSummary {
                 .sorted(Comparator.comparing(GroupWorker::getName).thenComparing(GroupWorker::getNode))
                 .limit(WORKERS_LISTED_MAX)
                 .forEach(description::addWorkers);
+        failing.stream()
+                .sorted(GroupStatus.FAILING_ORDER)
+                .limit(GroupStatus.FAILING_LISTED_MAX)
+                .forEach(description::addFailing);
         return description
                 .setGroup(GroupRules.redacted(group))
                 .setTotal(total)

@@ -12,6 +12,8 @@ import dev.skein.replication.consumer.ShardWorker;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,6 +38,7 @@ final class LeaseTable {
     private final Consumer<Revoked> revoked;
     private final TreeMap<Long, Held> byFirstId = new TreeMap<>();
     private final Revoked.Builder toRevoke = Revoked.newBuilder();
+    private @Nullable Held suspect;
     private long nextId = 1;
     private int held;
     private int unanswered;
@@ -68,6 +71,7 @@ final class LeaseTable {
             Held added = new Held(from, lease, nextId);
             byFirstId.put(nextId, added);
             from.leases.put(lease.id(), added);
+            suspect = lease.suspect() ? added : suspect;
             nextId += lease.credit();
             held += lease.credit();
         }
@@ -100,6 +104,46 @@ final class LeaseTable {
         }
         sendRevoked();
         partDone(pending);
+    }
+
+    /** Releases deliveries. Returns them, and the later ones of their leases, instead of reporting those as revoked. */
+    List<Long> release(Collection<Long> ids, Duration delay) {
+        for (long id : ids) {
+            Held lease = find(id);
+            if (lease != null && id >= lease.firstId + lease.acknowledged) {
+                toRevoke.addIds(id);
+                lease.releaseDelay = delay;
+                endAt(lease, id, null);
+            }
+        }
+        List<Long> ended = List.copyOf(toRevoke.getIdsList());
+        toRevoke.clear();
+        return ended;
+    }
+
+    /** The unsettled deliveries among some messages of a lease. */
+    List<Long> ids(Attachment from, long leaseId, List<Long> serials) {
+        Held lease = from.leases.get(leaseId);
+        if (lease == null) {
+            return List.of();
+        }
+        return serials.stream()
+                .map(serial -> Arrays.binarySearch(lease.serials, lease.acknowledged, lease.kept, serial))
+                .filter(at -> at >= 0)
+                .map(at -> lease.firstId + at)
+                .toList();
+    }
+
+    /** See {@link Lease#suspect}. */
+    boolean holdsSuspect() {
+        return suspect != null;
+    }
+
+    /** The worker was lost. If it held a suspect, that message counts as the cause. */
+    void blameSuspect() {
+        if (suspect != null) {
+            suspect.from.leader.reject(suspect.id, BACKOFF, ShardWorker.WORKER_LOST);
+        }
     }
 
     /** The result of the oldest batch of acknowledgements that an attachment has sent. */
@@ -209,7 +253,7 @@ final class LeaseTable {
             Duration delay = rejection.hasDelayMs() ? Duration.ofMillis(rejection.getDelayMs()) : BACKOFF;
             lease.from.leader.reject(lease.id, delay, shorten(rejection.getReason()));
         } else if (lease.kept < lease.serials.length) {
-            lease.from.leader.release(lease.id);
+            lease.from.leader.release(lease.id, lease.releaseDelay);
         }
     }
 
@@ -221,6 +265,7 @@ final class LeaseTable {
     }
 
     private boolean remove(Held lease) {
+        suspect = lease == suspect ? null : suspect;
         lease.from.leases.remove(lease.id);
         return byFirstId.remove(lease.firstId) != null;
     }
@@ -284,6 +329,8 @@ final class LeaseTable {
         /** Of the message at {@code kept}. */
         @Nullable
         Rejection rejection;
+
+        Duration releaseDelay = Duration.ZERO;
 
         Held(Attachment from, Lease lease, long firstId) {
             this.from = from;

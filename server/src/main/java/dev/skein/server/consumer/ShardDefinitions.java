@@ -10,6 +10,7 @@ import dev.skein.replication.control.NamespaceLifecycle;
 import dev.skein.wire.ChannelHash;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -64,7 +65,9 @@ public final class ShardDefinitions {
                         spec.getAttemptsMax(),
                         Duration.ofMillis(spec.getBackoffMinMs()),
                         Duration.ofMillis(spec.getBackoffMaxMs()),
-                        Optional.of(spec.getDeadLetterChannel()).filter(channel -> !channel.isEmpty())));
+                        Optional.of(spec.getDeadLetterChannel()).filter(channel -> !channel.isEmpty()),
+                        Objects.hash(
+                                spec.getWebhook().getUrl(), spec.getWebhook().getSecret())));
     }
 
     /** @param place of the shard among the group's shards */

@@ -60,7 +60,17 @@ final class ShardInspector {
 
     /** The same, once the leader has a version of the control state. */
     CompletableFuture<Report> inspect(ShardId shard, List<ConsumerGroup> groups, long controlVersion) {
-        Attempts attempts = new Attempts(shard, groups, controlVersion);
+        return inspect(
+                shard,
+                groups,
+                InspectShardRequest.newBuilder()
+                        .setControlVersion(controlVersion)
+                        .build());
+    }
+
+    /** The same with further fields of the request. */
+    CompletableFuture<Report> inspect(ShardId shard, List<ConsumerGroup> groups, InspectShardRequest options) {
+        Attempts attempts = new Attempts(shard, groups, options);
         loop.execute(attempts::next);
         return attempts.result;
     }
@@ -83,10 +93,8 @@ final class ShardInspector {
         private final CompletableFuture<Report> result = new CompletableFuture<>();
         private Report last;
 
-        Attempts(ShardId shard, List<ConsumerGroup> groups, long controlVersion) {
-            this.request = request(shard, groups).toBuilder()
-                    .setControlVersion(controlVersion)
-                    .build();
+        Attempts(ShardId shard, List<ConsumerGroup> groups, InspectShardRequest options) {
+            this.request = request(shard, groups).toBuilder().mergeFrom(options).build();
             this.shard = shard;
             this.groups = groups;
             this.last = new Report(shard, groups, "", noLeader("shard " + shard + " has no leader"));

@@ -18,8 +18,10 @@ import dev.skein.replication.control.GroupSpecs;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.publish.Refusals;
 import dev.skein.wire.Errors;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,6 +44,11 @@ public final class Worker {
     private static final long RETRY_MILLIS_MIN = 25;
     private static final long RETRY_MILLIS_MAX = 400;
 
+    /** A suspect that must wait for another one returns after this long, and this much after the one before it. */
+    private static final long SUSPECT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long SUSPECT_SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     /** Receives the frames of the Consume protocol. It must not block; it may call the worker. */
     public interface Listener {
         void deliveries(DeliveryBatch batch);
@@ -49,6 +56,9 @@ public final class Worker {
         void settled(Settled settled);
 
         void revoked(Revoked revoked);
+
+        /** The messages of these deliveries are no longer readable. Release those that are not in progress. */
+        default void removed(List<Long> ids) {}
 
         /** The last call, unless the worker was closed: for example, the group was deleted. All leases have ended. */
         void ended(Error error);
@@ -75,6 +85,7 @@ public final class Worker {
     private final Queue<Runnable> outbox = new ArrayDeque<>();
 
     private long messageBytes = 1;
+    private long suspectsDueNanos;
     private boolean distributing;
     private boolean recallTimerSet;
     private boolean closed;
@@ -87,6 +98,7 @@ public final class Worker {
         this.name = name;
         this.loop = loop;
         this.listener = listener;
+        this.suspectsDueNanos = node.time().nanoTime();
         shards.forEach(shard -> slots.add(new Slot(slots.size(), shard)));
         this.credit = new CreditPool(shards.size(), new CreditSender());
         this.leases = new LeaseTable(
@@ -125,6 +137,26 @@ public final class Worker {
         node.metrics().settled(request);
         leases.settle(request);
         resume();
+    }
+
+    /**
+     * Gives deliveries back without using an attempt. No frame follows, and unknown ids are ignored.
+     *
+     * @param delay before they are delivered again
+     * @return the deliveries that are void now: these, and the later ones of their leases
+     */
+    public List<Long> release(Collection<Long> ids, Duration delay) {
+        resume();
+        return leases.release(ids, delay);
+    }
+
+    /** Ends the backoff of the group's failing messages, because their receiver is back. This uses no attempt. */
+    public void retryWaiting() {
+        for (Slot slot : slots) {
+            if (slot.attachment != null) {
+                slot.attachment.leader.retryWaiting();
+            }
+        }
     }
 
     /** Whether so much waits for leaders that the caller should stop reading Settle frames. */
@@ -174,6 +206,9 @@ public final class Worker {
         if (!closed) {
             closed = true;
             node.left(this);
+            if (failed) {
+                leases.blameSuspect();
+            }
             for (Slot slot : slots) {
                 if (slot.attachment != null) {
                     slot.attachment.leader.close(failed);
@@ -262,13 +297,14 @@ public final class Worker {
         public void attached() {
             handle(() -> {
                 retryMillis = RETRY_MILLIS_MIN;
+                current().leader.leaseAtLeast(Duration.ofMillis(group.getSpec().getLeaseMs()));
                 credit.attached(number);
             });
         }
 
         @Override
         public void leased(List<Lease> granted) {
-            handle(() -> deliver(granted));
+            handle(() -> deliver(withOneSuspect(granted)));
         }
 
         @Override
@@ -279,6 +315,16 @@ public final class Worker {
         @Override
         public void expired(List<Long> ids) {
             handle(() -> leases.expired(current(), ids));
+        }
+
+        @Override
+        public void removed(long lease, List<Long> serials) {
+            handle(() -> {
+                List<Long> ids = leases.ids(current(), lease, serials);
+                if (!ids.isEmpty()) {
+                    listener.removed(ids);
+                }
+            });
         }
 
         @Override
@@ -312,6 +358,25 @@ public final class Worker {
             if (attachment == null) {
                 attachLater();
             }
+        }
+
+        /** Hands back the leases that would give the worker a second {@linkplain Lease#suspect suspect}. */
+        private List<Lease> withOneSuspect(List<Lease> granted) {
+            List<Lease> kept = new ArrayList<>(granted.size());
+            boolean holdsSuspect = leases.holdsSuspect();
+            for (Lease lease : granted) {
+                if (lease.suspect() && holdsSuspect) {
+                    long now = node.time().nanoTime();
+                    long delayNanos = Math.max(SUSPECT_DELAY_NANOS, suspectsDueNanos - now + SUSPECT_SPACING_NANOS);
+                    suspectsDueNanos = now + delayNanos;
+                    current().leader.release(lease.id(), Duration.ofNanos(delayNanos));
+                    credit.returned(number, lease.credit());
+                } else {
+                    holdsSuspect |= lease.suspect();
+                    kept.add(lease);
+                }
+            }
+            return kept;
         }
 
         private void deliver(List<Lease> granted) {

@@ -26,7 +26,8 @@ class DeliveryBatchTest {
                 .setCause(GapCause.GAP_CAUSE_RETENTION)
                 .build();
         List<Lease> leases = List.of(
-                lease(9, 3, message(1, 10), message(2, 200)), new Lease(2, "", 9, 1, List.of(), Optional.of(gap)));
+                lease(9, 3, message(1, 10), message(2, 200)),
+                new Lease(2, "", 9, 1, List.of(), Optional.of(gap), 0, false));
 
         Deliveries expected = Deliveries.newBuilder()
                 .setEpoch(9)
@@ -66,7 +67,7 @@ class DeliveryBatchTest {
         List<LeasedMessage> leased = Stream.of(messages)
                 .map(message -> new LeasedMessage(message.getSerial(), 0, message.toByteString()))
                 .toList();
-        return new Lease(1, "chat:é", epoch, deliveryCount, leased, Optional.empty());
+        return new Lease(1, "chat:é", epoch, deliveryCount, leased, Optional.empty(), 0, false);
     }
 
     private static StoredMessage message(long serial, int bytes) {

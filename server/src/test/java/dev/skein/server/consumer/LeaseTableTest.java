@@ -125,7 +125,7 @@ class LeaseTableTest {
         List<LeasedMessage> messages = LongStream.of(serials)
                 .mapToObj(serial -> new LeasedMessage(serial, 0, ByteString.EMPTY))
                 .toList();
-        return new Lease(7, "chat:room", 1, 1, messages, Optional.empty());
+        return new Lease(7, "chat:room", 1, 1, messages, Optional.empty(), 0, false);
     }
 
     /** Records what reaches a shard's leader. */
@@ -157,8 +157,18 @@ class LeaseTableTest {
         }
 
         @Override
-        public void release(long lease) {
+        public void release(long lease, Duration delay) {
             events.add(name + " release " + lease);
+        }
+
+        @Override
+        public void retryWaiting() {
+            events.add(name + " retry");
+        }
+
+        @Override
+        public void leaseAtLeast(Duration lease) {
+            events.add(name + " lease");
         }
 
         @Override

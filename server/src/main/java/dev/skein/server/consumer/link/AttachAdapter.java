@@ -8,6 +8,7 @@ import dev.skein.proto.node.v1.EndLease;
 import dev.skein.proto.node.v1.ExpiredLeases;
 import dev.skein.proto.node.v1.GrantedLeases;
 import dev.skein.proto.node.v1.LeaseAckResult;
+import dev.skein.proto.node.v1.RemovedMessages;
 import dev.skein.proto.node.v1.WorkerCommand;
 import dev.skein.proto.node.v1.WorkerCommands;
 import dev.skein.proto.node.v1.WorkerEvent;
@@ -103,7 +104,9 @@ final class AttachAdapter implements StreamObserver<WorkerCommands> {
                 EndLease reject = command.getReject();
                 worker.reject(reject.getLease(), Duration.ofMillis(reject.getDelayMs()), reject.getReason());
             }
-            case RELEASE -> worker.release(command.getRelease());
+            case RELEASE -> worker.release(command.getRelease(), Duration.ofMillis(command.getReleaseDelayMs()));
+            case RETRY_WAITING -> worker.retryWaiting();
+            case LEASE_MIN_MS -> worker.leaseAtLeast(Duration.ofMillis(command.getLeaseMinMs()));
             case EXTEND ->
                 worker.extend(
                         command.getExtend().getLease(),
@@ -176,6 +179,12 @@ final class AttachAdapter implements StreamObserver<WorkerCommands> {
         @Override
         public void expired(List<Long> leases) {
             send(WorkerEvent.newBuilder().setExpired(ExpiredLeases.newBuilder().addAllLeases(leases)));
+        }
+
+        @Override
+        public void removed(long lease, List<Long> serials) {
+            send(WorkerEvent.newBuilder()
+                    .setRemoved(RemovedMessages.newBuilder().setLease(lease).addAllSerials(serials)));
         }
 
         @Override

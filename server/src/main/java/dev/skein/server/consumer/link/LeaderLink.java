@@ -118,6 +118,9 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
                         LeaseCodec.decode(event.getAcknowledged().getConfirmed()),
                         LeaseCodec.decode(event.getAcknowledged().getFenced())));
             case EXPIRED -> listener.expired(event.getExpired().getLeasesList());
+            case REMOVED ->
+                listener.removed(
+                        event.getRemoved().getLease(), event.getRemoved().getSerialsList());
             case CREDIT_RETURNED -> listener.creditReturned(event.getCreditReturned());
             case STARVED -> listener.starved();
             case ENDED ->
@@ -159,8 +162,18 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
         }
 
         @Override
-        public void release(long lease) {
-            send(WorkerCommand.newBuilder().setRelease(lease));
+        public void release(long lease, Duration delay) {
+            send(WorkerCommand.newBuilder().setRelease(lease).setReleaseDelayMs(delay.toMillis()));
+        }
+
+        @Override
+        public void retryWaiting() {
+            send(WorkerCommand.newBuilder().setRetryWaiting(true));
+        }
+
+        @Override
+        public void leaseAtLeast(Duration lease) {
+            send(WorkerCommand.newBuilder().setLeaseMinMs(lease.toMillis()));
         }
 
         @Override

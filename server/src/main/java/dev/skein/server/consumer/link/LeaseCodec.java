@@ -18,6 +18,8 @@ final class LeaseCodec {
                 .setId(lease.id())
                 .setChannel(lease.channel())
                 .setEpoch(lease.epoch())
+                .setGeneration(lease.generation())
+                .setSuspect(lease.suspect())
                 .setDeliveryCount(lease.deliveryCount());
         for (LeasedMessage message : lease.messages()) {
             wire.addMessages(message.encoded()).addSerials(message.serial()).addTimesMs(message.timeMillis());
@@ -37,7 +39,9 @@ final class LeaseCodec {
                 wire.getEpoch(),
                 wire.getDeliveryCount(),
                 messages,
-                wire.hasGap() ? Optional.of(wire.getGap()) : Optional.empty());
+                wire.hasGap() ? Optional.of(wire.getGap()) : Optional.empty(),
+                wire.getGeneration(),
+                wire.getSuspect());
     }
 
     static LeaseAcks encode(List<Ack> acks) {

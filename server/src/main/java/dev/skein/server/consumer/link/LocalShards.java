@@ -1,6 +1,7 @@
 package dev.skein.server.consumer.link;
 
 import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.FailingMessagesRequest;
 import dev.skein.proto.admin.v1.GroupLag;
 import dev.skein.proto.admin.v1.GroupWorker;
 import dev.skein.proto.error.v1.Error;
@@ -38,7 +39,7 @@ public final class LocalShards {
                     refused(Errors.of(Reason.REASON_STARTING, "the node has not received the change yet")));
         }
         return leading(shard)
-                .map(replica -> request.getGroupsCount() == 0 ? end(replica) : statuses(replica, request))
+                .map(replica -> respond(replica, request))
                 .orElseGet(() -> CompletableFuture.completedFuture(refused(notLeader(shard))))
                 .exceptionally(failure -> refused(ChannelReads.errorOf(failure)));
     }
@@ -62,6 +63,21 @@ public final class LocalShards {
         return replication.replica(shard).filter(ShardReplica::isLeader);
     }
 
+    private static CompletableFuture<InspectShardResponse> respond(ShardReplica replica, InspectShardRequest request) {
+        FailingMessagesRequest retry = request.getRetry();
+        FailingMessagesRequest skip = request.getSkip();
+        return switch (request.getActionCase()) {
+            case RETRY -> affected(replica.groups().retry(retry.getName(), retry.getChannel(), retry.getSerial()));
+            case SKIP -> affected(replica.groups().skip(skip.getName(), skip.getChannel(), skip.getSerial()));
+            case ACTION_NOT_SET -> request.getGroupsCount() == 0 ? end(replica) : statuses(replica, request);
+        };
+    }
+
+    private static CompletableFuture<InspectShardResponse> affected(CompletableFuture<Integer> action) {
+        return action.thenApply(messages ->
+                InspectShardResponse.newBuilder().setAffected(messages).build());
+    }
+
     private static CompletableFuture<InspectShardResponse> end(ShardReplica replica) {
         return replica.confirmRead().thenApply(confirmed -> InspectShardResponse.newBuilder()
                 .setEpoch(replica.scanner().end().epoch())
@@ -73,7 +89,7 @@ public final class LocalShards {
         List<CompletableFuture<ShardGroupStatus>> statuses = request.getGroupsList().stream()
                 .map(group -> replica.groups()
                         .status(group)
-                        .thenApply(LocalShards::encode)
+                        .thenApply(status -> encode(status, request.getGroupsCount() == 1))
                         .exceptionally(notRunning -> ShardGroupStatus.getDefaultInstance()))
                 .toList();
         return CompletableFuture.allOf(statuses.toArray(CompletableFuture<?>[]::new))
@@ -83,9 +99,10 @@ public final class LocalShards {
                         .build());
     }
 
-    private static ShardGroupStatus encode(GroupStatus status) {
+    private static ShardGroupStatus encode(GroupStatus status, boolean withFailing) {
         ShardGroupStatus.Builder wire = ShardGroupStatus.newBuilder()
                 .setGeneration(status.generation())
+                .addAllFailing(withFailing ? status.failing() : List.of())
                 .setLag(GroupLag.newBuilder()
                         .setMessages(status.lagMessages())
                         .setLagMs(status.lagMillis())
