@@ -49,6 +49,8 @@
     <grpc.version>1.85.1</grpc.version>
     <!-- The one that grpc-netty brings: for its parts that grpc-netty doesn't bring. -->
     <netty.version>4.2.17.Final</netty.version>
+    <!-- The newest one that is built on this Netty. -->
+    <async-http-client.version>3.0.13</async-http-client.version>
     <!-- Newest stub generator published for linux-x86_64; its stubs run on any newer grpc-java. -->
     <grpc-generator.version>1.83.1</grpc-generator.version>
     <common-protos.version>2.64.1</common-protos.version>
@@ -161,6 +163,16 @@
         <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.asynchttpclient</groupId>
+        <artifactId>async-http-client</artifactId>
+        <version>${async-http-client.version}</version>
+        <exclusions>
+          <!-- The JDK resolves names. -->
+          <exclusion><groupId>io.netty</groupId><artifactId>netty-resolver-dns</artifactId></exclusion>
+          <exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.api.grpc</groupId>

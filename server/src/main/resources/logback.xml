@@ -11,6 +11,8 @@
   <logger name="com.alipay.sofa.jraft" level="${skein.log.raft.level:-ERROR}"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
+  <!-- Its debug output has URLs and headers, which hold credentials. -->
+  <logger name="org.asynchttpclient" level="WARN"/>
   <root level="${skein.log.level:-INFO}">
     <appender-ref ref="console"/>
   </root>

@@ -2,6 +2,7 @@ package dev.skein.server.config;
 
 import dev.skein.core.ChannelPattern;
 import dev.skein.proto.admin.v1.Capability;
+import dev.skein.server.outbound.Origin;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -228,10 +229,7 @@ public record HookConfig(
     static boolean isEndpoint(String text) {
         try {
             URI url = new URI(text.strip());
-            return ("http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme()))
-                    && url.getHost() != null
-                    && url.getPort() != 0
-                    && url.getPort() <= 65_535
+            return Origin.of(url).filter(Origin::hasValidPort).isPresent()
                     && url.getRawUserInfo() == null
                     && url.getRawFragment() == null;
         } catch (URISyntaxException malformed) {

@@ -1,6 +1,6 @@
 /**
- * HTTP requests from a node to an application's backend, for webhooks and the gateway's hooks. Thread-safe. Start with
- * {@code BackendClient}.
+ * A node's HTTP requests, for hooks, webhooks and key sets. The only package that uses AsyncHttpClient. Start with
+ * {@code BackendClient}, whose event loop owns the connections.
  */
 @NullMarked
 package dev.skein.server.outbound;

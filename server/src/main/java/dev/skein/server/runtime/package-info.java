@@ -36,9 +36,10 @@
  *   <li>{@code skein-audit-NODE, skein-export-NODE} (1, 2): the audit files; reading for backups. Blocks on disk.
  *   <li>{@code skein-metrics, skein-metrics-collect} (1 each): the metrics port. Blocks on collecting.
  *   <li>{@code skein-dispatch-NODE} (N, at least 2): consumer groups. Blocks on disk.
+ *   <li>{@code skein-letters-NODE} (up to 4): removal of dead letters. Blocks on disk and on other shards.
  *   <li>{@code skein-webhook-NODE} (up to 1): batching and signing. Blocks on nothing.
- *   <li>{@code skein-webhook-NODE-http} (up to 4): webhook requests. Blocks on DNS.
- *   <li>{@code skein-hooks-NODE} (up to 4 per trust): hook requests. Blocks on DNS.
+ *   <li>{@code skein-webhook-NODE-http, skein-hooks-NODE, skein-jwks-http} (1; 1 per trust file; 1 during a fetch):
+ *       HTTP requests. Blocks on nothing. Each has a {@code -timer} thread, and up to 4 {@code -dns} threads that block.
  *   <li>{@code RocksDB} (4): flush and compaction. Blocks on disk.
  * </ul>
  */

@@ -49,7 +49,7 @@ final class Endpoint {
                 "skein-delivery-count",
                         Integer.toString(batch.items().get(0).delivery().getDeliveryCount()));
         return http.apply(new BackendClient.Request(
-                        destination.uri(), headers, batch.body(), timeout, RESPONSE_BYTES_MAX))
+                        destination.uri(), headers, batch.body(), timeout, RESPONSE_BYTES_MAX, true))
                 .thenApply(result -> Outcome.of(result, time.wallMillis()));
     }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Optional;
 
 /**
  * What a request's result means for its messages.
@@ -37,8 +38,7 @@ record Outcome(Kind kind, String reason, long retryAfterMillis) {
                     case 429, 502, 503, 504 -> Kind.UNAVAILABLE;
                     default -> status / 100 == 2 ? Kind.DELIVERED : Kind.REFUSED;
                 };
-        long retryAfterMillis = response.headers()
-                .firstValue("Retry-After")
+        long retryAfterMillis = Optional.ofNullable(response.headers().get("Retry-After"))
                 .map(value -> parseRetryAfter(value.strip(), nowMillis))
                 .orElse(0L);
         return new Outcome(

@@ -120,7 +120,7 @@ class BackendClientIT {
         try (JwksServer https = new JwksServer(directory);
                 BackendClient trusting = new BackendClient("test-trusting", "trust", Optional.of(https.trust()))) {
             https.serve("{}");
-            Request request = new Request(https.url(), Map.of(), new byte[0], LONG, BYTES_MAX);
+            Request request = new Request(https.url(), Map.of(), new byte[0], LONG, BYTES_MAX, true);
 
             assertEquals(
                     200,
@@ -129,6 +129,11 @@ class BackendClientIT {
             Failure failure =
                     assertInstanceOf(Failure.class, client.post(request).join());
             assertTrue(failure.reason().startsWith("TLS failed"), failure::reason);
+
+            URI otherName = URI.create(https.url().toString().replace("127.0.0.1", "localhost"));
+            Result mismatch = trusting.get(new Request(otherName, Map.of(), new byte[0], LONG, BYTES_MAX, true))
+                    .join();
+            assertTrue(assertInstanceOf(Failure.class, mismatch).concernsTls(), mismatch::toString);
         }
     }
 
@@ -140,6 +145,6 @@ class BackendClientIT {
 
     private CompletableFuture<Result> post(int port, int status, String body, Duration timeout) {
         URI url = URI.create("http://127.0.0.1:" + port + "/" + status);
-        return client.post(new Request(url, Map.of(), body.getBytes(UTF_8), timeout, BYTES_MAX));
+        return client.post(new Request(url, Map.of(), body.getBytes(UTF_8), timeout, BYTES_MAX, true));
     }
 }

@@ -20,9 +20,9 @@ import dev.skein.proto.client.v1.Settle;
 import dev.skein.server.loopback.ManualLoop;
 import dev.skein.server.outbound.BackendClient;
 import dev.skein.server.webhook.allow.AllowList;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -289,7 +289,8 @@ class WebhookWorkerTest {
     }
 
     private void respond(int call, int status, Map<String, List<String>> headers) {
-        HttpHeaders all = HttpHeaders.of(headers, (name, value) -> true);
+        DefaultHttpHeaders all = new DefaultHttpHeaders();
+        headers.forEach(all::add);
         calls.get(call).response().complete(new BackendClient.Response(status, all, new byte[0], false));
         loop.run();
     }

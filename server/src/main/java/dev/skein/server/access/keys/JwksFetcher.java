@@ -1,32 +1,23 @@
 package dev.skein.server.access.keys;
 
-import com.nimbusds.jose.util.DefaultResourceRetriever;
 import dev.skein.core.text.Durations;
-import dev.skein.core.text.Printable;
 import dev.skein.core.text.Sizes;
 import dev.skein.core.tls.CredentialsException;
-import dev.skein.core.tls.PemFile;
 import dev.skein.server.config.KeySource;
-import java.io.FileNotFoundException;
-import java.io.IOException;
-import java.net.SocketTimeoutException;
+import dev.skein.server.outbound.BackendClient;
+import dev.skein.server.outbound.Origin;
 import java.net.URI;
-import java.net.UnknownHostException;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
+import java.util.Optional;
 
 /** Downloads a JWK set over HTTPS, with a size limit and a deadline. Follows redirects to HTTPS only. Blocks. */
 final class JwksFetcher {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int REDIRECTS_MAX = 20;
+    private static final Map<String, String> HEADERS = Map.of("Accept", "application/json, application/jwk-set+json");
 
     private final String issuer;
     private final KeySource.JwksUrl config;
@@ -42,7 +33,7 @@ final class JwksFetcher {
         this.config = config;
         this.timeout = timeout;
         if (config.trust().isPresent()) {
-            sockets();
+            client().close();
         }
     }
 
@@ -53,57 +44,68 @@ final class JwksFetcher {
     }
 
     String fetch() throws AccessFileException {
-        int millis = (int) timeout.toMillis();
-        DeadlineSockets sockets = new DeadlineSockets(sockets(), timeout);
-        DefaultResourceRetriever retriever =
-                new DefaultResourceRetriever(millis, millis, KeySet.BYTES_MAX, true, sockets);
-        retriever.setHeaders(Map.of("Accept", List.of("application/json, application/jwk-set+json")));
-        try {
-            return retriever.retrieveResource(config.url().toURL()).getContent();
-        } catch (IOException failed) {
-            throw new AccessFileException(source() + ": " + describe(failed, sockets.isExpired()), failed);
+        try (BackendClient client = client()) {
+            long deadlineNanos = System.nanoTime() + timeout.toNanos();
+            URI url = config.url();
+            for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+                BackendClient.Response response = get(client, url, deadlineNanos);
+                if (response.status() / 100 != 3) {
+                    return content(response);
+                }
+                url = redirect(url, response)
+                        .orElseThrow(
+                                () -> failure("HTTP " + response.status() + " (expected: a redirect to an https URL)"));
+            }
+            throw failure("too many redirects (expected: at most " + REDIRECTS_MAX + ")");
         }
     }
 
-    private String describe(IOException failure, boolean expired) {
-        String message = Printable.escape(String.valueOf(failure.getMessage()).replaceAll("\\?\\S*", ""));
-        if (expired || failure instanceof SocketTimeoutException) {
-            return "no complete response within " + Durations.format(timeout);
+    private BackendClient.Response get(BackendClient client, URI url, long deadlineNanos) throws AccessFileException {
+        Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
+        BackendClient.Result result = client.get(
+                        new BackendClient.Request(url, HEADERS, new byte[0], left, KeySet.BYTES_MAX, true))
+                .join();
+        if (result instanceof BackendClient.Failure failed) {
+            String hint = failed.concernsTls()
+                    ? " (expected: an HTTPS server with a trusted certificate; see jwksTrust)"
+                    : "";
+            throw failure(
+                    failed.timedOut()
+                            ? "no complete response within " + Durations.format(timeout)
+                            : failed.reason() + hint);
         }
-        if (failure instanceof SSLException) {
-            return "TLS failed: " + message + " (expected: an HTTPS server with a trusted certificate; see jwksTrust)";
-        }
-        if (failure instanceof UnknownHostException) {
-            return "the host name does not resolve";
-        }
-        if (failure instanceof FileNotFoundException) {
-            return "HTTP 404 or 410 (expected: the jwks_uri of the identity provider)";
-        }
-        return message.startsWith("Exceeded configured input limit")
-                ? "too large (expected: at most " + Sizes.format(KeySet.BYTES_MAX) + ")"
-                : "the request failed: " + message;
+        return (BackendClient.Response) result;
     }
 
-    private SSLSocketFactory sockets() throws AccessFileException {
+    private String content(BackendClient.Response response) throws AccessFileException {
+        if (response.status() / 100 != 2) {
+            throw failure("HTTP " + response.status() + " (expected: 200 from the jwks_uri of the identity provider)");
+        }
+        if (response.truncated()) {
+            throw failure("too large (expected: at most " + Sizes.format(KeySet.BYTES_MAX) + ")");
+        }
+        return new String(response.body(), StandardCharsets.UTF_8);
+    }
+
+    private static Optional<URI> redirect(URI from, BackendClient.Response response) {
         try {
-            if (config.trust().isEmpty()) {
-                return SSLContext.getDefault().getSocketFactory();
-            }
-            KeyStore authorities = KeyStore.getInstance("PKCS12");
-            authorities.load(null, null);
-            for (X509Certificate each :
-                    PemFile.read(issuer + ".jwksTrust", config.trust().get()).certificates()) {
-                authorities.setCertificateEntry("authority-" + authorities.size(), each);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(authorities);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context.getSocketFactory();
+            return Optional.ofNullable(response.headers().get("Location"))
+                    .map(from::resolve)
+                    .filter(to -> Origin.of(to).filter(Origin::isHttps).isPresent());
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private AccessFileException failure(String cause) {
+        return new AccessFileException(source() + ": " + cause, null);
+    }
+
+    private BackendClient client() throws AccessFileException {
+        try {
+            return new BackendClient("skein-jwks-http", issuer + ".jwksTrust", config.trust());
         } catch (CredentialsException unreadable) {
             throw new AccessFileException(String.valueOf(unreadable.getMessage()), unreadable);
-        } catch (GeneralSecurityException | IOException unusable) {
-            throw new AccessFileException(source() + ": cannot set up TLS: " + unusable.getMessage(), unusable);
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.StringJoiner;
 final class MessageText {
 
     /** Left out like every field of type bytes. */
-    private static final Set<String> CONFIDENTIAL = Set.of("secret", "notice");
+    private static final Set<String> CONFIDENTIAL = Set.of("secret", "previous_secret", "notice");
     /** In the order of preference. */
     private static final List<String> TARGETS =
             List.of("channel", "namespace", "name", "node", "id", "token_id", "subject");

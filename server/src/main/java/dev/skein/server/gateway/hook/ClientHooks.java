@@ -12,6 +12,7 @@ import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.loop.Loop;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -78,10 +79,11 @@ public final class ClientHooks {
         this.protocol = json ? "json" : "protobuf";
     }
 
-    /** Keeps those headers of the connect command that a hook forwards. */
+    /** Keeps those headers of the connect command that a hook forwards, as their bytes in UTF-8. */
     public void emulate(Map<String, String> headers) {
         Map<String, String> kept = new HashMap<>();
-        headers.forEach((written, value) -> {
+        headers.forEach((written, text) -> {
+            String value = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
             String name = written.toLowerCase(Locale.ROOT);
             if (hooks.emulates(name) && ClientRequest.isSendable(value)) {
                 kept.put(name, value);

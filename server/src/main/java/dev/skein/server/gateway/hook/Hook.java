@@ -85,8 +85,10 @@ public final class Hook {
 
     /** Completes on any thread, never exceptionally. A call that is cancelled while it waits is not sent. */
     CompletableFuture<HookOutcome> call(Map<String, String> headers, byte[] body) {
+        // An RPC is an action, and the other events are questions.
+        boolean repeatable = config.event() != HookConfig.Event.RPC;
         BackendClient.Request request = new BackendClient.Request(
-                config.endpoint(), headers, body, config.timeout(), HookLimits.RESPONSE_BYTES_MAX);
+                config.endpoint(), headers, body, config.timeout(), HookLimits.RESPONSE_BYTES_MAX, repeatable);
         Call call = new Call(request, time.nanoTime(), new CompletableFuture<>());
         pending.inc();
         boolean permitted;
@@ -125,9 +127,7 @@ public final class Hook {
 
     /** Returns false if the request has ended already. */
     private boolean send(Call call, Duration timeout) {
-        BackendClient.Request asked = call.request;
-        CompletableFuture<BackendClient.Result> result = post.apply(new BackendClient.Request(
-                asked.url(), asked.headers(), asked.body(), timeout, asked.responseBytesMax()));
+        CompletableFuture<BackendClient.Result> result = post.apply(call.request.withTimeout(timeout));
         if (result.isDone()) {
             ended(call, result.join());
             return false;

@@ -6,11 +6,9 @@ import dev.skein.core.ChannelPattern;
 import dev.skein.core.TimeSource;
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.server.access.token.PrivateChannels;
-import dev.skein.server.config.AccessConfig;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.config.HookConfig;
 import dev.skein.server.config.HookConfig.Event;
-import dev.skein.server.config.IssuerConfig;
 import dev.skein.server.config.NodeConfig;
 import dev.skein.server.outbound.BackendClient;
 import dev.skein.server.startup.ExitCode;
@@ -26,15 +24,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A node's hooks: finds the one for an event, and owns their HTTP clients. Thread-safe. */
 public final class Hooks implements AutoCloseable {
 
     public static final Hooks NONE = new Hooks(List.of(), List.of());
-
-    private static final Logger log = LoggerFactory.getLogger(Hooks.class);
 
     private record Entry(Hook hook, Event event, Predicate<String> covers) {}
 
@@ -64,9 +58,6 @@ public final class Hooks implements AutoCloseable {
             BackendClient client = clients.computeIfAbsent(config.trust(), trust -> client(node, config));
             hooks.add(new Hook(config, client::post, time, metrics));
         }
-        if (hooks.stream().anyMatch(hook -> hook.config().event().concernsChannel())) {
-            node.access().ifPresent(Hooks::warnOfClientPort);
-        }
         return new Hooks(hooks, List.copyOf(clients.values()));
     }
 
@@ -77,15 +68,6 @@ public final class Hooks implements AutoCloseable {
         } catch (CredentialsException unusable) {
             throw new StartException(ExitCode.BAD_CONFIGURATION, String.valueOf(unusable.getMessage()), unusable);
         }
-    }
-
-    private static void warnOfClientPort(AccessConfig access) {
-        access.issuers().stream()
-                .filter(issuer -> issuer.clientPort() && issuer.accepts() != IssuerConfig.Accepts.SUBSCRIPTION)
-                .forEach(issuer -> log.warn(
-                        "{}: the gRPC port accepts these tokens and asks no hook; if users hold them, set clientPort:"
-                                + " false",
-                        issuer.name()));
     }
 
     /** Keeps what hooks need of the HTTP request that opens a connection. */

@@ -1,6 +1,7 @@
 package dev.skein.server.webhook.allow;
 
 import dev.skein.core.Checks;
+import dev.skein.server.outbound.Origin;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,16 +55,18 @@ public final class AllowList {
             String path = parts.group("path") == null ? "" : parts.group("path");
             Destination prefix = Destination.parse(parts.group("scheme") + parts.group("host") + path);
             Entry entry = new Entry(prefix, parts.group("subdomains") != null, parts.group("ports") != null);
-            Checks.check(!entry.anyPort || prefix.uri().getPort() < 0, "node.webhooks.allow", text, EXPECTED);
+            Checks.check(!entry.anyPort || prefix.origin().writtenPort() < 0, "node.webhooks.allow", text, EXPECTED);
             return entry;
         }
 
         boolean matches(Destination url) {
-            return url.scheme().equals(prefix.scheme())
+            Origin asked = url.origin();
+            Origin allowed = prefix.origin();
+            return asked.scheme().equals(allowed.scheme())
                     && (subdomains
-                            ? url.host().endsWith("." + prefix.host())
-                            : url.host().equals(prefix.host()))
-                    && (anyPort || url.port() == prefix.port())
+                            ? asked.host().endsWith("." + allowed.host())
+                            : asked.host().equals(allowed.host()))
+                    && (anyPort || asked.port() == allowed.port())
                     && isAtOrBelow(url.path(), prefix.path());
         }
 

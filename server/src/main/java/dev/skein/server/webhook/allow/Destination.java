@@ -2,24 +2,25 @@ package dev.skein.server.webhook.allow;
 
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
+import dev.skein.server.outbound.Origin;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A webhook's URL. A URL that an HTTP server could resolve to another path than the one it shows is refused. */
 public final class Destination {
     private static final int LENGTH_MAX = 2_048;
-    private static final int PORT_MAX = 65_535;
     /** Dot segments, also with parameters, and the encodings of '.', '/', '\', '%' and control characters. */
     private static final Pattern AMBIGUOUS_PATH =
             Pattern.compile("/\\.{1,2}(/|;|%3b|$)|%(2e|2f|5c|25|[01][0-9a-f])", Pattern.CASE_INSENSITIVE);
 
     private final URI uri;
+    private final Origin origin;
 
-    private Destination(URI uri) {
+    private Destination(URI uri, Origin origin) {
         this.uri = uri;
+        this.origin = origin;
     }
 
     /**
@@ -30,36 +31,26 @@ public final class Destination {
     public static Destination parse(String url) {
         check(url.length() <= LENGTH_MAX, url, "at most " + LENGTH_MAX + " characters");
         URI uri = toUri(url);
-        if (uri == null || uri.getHost() == null || !isHttp(uri.getScheme())) {
+        Origin origin = uri == null ? null : Origin.of(uri).orElse(null);
+        if (uri == null || origin == null) {
             throw refusal(url, "an http or https URL in ASCII, such as https://example.com/hooks");
         }
         check(uri.getRawUserInfo() == null, url, "no user or password; the receiver verifies the signature");
         check(uri.getRawFragment() == null, url, "no fragment");
-        check(uri.getPort() != 0 && uri.getPort() <= PORT_MAX, url, "a port from 1 to " + PORT_MAX);
+        check(origin.hasValidPort(), url, "a port from 1 to 65535");
         check(
                 !AMBIGUOUS_PATH.matcher(uri.getRawPath()).find(),
                 url,
                 "a path without '.' or '..' segments, and without an encoded '.', '/', '\\', '%' or control character");
-        return new Destination(uri);
+        return new Destination(uri, origin);
     }
 
     public URI uri() {
         return uri;
     }
 
-    String scheme() {
-        return uri.getScheme().toLowerCase(Locale.ROOT);
-    }
-
-    String host() {
-        return uri.getHost().toLowerCase(Locale.ROOT);
-    }
-
-    int port() {
-        if (uri.getPort() >= 0) {
-            return uri.getPort();
-        }
-        return scheme().equals("https") ? 443 : 80;
+    Origin origin() {
+        return origin;
     }
 
     String path() {
@@ -69,7 +60,7 @@ public final class Destination {
     /** The URL without its query, which may hold a credential. */
     @Override
     public String toString() {
-        return scheme() + "://" + uri.getRawAuthority() + uri.getRawPath();
+        return origin.scheme() + "://" + uri.getRawAuthority() + uri.getRawPath();
     }
 
     private static @Nullable URI toUri(String url) {
@@ -78,10 +69,6 @@ public final class Destination {
         } catch (URISyntaxException invalid) {
             return null;
         }
-    }
-
-    private static boolean isHttp(@Nullable String scheme) {
-        return "http".equalsIgnoreCase(scheme) || "https".equalsIgnoreCase(scheme);
     }
 
     private static void check(boolean holds, String url, String expected) {

@@ -177,6 +177,20 @@ class JwksUrlIT {
         assertFails("HTTP 302", fetcher);
     }
 
+    @Test
+    void redirectsToHttpsAreFollowedButNotInACircle() throws Exception {
+        server.handle(exchange -> {
+            String path = exchange.getRequestURI().getPath();
+            exchange.getResponseHeaders().add("Location", path.equals("/certs") ? "/moved" : path);
+            JwksServer.send(exchange, path.equals("/moved") ? 200 : 302, path);
+        });
+
+        assertEquals("/moved", new JwksFetcher("tokens", source(server.url())).fetch());
+        assertFails(
+                "too many redirects",
+                new JwksFetcher("tokens", source(server.url().resolve("/circle"))));
+    }
+
     private static void assertFails(String cause, JwksFetcher fetcher) {
         String message = String.valueOf(
                 assertThrows(AccessFileException.class, fetcher::fetch).getMessage());

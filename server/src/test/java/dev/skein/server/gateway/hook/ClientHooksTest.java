@@ -97,6 +97,15 @@ class ClientHooksTest {
                 backend.open.get(1).request().headers());
     }
 
+    @Test
+    void anEmulatedHeaderIsSentInUtf8() {
+        client.emulate(Map.of("X-App", "✓"));
+
+        publish("chat:a", "1");
+
+        assertEquals("\342\234\223", backend.open.get(0).request().headers().get("x-app"));
+    }
+
     @ParameterizedTest
     @CsvSource({"no-cors, 0", "navigate, 0", "cors, 1"})
     void aRequestThatEvadesTheOriginCheckGetsNoHeadersForwarded(String mode, int forwarded) {

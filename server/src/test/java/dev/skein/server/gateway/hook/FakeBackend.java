@@ -7,10 +7,9 @@ import dev.skein.core.TimeSource;
 import dev.skein.server.config.NodeConfig;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.outbound.BackendClient;
-import java.net.http.HttpHeaders;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Hooks whose requests the test answers by hand. Nothing is sent. */
@@ -59,9 +58,8 @@ final class FakeBackend {
     }
 
     void respond(int index, int status, String json) {
-        HttpHeaders none = HttpHeaders.of(Map.of(), (name, value) -> true);
         byte[] body = json.replace('\'', '"').getBytes(UTF_8);
-        open.remove(index).result.complete(new BackendClient.Response(status, none, body, false));
+        open.remove(index).result.complete(new BackendClient.Response(status, EmptyHttpHeaders.INSTANCE, body, false));
     }
 
     void timeOut() {

@@ -36,6 +36,9 @@ class AllowListTest {
         "http://127.0.0.1:*,         http://localhost:8080/x,              false",
         "http://127.0.0.1:80,        http://127.0.0.1:8080/,               false",
         "http://[::1]:*/in,          http://[::1]:8080/in,                 true",
+        "http://my_app:3000,         http://MY_app:3000/in,                true",
+        "http://my_app:3000,         http://my_app/in,                     false",
+        "http://my_app:*,            http://other_app:3000/,               false",
     })
     void comparesSchemeHostPortAndWholePathSegments(String entry, String url, boolean allowed) {
         assertEquals(allowed, AllowList.of(List.of(entry)).allows(Destination.parse(url)));
@@ -52,6 +55,9 @@ class AllowListTest {
                 "",
                 "app.example/hooks",
                 "ftp://app.example/",
+                "http://user@my_app/",
+                "http://my_app:65536/",
+                "https://my_app/",
                 "https:///hooks",
                 "https://app.example@other.example/",
                 "https://other.example#@app.example/",
@@ -83,6 +89,7 @@ class AllowListTest {
                 "https://app.example/*",
                 "https://app.example?a",
                 "https://app.example:1:*",
+                "http://my_app:1:*",
                 "https://user@app.example",
             })
     void refusesAMalformedEntry(String entry) {
