@@ -2,8 +2,6 @@ package dev.skein.server.gateway.hook;
 
 import static dev.skein.core.Checks.check;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Limits;
 import dev.skein.proto.edge.v1.Disconnect;
@@ -17,18 +15,14 @@ import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.messaging.publish.JsonText;
 import dev.skein.server.messaging.publish.PublishCheck;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.Locale;
-import java.util.Set;
 
 /** Reads and validates the body of a hook's response. */
 final class HookResponses {
 
     private static final int DISCONNECT_CODE_MIN = 3_000;
-    private static final Set<String> DECISIONS = Set.of("result", "error", "disconnect");
-    private static final ByteString NULL = ByteString.copyFromUtf8("null");
+    static final ByteString NULL = ByteString.copyFromUtf8("null");
 
     private HookResponses() {}
 
@@ -37,14 +31,13 @@ final class HookResponses {
      *
      * @throws IllegalArgumentException if the body is invalid; the message never quotes a payload
      */
-    static HookOutcome read(byte[] body) {
+    static HookOutcome read(byte[] body, ResponseFields fields) {
         // PHP and .NET backends often send a byte order mark.
         byte[] text = JsonText.hasByteOrderMark(body) ? Arrays.copyOfRange(body, 3, body.length) : body;
         HookResponse.Builder response = HookResponse.newBuilder();
         try {
-            Codecs.JSON.read(text, response);
-            checkSpelling(text);
-        } catch (BadFrameException | IOException malformed) {
+            Codecs.JSON.read(text, response, fields);
+        } catch (BadFrameException malformed) {
             throw new IllegalArgumentException(malformed.getMessage(), malformed);
         }
         if (response.hasDisconnect()) {
@@ -54,6 +47,7 @@ final class HookResponses {
             check(response.getError().getCode() != 0, "error.code", 0, "a code, such as one from 400 to 1999");
             return new HookOutcome.Refused(response.getError());
         }
+        fields.check(response.getResult());
         return new HookOutcome.Approved(checked(response.getResult()), response.hasResult());
     }
 
@@ -66,20 +60,6 @@ final class HookResponses {
                         .setMessage(refusal.message())
                         .setTemporary(refusal.temporary())
                         .build());
-    }
-
-    /** Centrifugo ignores the case of names. Ignoring {@code Error} as an unknown field would approve the event. */
-    private static void checkSpelling(byte[] text) throws IOException {
-        try (JsonParser parser = JsonText.parser(text)) {
-            parser.nextToken();
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String name = parser.currentName();
-                String lower = name.toLowerCase(Locale.ROOT);
-                check(name.equals(lower) || !DECISIONS.contains(lower), "field", name, lower + ", in lower case");
-                parser.nextToken();
-                parser.skipChildren();
-            }
-        }
     }
 
     private static Farewell farewell(Disconnect disconnect) {
@@ -102,6 +82,7 @@ final class HookResponses {
         check(expireAt >= 0 && expireAt < TokenTimes.SECONDS_MAX, "expire_at", expireAt, "seconds since 1970, or 0");
         checkSize("user", result.getUserBytes(), HookLimits.USER_BYTES_MAX);
         checkSize("idempotency_key", result.getIdempotencyKeyBytes(), Limits.MESSAGE_ID_BYTES_MAX);
+        checkSize("key", result.getKeyBytes(), Limits.MESSAGE_KEY_BYTES_MAX);
         check(result.getVersion() == 0, "version", result.getVersion(), "none; it is not supported");
         check(
                 result.getTagsMap().keySet().stream().noneMatch(tag -> tag.startsWith(PublishCheck.RESERVED_HEADERS)),

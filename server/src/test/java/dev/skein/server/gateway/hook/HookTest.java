@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.proto.edge.v1.HookResult;
 import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.loopback.ManualLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -98,7 +100,7 @@ class HookTest {
                 "[]",
                 "{'result':{}} {}",
                 "{'result':true}",
-                "{'Error':{'code':403}}",
+                "{'result':{'server_tags_filter':{'key':'team'}}}",
                 "{'error':'denied'}",
                 "{'error':{}}",
                 "{'disconnect':{'code':1000}}",
@@ -122,6 +124,38 @@ class HookTest {
                 assertInstanceOf(HookOutcome.Approved.class, answered(body).join());
 
         assertTrue(approved.result().getInfo().isEmpty());
+    }
+
+    @Test
+    void fieldNamesMatchInAnyCaseWhilePayloadsAndTagsKeepTheirs() {
+        HookOutcome outcome = answered("{'RESULT':{'Data':{'T':1},'User':'Ann','Key':'K','Tags':{'A':'b'}}}")
+                .join();
+
+        HookResult result =
+                assertInstanceOf(HookOutcome.Approved.class, outcome).result();
+        assertEquals("{\"T\":1}", result.getData().toStringUtf8());
+        assertEquals("Ann", result.getUser());
+        assertEquals("K", result.getKey());
+        assertEquals(Map.of("A", "b"), result.getTagsMap());
+        assertEquals(403, code(answered("{'Error':{'Code':403,'Temporary':true}}")));
+    }
+
+    @Test
+    void fieldsWithoutAnEffectAreNamed() {
+        ResponseFields fields = new ResponseFields(Event.CONNECT);
+        String body = "{'ok':1,'result':{'user':'a','User':'b','expireAt':1,'key':'k','caps':null,"
+                + "'subs':{'a':{'expire_at':1,'meta':null}}}}";
+
+        HookResponses.read(body.replace('\'', '"').getBytes(UTF_8), fields);
+
+        assertEquals(Set.of("ok", "a duplicate of user", "expireAt", "key", "subs.expire_at"), fields.ignored());
+    }
+
+    @Test
+    void anRpcIsNeverSentTwice() {
+        call("a");
+
+        assertFalse(backend.open.get(0).request().repeatable());
     }
 
     @Test
