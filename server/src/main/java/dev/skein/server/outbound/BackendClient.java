@@ -3,9 +3,11 @@ package dev.skein.server.outbound;
 import dev.skein.core.text.Durations;
 import dev.skein.core.text.Printable;
 import dev.skein.core.tls.CredentialsException;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.ConnectException;
@@ -143,8 +145,7 @@ public final class BackendClient implements AutoCloseable {
                 .setReadTimeout(NO_TIMEOUT)
                 .setPooledConnectionIdleTimeout(IDLE_MAX)
                 .setHttpClientCodecMaxHeaderSize(RESPONSE_HEADER_BYTES_MAX)
-                .setHttpAdditionalChannelInitializer(connection ->
-                        connection.pipeline().addBefore(ChannelManager.AHC_HTTP_HANDLER, null, new ResponseFilter()))
+                .setHttpAdditionalChannelInitializer(BackendClient::prepare)
                 .build());
     }
 
@@ -172,6 +173,16 @@ public final class BackendClient implements AutoCloseable {
             });
             loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
+    }
+
+    private static void prepare(Channel connection) {
+        // Simple servers end their lines with LF alone, which HTTP lets a client accept.
+        HttpDecoderConfig decoding = new HttpDecoderConfig()
+                .setMaxHeaderSize(RESPONSE_HEADER_BYTES_MAX)
+                .setStrictLineParsing(false);
+        String codec = ChannelManager.HTTP_CLIENT_CODEC;
+        connection.pipeline().replace(codec, codec, new HttpClientCodec(decoding, false, false));
+        connection.pipeline().addBefore(ChannelManager.AHC_HTTP_HANDLER, null, new ResponseFilter());
     }
 
     private CompletableFuture<Result> start(String method, Request request) {

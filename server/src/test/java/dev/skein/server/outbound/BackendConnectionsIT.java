@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.server.access.keys.JwksServer;
 import dev.skein.server.outbound.BackendClient.Failure;
 import dev.skein.server.outbound.BackendClient.Request;
 import dev.skein.server.outbound.BackendClient.Response;
@@ -19,6 +20,7 @@ import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,9 +29,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -154,14 +158,7 @@ class BackendConnectionsIT {
 
     @Test
     void aHostWithAnUnderscoreIsReachedThroughJavasProxy() throws Exception {
-        ProxySelector usual = ProxySelector.getDefault();
-        ProxySelector.setDefault(ProxySelector.of((InetSocketAddress) listener.getLocalSocketAddress()));
-        try {
-            client.close();
-            client = new BackendClient("test-proxied", "trust", Optional.empty());
-        } finally {
-            ProxySelector.setDefault(usual);
-        }
+        useListenerAsProxy(Optional.empty());
         url = "http://my_app.localhost:" + listener.getLocalPort() + "/connect";
 
         post();
@@ -180,6 +177,37 @@ class BackendConnectionsIT {
         }
 
         assertEquals(1, threads.size());
+    }
+
+    @Test
+    void httpsGoesThroughAProxysTunnel(@TempDir Path directory) throws Exception {
+        try (JwksServer https = new JwksServer(directory);
+                Socket far =
+                        new Socket(InetAddress.getLoopbackAddress(), https.url().getPort())) {
+            https.serve("ok");
+            useListenerAsProxy(Optional.of(https.trust()));
+            url = https.url().toString();
+
+            CompletableFuture<Result> result = post();
+            Socket near = accept();
+            assertTrue(
+                    respond(near, "HTTP/1.0 200 Connection established\r\n\r\n").startsWith("CONNECT "));
+            new Thread(new FutureTask<>(() -> near.getInputStream().transferTo(far.getOutputStream()))).start();
+            new Thread(new FutureTask<>(() -> far.getInputStream().transferTo(near.getOutputStream()))).start();
+
+            assertEquals("ok", new String(response(result).body(), UTF_8));
+        }
+    }
+
+    private void useListenerAsProxy(Optional<Path> trust) throws Exception {
+        ProxySelector usual = ProxySelector.getDefault();
+        ProxySelector.setDefault(ProxySelector.of((InetSocketAddress) listener.getLocalSocketAddress()));
+        try {
+            client.close();
+            client = new BackendClient("test-proxied", "trust", trust);
+        } finally {
+            ProxySelector.setDefault(usual);
+        }
     }
 
     private CompletableFuture<Result> post() {
