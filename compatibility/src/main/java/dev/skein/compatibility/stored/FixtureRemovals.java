@@ -24,7 +24,9 @@ final class FixtureRemovals {
     /** The namespace whose messages are deleted and replaced, and whose audit records are compared. */
     static final String EDITED = "edited";
 
-    private final FixtureCluster cluster;
+private static final String LIMITED = "limited";
+
+private final FixtureCluster cluster;
     private final FixtureNode node;
     private final SkeinClient client;
     private final Path backup;
@@ -40,7 +42,9 @@ final class FixtureRemovals {
     void writeErased() throws IOException {
         create(EDITED);
         edit(EDITED + ":first");
-        create("reused");
+create(LIMITED, Retention.newBuilder().setMessagesPerChannel(4).setBytesPerChannel(4_096));
+overwrite(LIMITED + ":first");
+create("reused");
         publish("reused:room", "", "of the deleted namespace");
         node.admin()
                 .deleteNamespace(
@@ -60,10 +64,19 @@ final class FixtureRemovals {
     void writeToLog() throws IOException {
         publish(EDITED + ":first", "title", "third title");
         edit(EDITED + ":second");
-        restore("replayed");
+        overwrite(LIMITED + ":second");
+restore("replayed");
     }
 
-    private void edit(String channel) {
+/** The limit is exceeded only if superseded messages count, which depends on the feature level. */
+private void overwrite(String channel) {
+publish(channel, "quiet", "the only value");
+for (int i = 1; i <= 8; i++) {
+publish(channel, "busy", "value " + i);
+}
+}
+
+private void edit(String channel) {
         for (int i = 1; i <= 6; i++) {
             publish(channel, "", "line " + i);
         }
@@ -78,7 +91,7 @@ final class FixtureRemovals {
 
     private void restore(String name) throws IOException {
         client.backups()
-                .create(backup, BackupOptions.defaults().withNamespace(EDITED))
+                .create(backup, BackupOptions.defaults().withNamespace(EDITED).withKeys(true))
                 .join();
         client.backups()
                 .restore(backup, RestoreOptions.defaults().withNamespace(EDITED).withNewName(name))
@@ -88,11 +101,15 @@ final class FixtureRemovals {
     }
 
     private void create(String name) {
+create(name, Retention.newBuilder());
+}
+
+private void create(String name, Retention.Builder limits) {
         NamespaceSpec.Builder spec = NamespaceSpec.newBuilder()
                 .setName(name)
                 .setShards(1)
                 .setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_ZONE)
-                .setRetention(Retention.newBuilder().setLatestPerKey(true));
+                .setRetention(limits.setLatestPerKey(true));
         node.admin()
                 .createNamespace(
                         CreateNamespaceRequest.newBuilder().setSpec(spec).build());

@@ -121,7 +121,8 @@ public final class FixtureWriter {
         enter("bo", "chat:lobby");
         createKey("reader", "chat:*");
         String revoked = createKey("revoked", "chat:*");
-        snapshotControlGroup();
+revokeTokens("early");
+snapshotControlGroup();
         cluster.snapshot();
 
         // The rest is in the log only.
@@ -130,7 +131,8 @@ public final class FixtureWriter {
         traffic.large("chat:files", 2);
         enter("cy", "chat:lobby", "chat:kitchen");
         createKey("late", "aged:*");
-        revoke(revoked);
+        node.admin().revokeKey(RevokeKeyRequest.newBuilder().setId(revoked).build());
+revokeTokens("late");
         removals.writeToLog();
         topology.writeToLog();
         groups.writeToLog();
@@ -243,11 +245,8 @@ public final class FixtureWriter {
         return created.getKey().getId();
     }
 
-    private void revoke(String keyId) {
-        node.admin().revokeKey(RevokeKeyRequest.newBuilder().setId(keyId).build());
-        node.admin()
-                .revokeTokens(RevokeTokensRequest.newBuilder()
-                        .setRevocation(TokenRevocation.newBuilder().setSubject("mallory"))
-                        .build());
-    }
+private void revokeTokens(String tag) {
+Stream.of(TokenRevocation.newBuilder().setSubject(tag + "-user"), TokenRevocation.newBuilder().setTokenId(tag + "-token"))
+.forEach(each -> node.admin().revokeTokens(RevokeTokensRequest.newBuilder().setRevocation(each).build()));
+}
 }

@@ -1,5 +1,7 @@
 package dev.skein.compatibility.stored;
 
+import dev.skein.client.backup.BackupReport;
+import dev.skein.client.backup.offline.BackupVerifier;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.skein.compatibility.stored.FixtureTraffic.section;
 import static dev.skein.systemtests.cluster.Eventually.eventually;
@@ -118,8 +120,8 @@ class StoredDataIT {
             if (hasGroups(fixture)) {
                 client.groups().delete(FixtureGroups.BACKED_UP).join();
             }
-            client.backups()
-                    .restore(fixture.backup(), RestoreOptions.defaults().withNewName("copy"))
+            boolean keys = BackupVerifier.verify(fixture.backup()).increments().stream().allMatch(BackupReport::keys);
+client.backups().restore(fixture.backup(), RestoreOptions.defaults().withNewName("copy").withKeys(keys))
                     .join();
             if (hasGroups(fixture)) {
                 GroupStatus restored =
