@@ -125,9 +125,11 @@ public final class FaultsMain implements Callable<Integer> {
     @Option(
             names = "--released-build",
             paramLabel = "DIR",
-            description = "A built tree that upgrade starts from (default: commit " + ReleasedBuild.COMMIT
-                    + " of the git history, built once in .skein/releases).")
+            description = "A built tree that upgrade starts from in place of --release.")
     private @Nullable Path releasedBuild;
+
+@Option(names = "--release", paramLabel = "COMMIT", description = "The release that upgrade starts from: " + ReleasedBuild.FIRST + " (default) or " + ReleasedBuild.LATEST + ". It is built once from the git history, in .skein/releases.")
+private @Nullable String release;
 
     @Mixin
     private RunOptions options = new RunOptions();
@@ -287,7 +289,9 @@ public final class FaultsMain implements Callable<Integer> {
     }
 
     private Optional<ReleasedBuild> released(List<Scenario> possible) throws IOException, InterruptedException {
-        if (possible.stream().noneMatch(Scenario::startsReleased)) {
+        Checks.check(release == null || releasedBuild == null, "release", String.valueOf(release), "none with --released-build");
+if (possible.stream().noneMatch(Scenario::startsReleased)) {
+Checks.check(release == null, "release", String.valueOf(release), "only with --scenario upgrade or upgraded");
             Checks.check(
                     releasedBuild == null,
                     "released-build",
@@ -301,7 +305,7 @@ public final class FaultsMain implements Callable<Integer> {
         Path repository = Path.of(System.getenv().getOrDefault("SKEIN_ROOT", "."));
         return Optional.of(
                 releasedBuild == null
-                        ? ReleasedBuild.fromHistory(repository, Progress.timed())
+                        ? ReleasedBuild.fromHistory(repository, release == null ? ReleasedBuild.FIRST : release, Progress.timed())
                         : ReleasedBuild.at(releasedBuild));
     }
 }

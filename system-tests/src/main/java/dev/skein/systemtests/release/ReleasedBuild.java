@@ -1,5 +1,9 @@
 package dev.skein.systemtests.release;
 
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.ArrayList;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Checks;
 import dev.skein.core.FileTree;
 import dev.skein.local.process.Progress;
@@ -21,8 +25,11 @@ import java.util.stream.Stream;
  */
 public record ReleasedBuild(Path root) {
 
-    /** The release that upgrades start from. */
-    public static final String COMMIT = "9a387c4";
+    /** The release that upgrades start from by default. */
+    public static final String FIRST = "9a387c4";
+
+    /** The latest release. */
+    public static final String LATEST = "c790b26f";
 
     private static final long PROGRESS_SECONDS = 15;
     private static final String MODULE = "system-tests";
@@ -38,38 +45,39 @@ public record ReleasedBuild(Path root) {
         return build;
     }
 
-    /** Exports {@link #COMMIT} from the repository's history into {@code .skein/releases} and builds it, once. */
-    public static ReleasedBuild fromHistory(Path repository, Progress progress)
+    /** Exports a release from the repository's history into {@code .skein/releases} and builds it, once. */
+    public static ReleasedBuild fromHistory(Path repository, String commit, Progress progress)
             throws IOException, InterruptedException {
-        Path releases = Files.createDirectories(repository.toAbsolutePath().resolve(Path.of(".skein", "releases")));
-        Path root = releases.resolve(COMMIT);
+Checks.check(List.of(FIRST, LATEST).contains(commit), "release", commit, FIRST + " or " + LATEST);
+Path releases = Files.createDirectories(repository.toAbsolutePath().resolve(Path.of(".skein", "releases")));
+        Path root = releases.resolve(commit);
         Path built = root.resolve(".built");
         try (FileChannel lock =
                 FileChannel.open(releases.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             // Two runs must not build into the same directory. Closing the channel releases the lock.
             lock.lock();
             if (!Files.exists(built)) {
-                build(repository, root, progress);
+                build(repository, commit, root, progress);
                 Files.createFile(built);
             }
         }
         return at(root);
     }
 
-    private static void build(Path repository, Path root, Progress progress) throws IOException, InterruptedException {
+    private static void build(Path repository, String commit, Path root, Progress progress) throws IOException, InterruptedException {
         FileTree.delete(root);
         Files.createDirectories(root);
         Path log = root.resolve("build.log");
         String archive = root.resolve("source.tar").toString();
-        if (!run(List.of("git", "archive", "--output=" + archive, COMMIT), repository, log, progress)) {
-            throw new IOException("commit " + COMMIT + " is not in the git history of " + repository
+        if (!run(List.of("git", "archive", "--output=" + archive, commit), repository, log, progress)) {
+            throw new IOException("commit " + commit + " is not in the git history of " + repository
                     + " (expected: a full clone; run git fetch --unshallow, or pass --released-build DIR)");
         }
-        progress.say("building release " + COMMIT + " in " + root + "; this is needed once");
+        progress.say("building release " + commit + " in " + root + "; this is needed once");
         List<String> maven =
                 List.of("mvn", "-B", "-DskipTests", "-Dspotless.check.skip", "-pl", MODULE, "-am", "package");
         if (!run(List.of("tar", "-xf", archive), root, log, progress) || !run(maven, root, log, progress)) {
-            throw new IOException("release " + COMMIT + " did not build; see " + log);
+            throw new IOException("release " + commit + " did not build; see " + log);
         }
     }
 
@@ -104,7 +112,26 @@ public record ReleasedBuild(Path root) {
         return jars().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 
-    private Path libraries() {
+/** The highest feature level of the release, which is that of a cluster while one of its nodes runs it. */
+public int featureLevel() throws IOException {
+try (var loader = new URLClassLoader(urls().toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+return loader.loadClass(FeatureLevel.class.getName()).getField("SUPPORTED").getInt(null);
+} catch (ClassNotFoundException firstRelease) {
+return FeatureLevel.INITIAL;
+} catch (ReflectiveOperationException failed) {
+throw new IOException("the feature level of " + root + " cannot be read", failed);
+}
+}
+
+List<URL> urls() throws IOException {
+List<URL> urls = new ArrayList<>();
+for (Path jar : jars()) {
+urls.add(jar.toUri().toURL());
+}
+return urls;
+}
+
+private Path libraries() {
         return root.resolve(Path.of(MODULE, "target", "lib"));
     }
 }

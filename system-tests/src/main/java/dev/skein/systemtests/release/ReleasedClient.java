@@ -50,11 +50,8 @@ public interface ReleasedClient extends AutoCloseable {
 
     /** Connects a client of the given build. */
     static ReleasedClient open(ReleasedBuild build, Setup setup) throws IOException {
-        List<URL> urls = new ArrayList<>();
-        for (Path jar : build.jars()) {
-            urls.add(jar.toUri().toURL());
-        }
-        urls.add(ReleasedClient.class.getProtectionDomain().getCodeSource().getLocation());
+        List<URL> urls = new ArrayList<>(build.urls());
+urls.add(ReleasedClient.class.getProtectionDomain().getCodeSource().getLocation());
         urls.add(Tally.class.getProtectionDomain().getCodeSource().getLocation());
         try {
             return (ReleasedClient) new Loader(urls)

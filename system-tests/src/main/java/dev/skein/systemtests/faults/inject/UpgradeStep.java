@@ -21,8 +21,8 @@ import java.util.Set;
 
 /**
  * One step of a rolling upgrade: a node goes down and comes back, perhaps on the other build or without its data. The
- * step then checks what the upgrade promises: feature level 1 and leaders on both builds while the cluster is mixed,
- * and the highest level once it is not.
+ * step then checks what the upgrade promises: the release's feature level and leaders on both builds while the cluster
+ * is mixed, and the highest level once it is not.
  */
 final class UpgradeStep implements Fault {
 
@@ -96,7 +96,8 @@ final class UpgradeStep implements Fault {
         if (released.isEmpty()) {
             await("every node has feature level " + FeatureLevel.SUPPORTED, () -> hasLevel(FeatureLevel.SUPPORTED));
         } else {
-            await("every node has feature level 1", () -> hasLevel(FeatureLevel.INITIAL));
+            int level = ground.released().orElseThrow().featureLevel();
+await("every node has feature level " + level, () -> hasLevel(level));
         }
         // With more zones, a node need not lead anything.
         if (!released.isEmpty() && ground.nodes().size() == ground.regions().size()) {

@@ -26,7 +26,7 @@ public final class UpgradeSchedule {
         List<FaultKind> steps = new ArrayList<>();
         steps.addAll(List.of(SNAPSHOTS, UPGRADE_NODE, TRANSFER_STORM, KILL_RELEASED_NODE, KILL_UPGRADED_NODE));
         steps.addAll(Collections.nCopies(nodes - 2, UPGRADE_NODE));
-        // One released node is left, so the feature level is still 1. The released build reads what this one wrote.
+        // One released node is left, so the feature level stays. The released build reads what this one wrote.
         steps.addAll(List.of(SNAPSHOTS, WIPE_RELEASED_NODE, ROLL_BACK_NODE, UPGRADE_NODE, UPGRADE_NODE));
         steps.addAll(List.of(SNAPSHOTS, WIPE_UPGRADED_NODE, KILL_ALL));
 
