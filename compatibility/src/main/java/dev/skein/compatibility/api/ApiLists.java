@@ -27,12 +27,20 @@ public final class ApiLists {
             SortedSet<String> jsonFields = JsonFields.of(cluster);
             HttpSurface.awaitMetric(cluster, "skein_router_rtt_micros");
             return Map.of(
-                    "commands.txt", Commands.of(checkout),
-                    "configuration.txt", ConfigurationKeys.all(),
-                    "json-fields.txt", jsonFields,
-                    "metrics.txt", HttpSurface.metrics(cluster),
-                    "routes.txt", routes,
-                    "sealed-types.txt", SealedTypes.all());
+                    "commands.txt",
+                    Commands.of(checkout),
+                    "configuration.txt",
+                    ConfigurationKeys.all(),
+                    "documented-metrics.txt",
+                    HttpSurface.documentedMetrics(checkout),
+                    "json-fields.txt",
+                    jsonFields,
+                    "metrics.txt",
+                    HttpSurface.metrics(cluster),
+                    "routes.txt",
+                    routes,
+                    "sealed-types.txt",
+                    SealedTypes.all());
         }
     }
 }

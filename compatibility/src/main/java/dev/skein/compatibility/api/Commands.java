@@ -18,17 +18,22 @@ import picocli.CommandLine.Model.OptionSpec;
 final class Commands {
     /** The other scripts call a subcommand of one of these. */
     private static final Map<String, String> PROGRAMS = Map.of(
-            "skein", "dev.skein.cli.SkeinCli",
-            "server", "dev.skein.server.SkeinServerMain",
-            "cluster", "dev.skein.local.command.ClusterMain",
-            "drill", "dev.skein.local.command.DrillMain",
-            "faults", "dev.skein.systemtests.faults.FaultsMain",
-            "mutations", "dev.skein.systemtests.faults.MutationsMain",
-            "bench", "dev.skein.benchmarks.BenchMain");
-
-    private static final Map<String, String> FORMER_NAMES = Map.of(
-            "dev.skein.local.command.ClusterMain", "dev.skein.systemtests.launch.ClusterMain",
-            "dev.skein.local.command.DrillMain", "dev.skein.systemtests.drill.DrillMain");
+            "skein",
+            "dev.skein.cli.SkeinCli",
+            "server",
+            "dev.skein.server.SkeinServerMain",
+            "dev",
+            "dev.skein.server.dev.DevMain",
+            "cluster",
+            "dev.skein.local.command.ClusterMain",
+            "drill",
+            "dev.skein.local.command.DrillMain",
+            "faults",
+            "dev.skein.systemtests.faults.FaultsMain",
+            "mutations",
+            "dev.skein.systemtests.faults.MutationsMain",
+            "bench",
+            "dev.skein.benchmarks.BenchMain");
 
     /** A flag that a shell script parses itself, as a label of a case statement. */
     private static final Pattern SHELL_FLAG = Pattern.compile("(?m)^ +(--[a-z-]+)[ )]");
@@ -48,22 +53,13 @@ final class Commands {
             }
         }
         for (var program : PROGRAMS.entrySet()) {
-            add(program.getKey(), new CommandLine(load(program.getValue())).getCommandSpec(), lines);
+            add(program.getKey(), new CommandLine(Class.forName(program.getValue())).getCommandSpec(), lines);
         }
         Constructor<?> router =
                 Class.forName("dev.skein.router.RouterProcessMain").getDeclaredConstructor(PrintStream.class);
         router.setAccessible(true);
         add("router-process", new CommandLine(router.newInstance(System.out)).getCommandSpec(), lines);
         return lines;
-    }
-
-    /** Earlier checkouts have some programs under their former names. */
-    private static Class<?> load(String name) throws ClassNotFoundException {
-        try {
-            return Class.forName(name);
-        } catch (ClassNotFoundException moved) {
-            return Class.forName(FORMER_NAMES.getOrDefault(name, name));
-        }
     }
 
     private static void add(String command, CommandSpec spec, SortedSet<String> lines) {

@@ -13,15 +13,19 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URLConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What nodes serve over HTTP: routes and metrics. */
 final class HttpSurface {
     private static final Pattern SAMPLE = Pattern.compile("(?m)^(skein_\\w+)(\\S*) ");
+    private static final Pattern DOCUMENTED = Pattern.compile("(?m)^- `(skein_\\w+)(\\S*)`");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
 
     /** These are named after the JVM's collectors and memory pools, which differ between JVMs. */
@@ -48,6 +52,20 @@ final class HttpSurface {
                 names.add(name);
                 LABEL.matcher(sample.group(2)).results().forEach(label -> names.add(name + "{" + label.group(1) + "}"));
             }
+        }
+        names.removeIf(JVM_SPECIFIC.asMatchPredicate());
+        return names;
+    }
+
+    /** The names and labels in the generated reference. It also has those that need a hook, a webhook or a failure. */
+    static SortedSet<String> documentedMetrics(Path checkout) throws IOException {
+        SortedSet<String> names = new TreeSet<>();
+        Matcher entry = DOCUMENTED.matcher(Files.readString(checkout.resolve("docs/reference/metrics.md")));
+        while (entry.find()) {
+            names.add(entry.group(1));
+            Stream.of(entry.group(2).split("[{,}]"))
+                    .filter(label -> !label.isEmpty())
+                    .forEach(label -> names.add(entry.group(1) + "{" + label + "}"));
         }
         names.removeIf(JVM_SPECIFIC.asMatchPredicate());
         return names;

@@ -22,10 +22,10 @@ final class JsonFields {
     static SortedSet<String> of(ProbedCluster cluster) throws IOException {
         JsonFields json = new JsonFields(cluster);
         json.messaging();
-        if (ProbedCluster.HAS_GROUPS) {
-            json.groups();
-        }
+        json.groups();
         json.administration();
+        json.backupAndDeletion();
+        json.topology();
         json.drain();
         return json.fields;
     }
@@ -65,12 +65,41 @@ final class JsonFields {
                 .get(0)
                 .path("id")
                 .asText();
+        run("keys revoke-tokens", "--subject=mallory");
+        run("keys revoke-tokens", "--id=stolen");
         run("keys list");
         run("keys revoke", key);
         run("transfer", "chat/0", "b");
         run("routes");
         run("status", "--shards");
         run("namespaces create", "--shards=1", "other");
+    }
+
+    private void backupAndDeletion() throws IOException {
+        String backup = cluster.directory().resolve("backup").toString();
+        run("backup create", "--namespace=chat", "--keys", backup);
+        record("backup verify", ProbedCluster.cli("backup verify --json", backup));
+        run("backup restore", "--as=copy", backup);
+        run("publish", "--message-key=k", "copy:a", "hello");
+        run("history", "copy:a");
+        run("delete", "--serial=3", "--notice=deleted", "--yes", "copy:a");
+        run("purge", "--dry-run", "copy:a");
+        run("purge", "--wait", "--yes", "copy:a");
+        run("namespaces delete", "--dry-run", "copy");
+        run("namespaces delete", "--yes", "copy");
+        run("audit");
+    }
+
+    private void topology() throws IOException {
+        run("regions add", "eu");
+        run("regions list");
+        run("regions remove", "eu");
+        run("balancer pause");
+        run("balancer set", "--moves-max=2");
+        run("balancer resume");
+        run("balancer status");
+        run("plan", "--add-node=us/d", "--remove-node=c", "--moves");
+        run("recover", "--dry-run");
     }
 
     private void drain() throws IOException {
@@ -91,8 +120,12 @@ final class JsonFields {
     }
 
     private List<JsonNode> run(String command, String... arguments) throws IOException {
+        return record(command, cluster.skein(command, arguments));
+    }
+
+    private List<JsonNode> record(String command, String output) throws IOException {
         try (MappingIterator<JsonNode> values =
-                new ObjectMapper().readerFor(JsonNode.class).readValues(cluster.skein(command, arguments))) {
+                new ObjectMapper().readerFor(JsonNode.class).readValues(output)) {
             List<JsonNode> printed = values.readAll();
             printed.forEach(value -> add("skein " + command + ": ", value));
             return printed;

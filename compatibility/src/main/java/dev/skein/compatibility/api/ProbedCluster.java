@@ -20,9 +20,6 @@ import java.util.stream.Stream;
 
 /** Three real nodes on loopback with every optional part enabled: TLS, access control, the edge and metrics. */
 final class ProbedCluster implements AutoCloseable {
-    /** False on a checkout from before consumer groups. */
-    static final boolean HAS_GROUPS = SkeinCli.commandLine().getSubcommands().containsKey("groups");
-
     // Fixed ports, next to the fixtures': this class also runs on earlier checkouts, whose port finder differs.
     // Test JVMs run side by side, so each has its own.
     private static final int PORT = 10881 + 6 * Integer.getInteger("skein.test.fork", 0);
@@ -66,7 +63,7 @@ final class ProbedCluster implements AutoCloseable {
     static ProbedCluster start(Path directory) throws IOException {
         Files.writeString(directory.resolve("root.key"), ROOT_KEY);
         cli("certificates --cluster=probed --node=us/a --node=us/b --node=us/c", "--directory=" + directory);
-        String webhooks = HAS_GROUPS ? "  webhooks: {allow: ['" + WEBHOOK_URL + "']}\n" : "";
+        String webhooks = "  webhooks: {allow: ['" + WEBHOOK_URL + "']}\n";
         String template = CONFIGURATION.formatted(PORT, PORT + 1, PORT + 2, PORT + 3, PORT + 4, PORT + 5);
         List<CompletableFuture<SkeinServer>> starting = Stream.of("a", "b", "c")
                 .map(id -> (template + (id.equals("c") ? EDGE_TLS : "") + webhooks).replace("$ID", id))
@@ -118,7 +115,8 @@ final class ProbedCluster implements AutoCloseable {
         servers.forEach(SkeinServer::closeAtOnce);
     }
 
-    private static String cli(String words, String... more) {
+    /** Runs a {@code skein} command without the options that connect it. */
+    static String cli(String words, String... more) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int status = SkeinCli.commandLine()

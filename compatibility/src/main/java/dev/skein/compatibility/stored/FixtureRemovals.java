@@ -24,9 +24,9 @@ final class FixtureRemovals {
     /** The namespace whose messages are deleted and replaced, and whose audit records are compared. */
     static final String EDITED = "edited";
 
-private static final String LIMITED = "limited";
+    private static final String LIMITED = "limited";
 
-private final FixtureCluster cluster;
+    private final FixtureCluster cluster;
     private final FixtureNode node;
     private final SkeinClient client;
     private final Path backup;
@@ -42,9 +42,9 @@ private final FixtureCluster cluster;
     void writeErased() throws IOException {
         create(EDITED);
         edit(EDITED + ":first");
-create(LIMITED, Retention.newBuilder().setMessagesPerChannel(4).setBytesPerChannel(4_096));
-overwrite(LIMITED + ":first");
-create("reused");
+        create(LIMITED, Retention.newBuilder().setMessagesPerChannel(4).setBytesPerChannel(4_096));
+        overwrite(LIMITED + ":first");
+        create("reused");
         publish("reused:room", "", "of the deleted namespace");
         node.admin()
                 .deleteNamespace(
@@ -65,18 +65,18 @@ create("reused");
         publish(EDITED + ":first", "title", "third title");
         edit(EDITED + ":second");
         overwrite(LIMITED + ":second");
-restore("replayed");
+        restore("replayed");
     }
 
-/** The limit is exceeded only if superseded messages count, which depends on the feature level. */
-private void overwrite(String channel) {
-publish(channel, "quiet", "the only value");
-for (int i = 1; i <= 8; i++) {
-publish(channel, "busy", "value " + i);
-}
-}
+    /** The limit is exceeded only if superseded messages count, which depends on the feature level. */
+    private void overwrite(String channel) {
+        publish(channel, "quiet", "the only value");
+        for (int i = 1; i <= 8; i++) {
+            publish(channel, "busy", "value " + i);
+        }
+    }
 
-private void edit(String channel) {
+    private void edit(String channel) {
         for (int i = 1; i <= 6; i++) {
             publish(channel, "", "line " + i);
         }
@@ -101,10 +101,10 @@ private void edit(String channel) {
     }
 
     private void create(String name) {
-create(name, Retention.newBuilder());
-}
+        create(name, Retention.newBuilder());
+    }
 
-private void create(String name, Retention.Builder limits) {
+    private void create(String name, Retention.Builder limits) {
         NamespaceSpec.Builder spec = NamespaceSpec.newBuilder()
                 .setName(name)
                 .setShards(1)

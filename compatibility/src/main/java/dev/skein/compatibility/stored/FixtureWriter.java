@@ -121,8 +121,8 @@ public final class FixtureWriter {
         enter("bo", "chat:lobby");
         createKey("reader", "chat:*");
         String revoked = createKey("revoked", "chat:*");
-revokeTokens("early");
-snapshotControlGroup();
+        revokeTokens("early");
+        snapshotControlGroup();
         cluster.snapshot();
 
         // The rest is in the log only.
@@ -132,7 +132,7 @@ snapshotControlGroup();
         enter("cy", "chat:lobby", "chat:kitchen");
         createKey("late", "aged:*");
         node.admin().revokeKey(RevokeKeyRequest.newBuilder().setId(revoked).build());
-revokeTokens("late");
+        revokeTokens("late");
         removals.writeToLog();
         topology.writeToLog();
         groups.writeToLog();
@@ -245,8 +245,13 @@ revokeTokens("late");
         return created.getKey().getId();
     }
 
-private void revokeTokens(String tag) {
-Stream.of(TokenRevocation.newBuilder().setSubject(tag + "-user"), TokenRevocation.newBuilder().setTokenId(tag + "-token"))
-.forEach(each -> node.admin().revokeTokens(RevokeTokensRequest.newBuilder().setRevocation(each).build()));
-}
+    private void revokeTokens(String tag) {
+        Stream.of(
+                        TokenRevocation.newBuilder().setSubject(tag + "-user"),
+                        TokenRevocation.newBuilder().setTokenId(tag + "-token"))
+                .forEach(each -> node.admin()
+                        .revokeTokens(RevokeTokensRequest.newBuilder()
+                                .setRevocation(each)
+                                .build()));
+    }
 }

@@ -1,7 +1,5 @@
 package dev.skein.compatibility.stored;
 
-import dev.skein.client.backup.BackupReport;
-import dev.skein.client.backup.offline.BackupVerifier;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.skein.compatibility.stored.FixtureTraffic.section;
 import static dev.skein.systemtests.cluster.Eventually.eventually;
@@ -14,7 +12,9 @@ import dev.skein.client.ConsumeOptions;
 import dev.skein.client.PatternGap;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.Worker;
+import dev.skein.client.backup.BackupReport;
 import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.backup.offline.BackupVerifier;
 import dev.skein.client.groups.GroupStatus;
 import dev.skein.compatibility.stored.Fixture.Published;
 import dev.skein.core.FileTree;
@@ -120,8 +120,12 @@ class StoredDataIT {
             if (hasGroups(fixture)) {
                 client.groups().delete(FixtureGroups.BACKED_UP).join();
             }
-            boolean keys = BackupVerifier.verify(fixture.backup()).increments().stream().allMatch(BackupReport::keys);
-client.backups().restore(fixture.backup(), RestoreOptions.defaults().withNewName("copy").withKeys(keys))
+            boolean keys = BackupVerifier.verify(fixture.backup()).increments().stream()
+                    .allMatch(BackupReport::keys);
+            client.backups()
+                    .restore(
+                            fixture.backup(),
+                            RestoreOptions.defaults().withNewName("copy").withKeys(keys))
                     .join();
             if (hasGroups(fixture)) {
                 GroupStatus restored =

@@ -128,8 +128,12 @@ public final class FaultsMain implements Callable<Integer> {
             description = "A built tree that upgrade starts from in place of --release.")
     private @Nullable Path releasedBuild;
 
-@Option(names = "--release", paramLabel = "COMMIT", description = "The release that upgrade starts from: " + ReleasedBuild.FIRST + " (default) or " + ReleasedBuild.LATEST + ". It is built once from the git history, in .skein/releases.")
-private @Nullable String release;
+    @Option(
+            names = "--release",
+            paramLabel = "COMMIT",
+            description = "The release that upgrade starts from: " + ReleasedBuild.FIRST + " (default) or "
+                    + ReleasedBuild.LATEST + ". It is built once from the git history, in .skein/releases.")
+    private @Nullable String release;
 
     @Mixin
     private RunOptions options = new RunOptions();
@@ -289,9 +293,14 @@ private @Nullable String release;
     }
 
     private Optional<ReleasedBuild> released(List<Scenario> possible) throws IOException, InterruptedException {
-        Checks.check(release == null || releasedBuild == null, "release", String.valueOf(release), "none with --released-build");
-if (possible.stream().noneMatch(Scenario::startsReleased)) {
-Checks.check(release == null, "release", String.valueOf(release), "only with --scenario upgrade or upgraded");
+        Checks.check(
+                release == null || releasedBuild == null,
+                "release",
+                String.valueOf(release),
+                "none with --released-build");
+        if (possible.stream().noneMatch(Scenario::startsReleased)) {
+            Checks.check(
+                    release == null, "release", String.valueOf(release), "only with --scenario upgrade or upgraded");
             Checks.check(
                     releasedBuild == null,
                     "released-build",
@@ -305,7 +314,8 @@ Checks.check(release == null, "release", String.valueOf(release), "only with --s
         Path repository = Path.of(System.getenv().getOrDefault("SKEIN_ROOT", "."));
         return Optional.of(
                 releasedBuild == null
-                        ? ReleasedBuild.fromHistory(repository, release == null ? ReleasedBuild.FIRST : release, Progress.timed())
+                        ? ReleasedBuild.fromHistory(
+                                repository, release == null ? ReleasedBuild.FIRST : release, Progress.timed())
                         : ReleasedBuild.at(releasedBuild));
     }
 }

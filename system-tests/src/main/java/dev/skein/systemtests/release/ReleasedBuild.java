@@ -1,18 +1,18 @@
 package dev.skein.systemtests.release;
 
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.util.ArrayList;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.FileTree;
 import dev.skein.local.process.Progress;
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -48,8 +48,8 @@ public record ReleasedBuild(Path root) {
     /** Exports a release from the repository's history into {@code .skein/releases} and builds it, once. */
     public static ReleasedBuild fromHistory(Path repository, String commit, Progress progress)
             throws IOException, InterruptedException {
-Checks.check(List.of(FIRST, LATEST).contains(commit), "release", commit, FIRST + " or " + LATEST);
-Path releases = Files.createDirectories(repository.toAbsolutePath().resolve(Path.of(".skein", "releases")));
+        Checks.check(List.of(FIRST, LATEST).contains(commit), "release", commit, FIRST + " or " + LATEST);
+        Path releases = Files.createDirectories(repository.toAbsolutePath().resolve(Path.of(".skein", "releases")));
         Path root = releases.resolve(commit);
         Path built = root.resolve(".built");
         try (FileChannel lock =
@@ -64,7 +64,8 @@ Path releases = Files.createDirectories(repository.toAbsolutePath().resolve(Path
         return at(root);
     }
 
-    private static void build(Path repository, String commit, Path root, Progress progress) throws IOException, InterruptedException {
+    private static void build(Path repository, String commit, Path root, Progress progress)
+            throws IOException, InterruptedException {
         FileTree.delete(root);
         Files.createDirectories(root);
         Path log = root.resolve("build.log");
@@ -112,26 +113,28 @@ Path releases = Files.createDirectories(repository.toAbsolutePath().resolve(Path
         return jars().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 
-/** The highest feature level of the release, which is that of a cluster while one of its nodes runs it. */
-public int featureLevel() throws IOException {
-try (var loader = new URLClassLoader(urls().toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-return loader.loadClass(FeatureLevel.class.getName()).getField("SUPPORTED").getInt(null);
-} catch (ClassNotFoundException firstRelease) {
-return FeatureLevel.INITIAL;
-} catch (ReflectiveOperationException failed) {
-throw new IOException("the feature level of " + root + " cannot be read", failed);
-}
-}
+    /** The highest feature level of the release, which is that of a cluster while one of its nodes runs it. */
+    public int featureLevel() throws IOException {
+        try (var loader = new URLClassLoader(urls().toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            return loader.loadClass(FeatureLevel.class.getName())
+                    .getField("SUPPORTED")
+                    .getInt(null);
+        } catch (ClassNotFoundException firstRelease) {
+            return FeatureLevel.INITIAL;
+        } catch (ReflectiveOperationException failed) {
+            throw new IOException("the feature level of " + root + " cannot be read", failed);
+        }
+    }
 
-List<URL> urls() throws IOException {
-List<URL> urls = new ArrayList<>();
-for (Path jar : jars()) {
-urls.add(jar.toUri().toURL());
-}
-return urls;
-}
+    List<URL> urls() throws IOException {
+        List<URL> urls = new ArrayList<>();
+        for (Path jar : jars()) {
+            urls.add(jar.toUri().toURL());
+        }
+        return urls;
+    }
 
-private Path libraries() {
+    private Path libraries() {
         return root.resolve(Path.of(MODULE, "target", "lib"));
     }
 }

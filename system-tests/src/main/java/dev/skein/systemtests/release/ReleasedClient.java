@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -51,7 +50,7 @@ public interface ReleasedClient extends AutoCloseable {
     /** Connects a client of the given build. */
     static ReleasedClient open(ReleasedBuild build, Setup setup) throws IOException {
         List<URL> urls = new ArrayList<>(build.urls());
-urls.add(ReleasedClient.class.getProtectionDomain().getCodeSource().getLocation());
+        urls.add(ReleasedClient.class.getProtectionDomain().getCodeSource().getLocation());
         urls.add(Tally.class.getProtectionDomain().getCodeSource().getLocation());
         try {
             return (ReleasedClient) new Loader(urls)

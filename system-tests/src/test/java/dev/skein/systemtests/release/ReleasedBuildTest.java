@@ -15,7 +15,8 @@ class ReleasedBuildTest {
 
     @Test
     void withoutHistoryTheErrorNamesBothWaysOut() {
-        String text = assertThrows(IOException.class, () -> ReleasedBuild.fromHistory(directory, ReleasedBuild.FIRST, line -> {}))
+        String text = assertThrows(
+                        IOException.class, () -> ReleasedBuild.fromHistory(directory, ReleasedBuild.FIRST, line -> {}))
                 .getMessage();
 
         assertTrue(text.contains("git fetch --unshallow") && text.contains("--released-build"), text);

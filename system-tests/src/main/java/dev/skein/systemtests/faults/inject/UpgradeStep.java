@@ -97,7 +97,7 @@ final class UpgradeStep implements Fault {
             await("every node has feature level " + FeatureLevel.SUPPORTED, () -> hasLevel(FeatureLevel.SUPPORTED));
         } else {
             int level = ground.released().orElseThrow().featureLevel();
-await("every node has feature level " + level, () -> hasLevel(level));
+            await("every node has feature level " + level, () -> hasLevel(level));
         }
         // With more zones, a node need not lead anything.
         if (!released.isEmpty() && ground.nodes().size() == ground.regions().size()) {
