@@ -17,6 +17,7 @@ import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.RestoredRuns;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.Slice;
+import dev.skein.replication.shard.consumer.ConsumerTable;
 import dev.skein.replication.shard.dedup.MessageIdWindow;
 import dev.skein.replication.shard.read.EntryView;
 import dev.skein.replication.shard.row.ErasureJournal;
@@ -41,7 +42,8 @@ record ImportApplier(
         RestoredRuns runs,
         Deletions deletions,
         MessageIdWindow ids,
-        ErasureJournal journal) {
+        ErasureJournal journal,
+        ConsumerTable consumers) {
 
     CommandOutcome apply(ImportBatch batch, EntryView entry) throws InvalidProtocolBufferException {
         boolean fresh = batch.getThrough() > progress.importedThrough;
@@ -62,6 +64,9 @@ record ImportApplier(
             adopt(batch.getSummary());
             progress.importedThrough = batch.getThrough();
             progress.importedSerial = progress.shardSerial;
+        }
+        if (batch.hasPending() && refusal.isEmpty()) {
+            refusal = refusal(batch).or(() -> consumers.restore(batch.getPending(), channels::head));
         }
         if (unused > 0) {
             journal.entry(progress.index);

@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.replication.v1.ChannelProgress;
 import dev.skein.proto.replication.v1.ChannelState;
+import dev.skein.proto.replication.v1.DoneSerials;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.PublishSection;
@@ -12,6 +14,7 @@ import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
+import dev.skein.replication.shard.consumer.ConsumerLimits;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Refusals;
 import dev.skein.wire.ChannelKey;
@@ -38,6 +41,7 @@ public final class ImportEntries {
             within("through", batch.getThrough(), batch.getAfter(), Long.MAX_VALUE);
             batch.getRunsList().forEach(run -> check(run, timeMax));
             batch.getChannelsList().forEach(ImportEntries::check);
+            batch.getPending().getChannelsList().forEach(ImportEntries::check);
             within("serial floor", batch.getSummary().getSerialFloor(), 0, SERIAL_MAX);
             within("floor time", batch.getSummary().getFloorTimeMs(), 0, timeMax);
             return Optional.empty();
@@ -55,6 +59,9 @@ public final class ImportEntries {
                 .addAllChannels(batch.getChannelsList())
                 .setSummary(batch.getSummary())
                 .setSupersede(batch.getSupersede());
+        if (batch.hasPending()) {
+            places.setPending(batch.getPending());
+        }
         for (MessageRun run : batch.getRunsList()) {
             places.addRuns(MessageRun.newBuilder()
                     .setFirstSerial(run.getFirstSerial())
@@ -102,6 +109,18 @@ public final class ImportEntries {
                     throw new ReplicationException(Refusals.malformed(
                             "cause of a gap", gap.getCauseValue(), "retention, expired, deleted or superseded"));
             }
+        }
+    }
+
+    private static void check(ChannelProgress row) {
+        channel(row.getChannel());
+        within("bytes of a channel's progress", row.getSerializedSize(), 0, ConsumerLimits.ROW_BYTES_MAX);
+        long done = row.getDoneThrough();
+        within("done through", done, 0, SERIAL_MAX);
+        for (DoneSerials range : row.getDoneAheadList()) {
+            within("first serial done ahead", range.getFirst(), done + 1, SERIAL_MAX);
+            done = range.getLast();
+            within("last serial done ahead", done, range.getFirst(), SERIAL_MAX);
         }
     }
 

@@ -2,13 +2,12 @@ package dev.skein.replication.shard;
 
 import dev.skein.core.Checks;
 import dev.skein.proto.error.v1.Reason;
-import dev.skein.proto.replication.v1.ConsumerBacklog;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardExport;
+import dev.skein.replication.shard.consumer.BacklogExport;
 import dev.skein.wire.Errors;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -20,8 +19,7 @@ final class OpenExports {
     private final Set<ShardExport> open = new HashSet<>();
     private boolean closed;
 
-    /** @param backlogs read after the export's messages, so that they account for every one of them */
-    synchronized ShardExport add(Supplier<ShardExport> opener, Supplier<List<ConsumerBacklog>> backlogs) {
+    synchronized ShardExport add(Supplier<ShardExport> opener, Supplier<BacklogExport> backlogs) {
         if (closed) {
             throw new ReplicationException(Reason.REASON_SHARD_FENCED, "export: the replica has stopped");
         }
@@ -29,15 +27,17 @@ final class OpenExports {
             throw new ReplicationException(
                     Errors.overloaded(Checks.text("exports of a replica", OPEN_MAX + 1, "at most " + OPEN_MAX), 1_000));
         }
+        BacklogExport progress = backlogs.get();
         ShardExport export = opener.get();
         open.add(export);
         return new ShardExport() {
+            private volatile boolean runsFollow;
+
             @Override
             public ExportChunk next(int bytesMax) {
-                ExportChunk chunk = export.next(bytesMax);
-                return chunk.hasEnd()
-                        ? chunk.toBuilder().addAllConsumers(backlogs.get()).build()
-                        : chunk;
+                ExportChunk chunk = export.next(runsFollow ? bytesMax : bytesMax / (1 + progress.groups()));
+                runsFollow = chunk.getThroughIndex() < chunk.getLastIndex();
+                return progress.addTo(chunk);
             }
 
             @Override

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard;
 
+import com.google.common.primitives.UnsignedLongs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.client.v1.GapCause;
@@ -107,11 +108,11 @@ final class ShardState {
         retention = new Retention(writes, progress, channels, dead, totals, journal);
         deletions = new Deletions(writes, progress, channels, retention, dead, journal);
         removals = new RecentRemovals(writes, progress);
+        consumers = new ConsumerTable(writes, progress);
         imports = new ImportApplier(
-                progress, channels, new RestoredRuns(writes, progress, channels), deletions, ids, journal);
+                progress, channels, new RestoredRuns(writes, progress, channels), deletions, ids, journal, consumers);
         sections = new SectionApplier(progress, channels, producers, ids, tails);
         presence = new PresenceTable(writes, progress, store);
-        consumers = new ConsumerTable(writes, progress);
         retention.onTrim(consumers::trimmed);
     }
 
@@ -217,9 +218,14 @@ final class ShardState {
             return settled.get();
         }
         RemovalResult.Builder result = RemovalRules.resolve(removal, writes, progress, head);
+        // Memory may still hold trimmed messages for subscribers that keep up, so a deletion reports those too.
+        long trimmed = UnsignedLongs.min(removal.getLastSerial(), head.firstSerial - 1);
+        long last = Math.max(trimmed, result.getLastSerial());
         if (result.getLastSerial() != 0) {
-            HistoryGap gap = Gaps.of(result.getFirstSerial(), result.getLastSerial(), GapCause.GAP_CAUSE_DELETED);
-            deletions.hide(channel, gap);
+            deletions.hide(channel, Gaps.of(result.getFirstSerial(), last, GapCause.GAP_CAUSE_DELETED));
+        }
+        if (removal.getFirstSerial() <= last) {
+            HistoryGap gap = Gaps.of(removal.getFirstSerial(), last, GapCause.GAP_CAUSE_DELETED);
             tailGaps.add(new TailGap(ChannelKey.of(channel), gap, tails.size()));
         }
         for (PublishOutcome notice : publish(entry)) {

@@ -51,7 +51,7 @@ public final class BackupServices implements AutoCloseable {
         this.replication = replication;
         Replicas replicas = new Replicas(context.self().id(), replication, peers, neighbours);
         this.exports = new ShardExports(replicas);
-        this.imports = new ShardImports(replicas);
+        this.imports = new ShardImports(replication, replicas);
         this.groups = new GroupCopies(
                 replication, control, context.config().node().webhooks().allow(), context.time());
         this.restores = new Restores(context.config().cluster().regions(), replication, control, groups);
@@ -104,7 +104,7 @@ public final class BackupServices implements AutoCloseable {
 
         @Override
         public void exportKeys(ExportKeysRequest request, StreamObserver<ExportKeysResponse> caller) {
-            reply(caller, () -> CompletableFuture.completedFuture(keys.export()));
+            reply(caller, () -> CompletableFuture.completedFuture(keys.export(request)));
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.skein.server.backup;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.SurvivalGoal;
@@ -14,6 +15,8 @@ import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.FinishRestore;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.replication.control.GroupRules;
 import dev.skein.replication.control.NamespaceRules;
 import dev.skein.replication.control.Topology;
 import dev.skein.server.admin.ControlPlane;
@@ -51,7 +54,7 @@ final class Restores {
                 replication.control(),
                 ControlCommand.newBuilder().setCreateNamespace(spec).build());
         if (Replicas.find(replication.control(), spec.getName()).isPresent()) {
-            return CompletableFuture.completedFuture(begun(request, true));
+            return resume(request);
         }
         if (request.getValidateOnly()) {
             return CompletableFuture.completedFuture(BeginRestoreResponse.getDefaultInstance());
@@ -66,6 +69,25 @@ final class Restores {
         return groups.add(request).thenCompose(response -> control.propose(
                         ControlCommand.newBuilder().setFinishRestore(finish))
                 .thenApply(done -> response));
+    }
+
+    private CompletableFuture<BeginRestoreResponse> resume(BeginRestoreRequest request) {
+        BeginRestoreResponse begun = begun(request, true);
+        if (request.getValidateOnly() || FeatureGate.level(replication.control()) < FeatureLevel.COMBINED) {
+            return CompletableFuture.completedFuture(begun);
+        }
+        var wanted = FinishRestoreRequest.newBuilder()
+                .setNamespace(request.getSpec().getName())
+                .setRestoreId(request.getRestoreId())
+                .addAllGroups(request.getGroupsList());
+        return groups.add(wanted.build()).thenApply(added -> {
+            BeginRestoreResponse.Builder response = begun.toBuilder();
+            for (String name : added.getGroupsRestoredList()) {
+                GroupRules.find(replication.control(), name)
+                        .ifPresent(group -> response.putGenerations(name, group.getGeneration()));
+            }
+            return response.build();
+        });
     }
 
     /** If the nodes cannot meet the settings, tries the default number of voters, and then the goal ZONE. */

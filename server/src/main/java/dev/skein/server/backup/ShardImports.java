@@ -2,6 +2,7 @@ package dev.skein.server.backup;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.ImportRequest;
@@ -10,7 +11,9 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.locate.UnaryAnswer;
 import dev.skein.wire.ChannelHash;
 import java.util.concurrent.CompletableFuture;
@@ -22,9 +25,11 @@ final class ShardImports {
 
     private static final long FORWARD_SECONDS_MAX = 30;
 
+    private final Replication replication;
     private final Replicas replicas;
 
-    ShardImports(Replicas replicas) {
+    ShardImports(Replication replication, Replicas replicas) {
+        this.replication = replication;
         this.replicas = replicas;
     }
 
@@ -37,6 +42,10 @@ final class ShardImports {
     CompletableFuture<ImportResponse> here(ImportRequest request) {
         Namespace namespace = namespace(request);
         check(request, namespace);
+        if (request.getBatch().hasPending()) {
+            FeatureGate.require(
+                    replication.control(), FeatureLevel.COMBINED, "restoring the progress of consumer groups");
+        }
         return replicas.local(namespace, request.getShard())
                 .importBatch(request.getBatch())
                 .thenApply(through ->

@@ -36,13 +36,19 @@ final class Backlog {
 
     private static long inChannel(StoreReader view, ChannelProgress row) {
         ChannelHead head = head(view, row.getChannel());
+        long next = firstPending(view, head, row);
+        return head.retains(next) ? RunCursor.at(view, head, next).timeMillis() : NONE;
+    }
+
+    /** The first readable serial that a row is not done with. It is beyond the channel's end if there is none. */
+    static long firstPending(StoreReader view, ChannelHead head, ChannelProgress row) {
         long next = readableFrom(view, head, row.getDoneThrough() + 1);
         for (DoneSerials done : row.getDoneAheadList()) {
             if (done.getFirst() <= next && next <= done.getLast()) {
                 next = readableFrom(view, head, done.getLast() + 1);
             }
         }
-        return head.retains(next) ? RunCursor.at(view, head, next).timeMillis() : NONE;
+        return next;
     }
 
     private static long aboveFloor(StoreReader view, GroupRows group) {
@@ -75,7 +81,7 @@ final class Backlog {
     }
 
     /** The first serial from this one on that is neither trimmed nor in a gap. */
-    private static long readableFrom(StoreReader view, ChannelHead head, long serial) {
+    static long readableFrom(StoreReader view, ChannelHead head, long serial) {
         long next = Math.max(serial, head.firstReadable());
         for (HistoryGap gap = Gaps.from(view, head, next);
                 gap != null && gap.getFirstSerial() <= next;
@@ -85,7 +91,7 @@ final class Backlog {
         return next;
     }
 
-    private static ChannelHead head(StoreReader view, String channel) {
+    static ChannelHead head(StoreReader view, String channel) {
         return ChannelHead.read(channel, view.get(Keys.head(channel)));
     }
 }

@@ -2,7 +2,6 @@ package dev.skein.replication.shard.consumer;
 
 import dev.skein.proto.replication.v1.ChannelLoss;
 import dev.skein.proto.replication.v1.ChannelProgress;
-import dev.skein.proto.replication.v1.ConsumerBacklog;
 import dev.skein.proto.replication.v1.ConsumerProgress;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.LoadGuard;
@@ -57,25 +56,12 @@ public final class ConsumerReader {
         }
     }
 
-    /** Where each group's backlog begins, for a backup. Otherwise like {@link #load}. */
-    public List<ConsumerBacklog> backlogs() {
-        try (StoreView view = guard.view(store)) {
-            return headers().keySet().stream()
-                    .sorted()
-                    .flatMap(group -> find(view, group).stream())
-                    .map(group -> backlog(view, group))
-                    .toList();
-        }
+    /** Begins to read the groups' progress for a backup. */
+    public BacklogExport backlogs() {
+        return new BacklogExport(() -> guard.view(store), headers());
     }
 
-    private static ConsumerBacklog backlog(StoreReader view, GroupRows group) {
-        ConsumerBacklog.Builder backlog =
-                ConsumerBacklog.newBuilder().setGroup(group.name()).setGeneration(group.header.getGeneration());
-        long oldest = Backlog.oldestMillis(view, group);
-        return (oldest == Backlog.NONE ? backlog : backlog.setOldestMs(oldest)).build();
-    }
-
-    private static Optional<GroupRows> find(StoreReader view, String group) {
+    static Optional<GroupRows> find(StoreReader view, String group) {
         return Optional.ofNullable(view.get(Keys.consumer(group))).map(row -> GroupRows.read(view, row));
     }
 }

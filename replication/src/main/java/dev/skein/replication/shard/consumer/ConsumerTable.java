@@ -5,8 +5,10 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.ChannelProgress;
 import dev.skein.proto.replication.v1.ConsumerAdvance;
 import dev.skein.proto.replication.v1.ConsumerCommand;
+import dev.skein.proto.replication.v1.ConsumerFloor;
 import dev.skein.proto.replication.v1.ConsumerProgress;
 import dev.skein.proto.replication.v1.ConsumerStart;
+import dev.skein.proto.replication.v1.PendingChannels;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.row.Keys;
@@ -19,10 +21,12 @@ import dev.skein.replication.store.Cursor;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Applies the commands of consumer groups. Memory holds each group's header, and the rows that the present batch has
@@ -82,6 +86,37 @@ public final class ConsumerTable {
         GroupRows group = groups.get(name);
         if (group != null) {
             used.add(group);
+            digest(group);
+        }
+        return refusal;
+    }
+
+    /** Stores progress from a backup, unless a dispatcher has recorded some, or the group was reset since. */
+    public Optional<Error> restore(PendingChannels pending, Function<String, ChannelHead> heads) {
+        if (!progress.hasLevel(FeatureLevel.COMBINED)) {
+            return Optional.of(Refusals.level(progress.policy.getFeatureLevel(), FeatureLevel.COMBINED));
+        }
+        String name = pending.getGroup();
+        GroupRows present = groups.get(name);
+        if (present != null
+                && (present.header.getVersion() != 0 || present.header.getGeneration() > pending.getGeneration())) {
+            return Optional.empty();
+        }
+        ConsumerCommand.Builder command = ConsumerCommand.newBuilder().setGroup(name);
+        command.getStartBuilder()
+                .setGeneration(pending.getGeneration())
+                .setDefinitionsVersion(definitionsVersion)
+                .setPattern(pending.getPattern())
+                .setFloor(ConsumerFloor.newBuilder()
+                        .setIndex(progress.index)
+                        .setShardSerial(progress.shardSerial)
+                        .setTimeMs(progress.logTime));
+        Optional<Error> refusal = apply(command.build());
+        if (refusal.isEmpty()) {
+            GroupRows group = Objects.requireNonNull(groups.get(name));
+            pending.getChannelsList()
+                    .forEach(row -> RestoredRows.add(writes, group, heads.apply(row.getChannel()), row));
+            changed.add(name);
             digest(group);
         }
         return refusal;

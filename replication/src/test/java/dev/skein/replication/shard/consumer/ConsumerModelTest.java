@@ -18,9 +18,12 @@ import dev.skein.proto.replication.v1.ConsumerFloor;
 import dev.skein.proto.replication.v1.ConsumerProgress;
 import dev.skein.proto.replication.v1.ConsumerStart;
 import dev.skein.proto.replication.v1.DoneSerials;
+import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRetry;
+import dev.skein.proto.replication.v1.PendingChannels;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.proto.replication.v1.ShardSummary;
 import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
@@ -225,7 +228,12 @@ final class ConsumerModelTest {
 
     private void check() {
         assertEquals(groups.keySet(), it.reader().headers().keySet());
-        List<ConsumerBacklog> backlogs = it.reader().backlogs();
+        ExportChunk.Builder channels = ExportChunk.newBuilder().setEnd(ShardSummary.getDefaultInstance());
+        lastSerials.forEach((channel, last) ->
+                channels.addChannelsBuilder().setChannel(channel).setLastSerial(last));
+        ExportChunk exported = it.reader().backlogs().addTo(channels.build());
+        exported.getPendingList().forEach(this::checkPending);
+        List<ConsumerBacklog> backlogs = exported.getConsumersList();
         assertEquals(groups.size(), backlogs.size());
         for (ConsumerBacklog backlog : backlogs) {
             String name = backlog.getGroup();
@@ -241,6 +249,22 @@ final class ConsumerModelTest {
             assertEquals(
                     group.oldestOpenMillis(readable),
                     backlog.hasOldestMs() ? OptionalLong.of(backlog.getOldestMs()) : OptionalLong.empty());
+        }
+    }
+
+    private void checkPending(PendingChannels pending) {
+        for (Message message : readable) {
+            long serial = message.serial();
+            boolean listed = pending.getChannelsList().stream()
+                    .filter(row -> row.getChannel().equals(message.channel()) && serial > row.getDoneThrough())
+                    .anyMatch(row -> row.getDoneAheadList().stream()
+                            .noneMatch(done -> done.getFirst() <= serial && serial <= done.getLast()));
+            assertEquals(
+                    groups.get(pending.getGroup())
+                            .oldestOpenMillis(List.of(message))
+                            .isPresent(),
+                    listed,
+                    message::toString);
         }
     }
 
