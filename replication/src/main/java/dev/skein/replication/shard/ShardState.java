@@ -8,6 +8,7 @@ import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.ImportBatch;
+import dev.skein.proto.replication.v1.LetterCommand;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.proto.replication.v1.ShardPolicy;
@@ -26,6 +27,7 @@ import dev.skein.replication.shard.channel.TrimTotals;
 import dev.skein.replication.shard.consumer.ConsumerTable;
 import dev.skein.replication.shard.dedup.MessageIdWindow;
 import dev.skein.replication.shard.dedup.ProducerTable;
+import dev.skein.replication.shard.letter.LetterTables;
 import dev.skein.replication.shard.presence.PresenceTable;
 import dev.skein.replication.shard.read.EntryView;
 import dev.skein.replication.shard.read.TailSlice;
@@ -85,6 +87,7 @@ final class ShardState {
     private final Deletions deletions;
     private final RecentRemovals removals;
     private final ImportApplier imports;
+    private final LetterTables letters;
     final PresenceTable presence;
     final ConsumerTable consumers;
 
@@ -112,6 +115,7 @@ final class ShardState {
         imports = new ImportApplier(
                 progress, channels, new RestoredRuns(writes, progress, channels), deletions, ids, journal, consumers);
         sections = new SectionApplier(progress, channels, producers, ids, tails);
+        letters = new LetterTables(writes, progress, channels, this::hide, section -> sections.apply(section, 0));
         presence = new PresenceTable(writes, progress, store);
         retention.onTrim(consumers::trimmed);
     }
@@ -174,6 +178,7 @@ final class ShardState {
     /** Notes when new messages expire, and lets those with a key supersede earlier ones. */
     private void inspect(TailSlice slice) {
         SectionView section = slice.section();
+        letters.published(section, slice.serial());
         boolean keyed = progress.policy.getRetention().getLatestPerKey();
         WireReader reader = section.reader();
         for (int i = 0; i < slice.count() && !section.ephemeral(); i++) {
@@ -181,6 +186,7 @@ final class ShardState {
             journal.expires(TailMessage.expiry(slice.timeMillis(), MessageFields.ttlMillis(section, ordinal, reader)));
             ByteString key = keyed ? MessageFields.key(section, ordinal, reader) : ByteString.EMPTY;
             if (!key.isEmpty()) {
+                letters.keyed(slice.channel(), key, slice.serial() + i);
                 deletions
                         .supersede(slice.channel().toString(), key, slice.serial() + i)
                         .ifPresent(gap -> tailGaps.add(new TailGap(slice.channel(), gap, tails.size())));
@@ -188,8 +194,18 @@ final class ShardState {
         }
     }
 
-    /** Null for an entry that neither deletes nor restores. */
+    private void hide(String channel, HistoryGap gap) {
+        deletions.hide(channel, gap);
+        tailGaps.add(new TailGap(ChannelKey.of(channel), gap, tails.size()));
+    }
+
+    /** Null for an entry that is no deletion, restore or command about dead letters. */
     private @Nullable CommandOutcome command(EntryView entry) throws InvalidProtocolBufferException {
+        LetterCommand letterCommand = entry.letters();
+        if (letterCommand != null) {
+            letters.apply(letterCommand);
+            return new CommandOutcome.Applied();
+        }
         Removal removal = entry.removal();
         ImportBatch batch = entry.restore();
         if ((removal != null || batch != null) && !progress.erases()) {
@@ -198,7 +214,10 @@ final class ShardState {
         if (batch != null) {
             long before = progress.importedThrough;
             CommandOutcome outcome = imports.apply(batch, entry);
-            breaksTails |= progress.importedThrough != before;
+            if (progress.importedThrough != before) {
+                breaksTails = true;
+                letters.imported(batch, entry);
+            }
             return outcome;
         }
         return removal == null ? null : remove(removal, entry);
@@ -217,6 +236,7 @@ final class ShardState {
             }
             return settled.get();
         }
+        letters.removed(removal);
         RemovalResult.Builder result = RemovalRules.resolve(removal, writes, progress, head);
         // Memory may still hold trimmed messages for subscribers that keep up, so a deletion reports those too.
         long trimmed = UnsignedLongs.min(removal.getLastSerial(), head.firstSerial - 1);
@@ -283,6 +303,7 @@ final class ShardState {
         boolean hadPolicy = progress.policy.getVersion() > 0;
         boolean erased = progress.erases();
         progress.adopt(policy);
+        letters.policyChanged();
         if (progress.erases() && !erased && hadPolicy) {
             ErasureJournal.scan(writes, 0, progress.index);
         }
