@@ -13,16 +13,12 @@ import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.Presence;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.admin.SurvivalGoal;
-import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
 import dev.skein.core.text.Sizes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.StringJoiner;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -51,7 +47,7 @@ public final class NamespacesCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "COMMAND: none given (expected: list, create, alter or delete)");
+                spec.commandLine(), "COMMAND: none given (expected: list, create, update, alter or delete)");
     }
 
     @Command(name = "list", description = "Prints all namespaces.")
@@ -64,7 +60,7 @@ public final class NamespacesCommand implements Runnable {
     @Command(name = "create", description = "Creates a namespace.")
     void create(
             @Mixin ClusterOptions cluster,
-            @Mixin Policy policy,
+            @Mixin NamespaceOptions policy,
             @Mixin EdgePolicy edge,
             @Parameters(paramLabel = "NAME", description = "The namespace.") String name,
             @Option(
@@ -82,8 +78,8 @@ public final class NamespacesCommand implements Runnable {
         NamespaceSpec spec = new NamespaceSpec(
                 name,
                 shards,
-                policy.placement.goal().orElse(SurvivalGoal.DEFAULT),
-                policy.placement.home().orElse(""),
+                policy.placement().goal().orElse(SurvivalGoal.DEFAULT),
+                policy.placement().home().orElse(""),
                 voters,
                 policy.fsync().orElse(FsyncMode.DEFAULT),
                 policy.retention().orElse(Retention.unlimited()),
@@ -91,40 +87,65 @@ public final class NamespacesCommand implements Runnable {
                 policy.messageBytes().orElse(0),
                 policy.presence().orElse(Presence.off()),
                 edge.options(),
-                policy.payload,
-                policy.placement.regions().orElse(List.of()),
+                policy.payload(),
+                policy.placement().regions().orElse(List.of()),
                 false);
         try (SkeinClient client = cluster.connect()) {
             print(cluster.output(), List.of(BlockingClient.await(client.admin().createNamespace(spec))));
         }
     }
 
-    @Command(
-            name = "alter",
-            description = "Changes the given options. One retention or presence option resets the others of its group.")
-    void alter(
+    @Command(name = "update", description = "Changes the given options, and keeps all others.")
+    void update(
             @Mixin ClusterOptions cluster,
-            @Mixin Policy policy,
+            @Mixin NamespaceOptions policy,
             @Mixin EdgePolicy edge,
             @Parameters(paramLabel = "NAME", description = "The namespace.") String name) {
-        NamespaceChange change = new NamespaceChange(
-                name,
-                policy.placement.goal(),
-                policy.placement.home(),
-                policy.fsync(),
-                policy.retention(),
-                policy.dedup(),
-                policy.messageBytes(),
-                policy.presence(),
-                edge.options(),
-                policy.payload,
-                policy.placement.regions());
+        NamespaceChange change = policy.change(name, edge.options())
+                .withRetentionChange(policy.retentionChange())
+                .withPresenceChange(policy.presenceChange());
         try (SkeinClient client = cluster.connect()) {
             print(cluster.output(), List.of(BlockingClient.await(client.admin().alterNamespace(change))));
         }
     }
 
+    @Command(
+            name = "alter",
+            description = "As update, but one retention or presence option resets the others of its group.")
+    void alter(
+            @Mixin ClusterOptions cluster,
+            @Mixin NamespaceOptions policy,
+            @Mixin EdgePolicy edge,
+            @Parameters(paramLabel = "NAME", description = "The namespace.") String name) {
+        NamespaceChange change = policy.change(name, edge.options());
+        change = policy.retention().map(change::withRetention).orElse(change);
+        change = policy.presence().map(change::withPresence).orElse(change);
+        boolean replaces = change.retention().isPresent() || change.presence().isPresent();
+        try (SkeinClient client = cluster.connect()) {
+            List<Namespace> before =
+                    replaces ? BlockingClient.await(client.admin().namespaces()) : List.of();
+            Namespace after = BlockingClient.await(client.admin().alterNamespace(change));
+            List<String> reset = before.stream()
+                    .filter(each -> each.spec().name().equals(name))
+                    .flatMap(each -> policy.reset(each.spec(), after.spec()).stream())
+                    .toList();
+            cluster.output().print(Json.of("namespaces", List.of(json(after)), "reset", reset), table(List.of(after)));
+            if (!reset.isEmpty()) {
+                cluster.output().note("skein: warning: alter switched off or reset: " + String.join(" ", reset));
+                cluster.output().note("Use skein namespaces update to change only the given options.");
+            }
+        }
+    }
+
     private static void print(Output output, List<Namespace> namespaces) {
+        output.print(
+                Json.of(
+                        "namespaces",
+                        namespaces.stream().map(NamespacesCommand::json).toList()),
+                table(namespaces));
+    }
+
+    private static Output.Table table(List<Namespace> namespaces) {
         var table = new Output.Table(
                 "NAMESPACE", "SHARDS", "GOAL", "HOME", "VOTERS", "FSYNC", "VERSION", "REGIONS", "RETENTION");
         for (Namespace namespace : namespaces) {
@@ -142,11 +163,7 @@ public final class NamespacesCommand implements Runnable {
                     spec.regions().isEmpty() ? "all" : String.join(",", spec.regions()),
                     text(spec.retention()));
         }
-        output.print(
-                Json.of(
-                        "namespaces",
-                        namespaces.stream().map(NamespacesCommand::json).toList()),
-                table);
+        return table;
     }
 
     private static String text(Retention retention) {
@@ -232,128 +249,5 @@ public final class NamespacesCommand implements Runnable {
                                 "homeRegion",
                                 at.homeRegion().isEmpty() ? spec.homeRegion() : at.homeRegion()))
                         .toList());
-    }
-
-    /** Options that both create and alter take. */
-    static final class Policy {
-
-        @Mixin
-        private PlacementOptions placement = new PlacementOptions();
-
-        @Option(names = "--fsync", paramLabel = "MODE", description = "ALWAYS or INTERVAL.")
-        private @Nullable FsyncMode fsync;
-
-        @Option(
-                names = "--payload",
-                paramLabel = "FORMAT",
-                defaultValue = "DEFAULT",
-                description = "What every publisher must send: ANY, JSON or JSON_OBJECT. Use JSON for browsers.")
-        private PayloadFormat payload = PayloadFormat.DEFAULT;
-
-        @Option(
-                names = "--retention-age",
-                paramLabel = "DURATION",
-                description = "How long messages are kept, such as 30d; 0: unlimited.")
-        private @Nullable String age;
-
-        @Option(
-                names = "--retention-bytes",
-                paramLabel = "SIZE",
-                description = "Size limit per channel, such as 1GiB; 0: unlimited.")
-        private @Nullable String bytes;
-
-        @Option(names = "--retention-messages", paramLabel = "N", description = "Messages per channel; 0: unlimited.")
-        private @Nullable Long messages;
-
-        @Option(
-                names = "--forget-channels-after",
-                paramLabel = "DURATION",
-                description = "Idle time after which an empty channel is deleted; 0: never. Part of retention.")
-        private @Nullable String forget;
-
-        @Option(
-                names = "--latest-per-key",
-                description = "Keep only the latest message of each key and channel. Part of retention.")
-        private @Nullable Boolean latestPerKey;
-
-        @Option(names = "--dedup-window", paramLabel = "DURATION", description = "How long message ids are remembered.")
-        private @Nullable String dedup;
-
-        @Option(
-                names = {"--message-size-max", "--message-bytes-max"},
-                paramLabel = "SIZE",
-                description = "Largest message, up to 512KiB. Default: 256KiB.")
-        private @Nullable String messageBytes;
-
-        @Option(
-                names = "--presence",
-                arity = "1",
-                paramLabel = "true|false",
-                description = "Whether channels track their members.")
-        private @Nullable Boolean presence;
-
-        @Option(
-                names = "--presence-lease",
-                paramLabel = "DURATION",
-                description = "How long members of a failed node stay listed.")
-        private @Nullable String lease;
-
-        @Option(names = "--members-max", paramLabel = "N", description = "Members of a channel; default 50000.")
-        private @Nullable Integer membersMax;
-
-        @Option(
-                names = "--join-leave",
-                paramLabel = "WHO",
-                description = "Subscribers that get join and leave events: NONE, ASKED or ALL.")
-        private @Nullable Told told;
-
-        /** Who is told who comes and goes. */
-        enum Told {
-            NONE,
-            ASKED,
-            ALL
-        }
-
-        /** Presence is replaced as a whole: what isn't given is as by default. */
-        Optional<Presence> presence() {
-            if (presence == null && lease == null && membersMax == null && told == null) {
-                return Optional.empty();
-            }
-            return Optional.of(new Presence(
-                    presence == null || presence,
-                    lease == null ? Duration.ZERO : Durations.parse("--presence-lease", lease),
-                    membersMax == null ? 0 : membersMax,
-                    told == Told.ASKED || told == Told.ALL,
-                    told == Told.ALL));
-        }
-
-        Optional<FsyncMode> fsync() {
-            return Optional.ofNullable(fsync);
-        }
-
-        /** Retention is replaced as a whole: what isn't given becomes unlimited. */
-        Optional<Retention> retention() {
-            Checks.check(
-                    messages == null || messages >= 0, "--retention-messages", String.valueOf(messages), "0 or more");
-            if (age == null && bytes == null && messages == null && forget == null && latestPerKey == null) {
-                return Optional.empty();
-            }
-            return Optional.of(new Retention(
-                    age == null ? Duration.ZERO : Durations.parseLimit("--retention-age", age),
-                    bytes == null ? 0 : Sizes.parseLimit("--retention-bytes", bytes),
-                    messages == null ? 0 : messages,
-                    forget == null ? Duration.ZERO : Durations.parseLimit("--forget-channels-after", forget),
-                    Boolean.TRUE.equals(latestPerKey)));
-        }
-
-        Optional<Duration> dedup() {
-            return Optional.ofNullable(dedup).map(text -> Durations.parse("--dedup-window", text));
-        }
-
-        OptionalLong messageBytes() {
-            return messageBytes == null
-                    ? OptionalLong.empty()
-                    : OptionalLong.of(Sizes.parse("--message-bytes-max", messageBytes));
-        }
     }
 }

@@ -19,6 +19,8 @@ import java.util.OptionalLong;
  * @param edge what changes of what clients of the edge may do
  * @param payload new payload format for later publishes
  * @param regions the only regions that may store it from now on; an empty list: all
+ * @param retentionChange single retention settings, instead of {@code retention}
+ * @param presenceChange single presence settings, instead of {@code presence}
  */
 public record NamespaceChange(
         String name,
@@ -31,10 +33,41 @@ public record NamespaceChange(
         Optional<Presence> presence,
         EdgeOptions edge,
         PayloadFormat payload,
-        Optional<List<String>> regions) {
+        Optional<List<String>> regions,
+        RetentionChange retentionChange,
+        PresenceChange presenceChange) {
 
     public NamespaceChange {
         regions = regions.map(List::copyOf);
+    }
+
+    /** Without changes of single retention or presence settings. */
+    public NamespaceChange(
+            String name,
+            Optional<SurvivalGoal> survivalGoal,
+            Optional<String> homeRegion,
+            Optional<FsyncMode> fsync,
+            Optional<Retention> retention,
+            Optional<Duration> dedupWindow,
+            OptionalLong messageBytesMax,
+            Optional<Presence> presence,
+            EdgeOptions edge,
+            PayloadFormat payload,
+            Optional<List<String>> regions) {
+        this(
+                name,
+                survivalGoal,
+                homeRegion,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                regions,
+                RetentionChange.none(),
+                PresenceChange.none());
     }
 
     /** Without a change of regions. */
@@ -114,7 +147,9 @@ public record NamespaceChange(
                 presence,
                 edge,
                 payload,
-                regions);
+                regions,
+                retentionChange,
+                presenceChange);
     }
 
     /** To this goal. */
@@ -130,10 +165,48 @@ public record NamespaceChange(
                 presence,
                 edge,
                 payload,
-                regions);
+                regions,
+                retentionChange,
+                presenceChange);
     }
 
-    /** To this retention. */
+    /** Changes the named retention settings and keeps the others. Needs feature level 7. */
+    public NamespaceChange withRetentionChange(RetentionChange change) {
+        return new NamespaceChange(
+                name,
+                survivalGoal,
+                homeRegion,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                regions,
+                change,
+                presenceChange);
+    }
+
+    /** Changes the named presence settings and keeps the others. Needs feature level 7. */
+    public NamespaceChange withPresenceChange(PresenceChange change) {
+        return new NamespaceChange(
+                name,
+                survivalGoal,
+                homeRegion,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                regions,
+                retentionChange,
+                change);
+    }
+
+    /** Replaces all retention settings. To keep some, use {@link #withRetentionChange}. */
     public NamespaceChange withRetention(Retention retention) {
         return new NamespaceChange(
                 name,
@@ -146,10 +219,12 @@ public record NamespaceChange(
                 presence,
                 edge,
                 payload,
-                regions);
+                regions,
+                retentionChange,
+                presenceChange);
     }
 
-    /** To this presence. */
+    /** Replaces all presence settings. To keep some, use {@link #withPresenceChange}. */
     public NamespaceChange withPresence(Presence presence) {
         return new NamespaceChange(
                 name,
@@ -162,7 +237,9 @@ public record NamespaceChange(
                 Optional.of(presence),
                 edge,
                 payload,
-                regions);
+                regions,
+                retentionChange,
+                presenceChange);
     }
 
     /** With this changed of what clients of the edge may do. */
@@ -178,7 +255,9 @@ public record NamespaceChange(
                 presence,
                 edge,
                 payload,
-                regions);
+                regions,
+                retentionChange,
+                presenceChange);
     }
 
     /** With this payload format for every publisher. */
@@ -194,7 +273,9 @@ public record NamespaceChange(
                 presence,
                 edge,
                 payload,
-                regions);
+                regions,
+                retentionChange,
+                presenceChange);
     }
 
     /** To these regions only; empty: to all. Replicas elsewhere move and are then deleted. Needs feature level 5. */
@@ -210,7 +291,9 @@ public record NamespaceChange(
                 presence,
                 edge,
                 payload,
-                Optional.of(regions));
+                Optional.of(regions),
+                retentionChange,
+                presenceChange);
     }
 
     /** To leaders that follow the publishers. {@link #withHomeRegion} ends that. Needs feature level 5. */

@@ -1,5 +1,7 @@
 package dev.skein.replication.control;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Message;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
@@ -74,6 +76,12 @@ public final class NamespaceRules {
         if (change.hasPresence()) {
             spec.setPresence(change.getPresence());
         }
+        if (level >= FeatureLevel.COMBINED && change.hasRetentionChange()) {
+            merge(change.getRetentionChange(), spec.getRetentionBuilder());
+        }
+        if (level >= FeatureLevel.COMBINED && change.hasPresenceChange()) {
+            merge(change.getPresenceChange(), spec.getPresenceBuilder());
+        }
         if (change.hasEdge()) {
             spec.getEdgeBuilder().mergeFrom(change.getEdge());
         }
@@ -90,12 +98,22 @@ public final class NamespaceRules {
         return spec.build();
     }
 
-    /** Refuses residency and automatic homes below their feature level. */
+    /** Copies each field that is set to the field with the same number. */
+    private static void merge(Message change, Message.Builder settings) {
+        Descriptor type = settings.getDescriptorForType();
+        change.getAllFields()
+                .forEach((field, value) -> settings.setField(type.findFieldByNumber(field.getNumber()), value));
+    }
+
+    /** Refuses residency, automatic homes and partial changes below their feature level. */
     public static void requireLevel(ControlState state, ControlCommand command) {
         NamespaceSpec spec = command.getCreateNamespace();
         AlterNamespaceRequest change = command.getAlterNamespace();
         if (spec.getRegionsCount() > 0 || change.getResidency().getRegionsCount() > 0) {
             FeatureGate.require(state, FeatureLevel.ELASTIC, "data residency");
+        }
+        if (change.hasRetentionChange() || change.hasPresenceChange()) {
+            FeatureGate.require(state, FeatureLevel.COMBINED, "changing single retention or presence settings");
         }
         if (spec.getAutoHome() || change.getAutoHome()) {
             FeatureGate.require(state, FeatureLevel.ELASTIC, "an automatic home region");

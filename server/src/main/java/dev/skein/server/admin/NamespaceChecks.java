@@ -96,6 +96,23 @@ public final class NamespaceChecks {
         dedupWindow(request.getDedupWindowMs());
         messageBytes(request.getMessageBytesMax());
         presence(request.getPresence());
+        Checks.check(
+                !(request.hasRetention() && request.hasRetentionChange()),
+                "retention, retention_change",
+                "both",
+                "one of them");
+        Checks.check(
+                !(request.hasPresence() && request.hasPresenceChange()),
+                "presence, presence_change",
+                "both",
+                "one of them");
+        request.getRetentionChange()
+                .getAllFields()
+                .forEach((field, value) -> Checks.check(
+                        !(value instanceof Long limit && limit < 0),
+                        "retention_change." + field.getName(),
+                        value,
+                        "0 or more"));
     }
 
     private static void known(String name, boolean known, int value) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Data residency and dry runs on three nodes in eu and one in us, operated through the one in us. */
+/** Namespace changes and dry runs on three nodes in eu and one in us, operated through the one in us. */
 class ResidencyIT {
 
     private static final List<String> NODES = List.of("eu-a", "eu-b", "eu-c", "us-a");
@@ -101,6 +101,27 @@ class ResidencyIT {
         assertPrints("\"hasRoom\":true", 0, "plan --add-node eu/a --remove-node eu-a --lose-region us --json");
         assertPrints("--add-node: eu (expected: REGION/ZONE", 2, "plan --add-node eu");
         assertPrints("regions: mars (expected: one of eu, us)", 1, "namespaces create other --regions mars");
+    }
+
+    @Test
+    void concurrentUpdatesKeepEachOtherAndAlterNamesWhatItSwitchesOff() {
+        skein(0, "namespaces create kept --shards 1 --retention-age 30d --retention-messages 5 --join-leave ALL");
+        Stream.of("--retention-bytes 1GiB", "--latest-per-key", "--retention-messages 0", "--members-max 7")
+                .map(option -> CompletableFuture.runAsync(
+                        () -> skein(0, "namespaces update kept " + option), task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        assertPrints("30d, 1GiB per channel, latest per key", 0, "namespaces update kept --presence-lease 20s");
+        assertPrints("membersMax: 99999999 (expected:", 1, "namespaces update kept --members-max 99999999");
+        assertPrints(
+                "switched off or reset: --retention-age 30d --latest-per-key=true",
+                0,
+                "namespaces alter kept --retention-bytes 2GiB");
+        assertPrints(
+                "\"reset\":[\"--members-max 7\",\"--join-leave ALL\"]",
+                0,
+                "namespaces alter kept --presence-lease 30s --json");
     }
 
     private static boolean stores(String node, String text) {

@@ -74,7 +74,10 @@ public final class AdminRequests implements Admin {
     /** The node first waits for every other node's report, which can take longer than one attempt may. */
     private static final Duration PLAN_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final int ELASTIC_LEVEL = 5;
+    private record Feature(int level, String name) {}
+
+    private static final Feature RESIDENCY = new Feature(5, "data residency or an automatic home region");
+    private static final Feature PARTIAL_CHANGE = new Feature(7, "changing single retention or presence settings");
 
     private final AdminCalls calls;
 
@@ -89,6 +92,7 @@ public final class AdminRequests implements Admin {
                 .build();
         return whenUnderstood(
                         !spec.regions().isEmpty() || spec.autoHome(),
+                        RESIDENCY,
                         () -> this.<dev.skein.proto.admin.v1.Namespace>send(
                                 false, (channel, millis, answer) -> stub(channel, millis)
                                         .createNamespace(request, answer)))
@@ -136,8 +140,10 @@ public final class AdminRequests implements Admin {
     @Override
     public CompletableFuture<Namespace> alterNamespace(NamespaceChange change) {
         var request = AdminValues.change(change);
+        boolean partial = request.hasRetentionChange() || request.hasPresenceChange();
         return whenUnderstood(
-                        request.getResidency().getRegionsCount() > 0,
+                        partial || request.getResidency().getRegionsCount() > 0,
+                        partial ? PARTIAL_CHANGE : RESIDENCY,
                         () -> this.<dev.skein.proto.admin.v1.Namespace>send(
                                 true, (channel, millis, answer) -> stub(channel, millis)
                                         .alterNamespace(request, answer)))
@@ -145,17 +151,18 @@ public final class AdminRequests implements Admin {
                 .thenApply(altered -> requirePayload(change.payload(), altered));
     }
 
-    /** A node of an earlier release would ignore residency and report success, so the level is checked first. */
-    private <T> CompletableFuture<T> whenUnderstood(boolean elastic, Supplier<CompletableFuture<T>> request) {
-        if (!elastic) {
+    /** A node of an earlier release would ignore the feature and report success, so the level is checked first. */
+    private <T> CompletableFuture<T> whenUnderstood(
+            boolean used, Feature feature, Supplier<CompletableFuture<T>> request) {
+        if (!used) {
             return request.get();
         }
         return status(false).thenCompose(status -> {
-            if (status.featureLevel() < ELASTIC_LEVEL) {
+            if (status.featureLevel() < feature.level()) {
                 throw Failures.of(Errors.of(
                         Reason.REASON_FEATURE_LEVEL_TOO_LOW,
-                        "feature level of the cluster: " + status.featureLevel() + " (expected: " + ELASTIC_LEVEL
-                                + " for data residency or an automatic home region); upgrade every node"));
+                        "feature level of the cluster: " + status.featureLevel() + " (expected: " + feature.level()
+                                + " for " + feature.name() + "); upgrade every node"));
             }
             return request.get();
         });

@@ -8,8 +8,10 @@ import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.Presence;
+import dev.skein.client.admin.PresenceChange;
 import dev.skein.client.admin.ReplicaRow;
 import dev.skein.client.admin.Retention;
+import dev.skein.client.admin.RetentionChange;
 import dev.skein.client.admin.SurvivalGoal;
 import dev.skein.client.internal.core.Wire;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
@@ -66,7 +68,29 @@ final class AdminValues {
         if (!change.edge().equals(EdgeOptions.defaults())) {
             request.setEdge(EdgeValues.options(change.edge()));
         }
+        if (!change.retentionChange().equals(RetentionChange.none())) {
+            copy(change.retentionChange(), request.getRetentionChangeBuilder());
+        }
+        if (!change.presenceChange().equals(PresenceChange.none())) {
+            copy(change.presenceChange(), request.getPresenceChangeBuilder());
+        }
         return request.build();
+    }
+
+    private static void copy(RetentionChange change, dev.skein.proto.admin.v1.RetentionChange.Builder to) {
+        change.age().map(Duration::toMillis).ifPresent(to::setAgeMs);
+        change.bytesPerChannel().ifPresent(to::setBytesPerChannel);
+        change.messagesPerChannel().ifPresent(to::setMessagesPerChannel);
+        change.forgetChannelsAfter().map(Duration::toMillis).ifPresent(to::setForgetChannelsAfterMs);
+        change.latestPerKey().ifPresent(to::setLatestPerKey);
+    }
+
+    private static void copy(PresenceChange change, dev.skein.proto.admin.v1.PresenceChange.Builder to) {
+        change.enabled().ifPresent(to::setEnabled);
+        change.lease().map(Duration::toMillis).ifPresent(to::setLeaseMs);
+        change.membersMax().ifPresent(to::setMembersMax);
+        change.joinLeave().ifPresent(to::setJoinLeave);
+        change.forceJoinLeave().ifPresent(to::setForceJoinLeave);
     }
 
     static Namespace namespace(dev.skein.proto.admin.v1.Namespace namespace) {

@@ -1,0 +1,215 @@
+package dev.skein.cli.operate;
+
+import dev.skein.client.admin.EdgeOptions;
+import dev.skein.client.admin.FsyncMode;
+import dev.skein.client.admin.NamespaceChange;
+import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.PayloadFormat;
+import dev.skein.client.admin.Presence;
+import dev.skein.client.admin.PresenceChange;
+import dev.skein.client.admin.Retention;
+import dev.skein.client.admin.RetentionChange;
+import dev.skein.core.Checks;
+import dev.skein.core.text.Durations;
+import dev.skein.core.text.Sizes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options of {@code namespaces create}, {@code update} and {@code alter}. */
+final class NamespaceOptions {
+
+    @Mixin
+    private PlacementOptions placement = new PlacementOptions();
+
+    @Option(names = "--fsync", paramLabel = "MODE", description = "ALWAYS or INTERVAL.")
+    private @Nullable FsyncMode fsync;
+
+    @Option(
+            names = "--payload",
+            paramLabel = "FORMAT",
+            defaultValue = "DEFAULT",
+            description = "What every publisher must send: ANY, JSON or JSON_OBJECT. Use JSON for browsers.")
+    private PayloadFormat payload = PayloadFormat.DEFAULT;
+
+    @Option(
+            names = "--retention-age",
+            paramLabel = "DURATION",
+            description = "How long messages are kept, such as 30d; 0: unlimited.")
+    private @Nullable String age;
+
+    @Option(
+            names = "--retention-bytes",
+            paramLabel = "SIZE",
+            description = "Size limit per channel, such as 1GiB; 0: unlimited.")
+    private @Nullable String bytes;
+
+    @Option(names = "--retention-messages", paramLabel = "N", description = "Messages per channel; 0: unlimited.")
+    private @Nullable Long messages;
+
+    @Option(
+            names = "--forget-channels-after",
+            paramLabel = "DURATION",
+            description = "Idle time after which an empty channel is deleted; 0: never. Part of retention.")
+    private @Nullable String forget;
+
+    @Option(
+            names = "--latest-per-key",
+            description = "Keep only the latest message of each key and channel. Part of retention.")
+    private @Nullable Boolean latestPerKey;
+
+    @Option(names = "--dedup-window", paramLabel = "DURATION", description = "How long message ids are remembered.")
+    private @Nullable String dedup;
+
+    @Option(
+            names = {"--message-size-max", "--message-bytes-max"},
+            paramLabel = "SIZE",
+            description = "Largest message, up to 512KiB. Default: 256KiB.")
+    private @Nullable String messageBytes;
+
+    @Option(
+            names = "--presence",
+            arity = "1",
+            paramLabel = "true|false",
+            description = "Whether channels track their members.")
+    private @Nullable Boolean presence;
+
+    @Option(
+            names = "--presence-lease",
+            paramLabel = "DURATION",
+            description = "How long members of a failed node stay listed.")
+    private @Nullable String lease;
+
+    @Option(names = "--members-max", paramLabel = "N", description = "Members of a channel; default 50000.")
+    private @Nullable Integer membersMax;
+
+    @Option(
+            names = "--join-leave",
+            paramLabel = "WHO",
+            description = "Subscribers that get join and leave events: NONE, ASKED or ALL.")
+    private @Nullable Told told;
+
+    /** Who is told who comes and goes. */
+    enum Told {
+        NONE,
+        ASKED,
+        ALL
+    }
+
+    PlacementOptions placement() {
+        return placement;
+    }
+
+    PayloadFormat payload() {
+        return payload;
+    }
+
+    Optional<FsyncMode> fsync() {
+        return Optional.ofNullable(fsync);
+    }
+
+    /** The given options, except retention and presence. */
+    NamespaceChange change(String name, EdgeOptions edge) {
+        return new NamespaceChange(
+                name,
+                placement.goal(),
+                placement.home(),
+                fsync(),
+                Optional.empty(),
+                dedup(),
+                messageBytes(),
+                Optional.empty(),
+                edge,
+                payload,
+                placement.regions());
+    }
+
+    PresenceChange presenceChange() {
+        return new PresenceChange(
+                Optional.ofNullable(presence),
+                Optional.ofNullable(lease).map(text -> Durations.parse("--presence-lease", text)),
+                membersMax == null ? OptionalInt.empty() : OptionalInt.of(membersMax),
+                Optional.ofNullable(told).map(who -> who != Told.NONE),
+                Optional.ofNullable(told).map(who -> who == Told.ALL));
+    }
+
+    /** All presence settings, with defaults for those not given. Empty if none is given. */
+    Optional<Presence> presence() {
+        PresenceChange given = presenceChange();
+        return given.equals(PresenceChange.none())
+                ? Optional.empty()
+                : Optional.of(new Presence(
+                        given.enabled().orElse(true),
+                        given.lease().orElse(Duration.ZERO),
+                        given.membersMax().orElse(0),
+                        given.joinLeave().orElse(false),
+                        given.forceJoinLeave().orElse(false)));
+    }
+
+    RetentionChange retentionChange() {
+        Checks.check(messages == null || messages >= 0, "--retention-messages", String.valueOf(messages), "0 or more");
+        return new RetentionChange(
+                Optional.ofNullable(age).map(text -> Durations.parseLimit("--retention-age", text)),
+                bytes == null ? OptionalLong.empty() : OptionalLong.of(Sizes.parseLimit("--retention-bytes", bytes)),
+                messages == null ? OptionalLong.empty() : OptionalLong.of(messages),
+                Optional.ofNullable(forget).map(text -> Durations.parseLimit("--forget-channels-after", text)),
+                Optional.ofNullable(latestPerKey));
+    }
+
+    /** All retention settings, unlimited where not given. Empty if none is given. */
+    Optional<Retention> retention() {
+        RetentionChange given = retentionChange();
+        return given.equals(RetentionChange.none())
+                ? Optional.empty()
+                : Optional.of(new Retention(
+                        given.age().orElse(Duration.ZERO),
+                        given.bytesPerChannel().orElse(0),
+                        given.messagesPerChannel().orElse(0),
+                        given.forgetChannelsAfter().orElse(Duration.ZERO),
+                        given.latestPerKey().orElse(false)));
+    }
+
+    /** The settings that changed although their option was not given, as the options that would set them again. */
+    List<String> reset(NamespaceSpec before, NamespaceSpec after) {
+        List<String> reset = omitted(before.retention(), before.presence());
+        reset.removeAll(omitted(after.retention(), after.presence()));
+        return reset;
+    }
+
+    private List<String> omitted(Retention limits, Presence members) {
+        List<String> options = new ArrayList<>();
+        addUnless(age, options, "--retention-age " + Durations.format(limits.age()));
+        addUnless(bytes, options, "--retention-bytes " + Sizes.format(limits.bytesPerChannel()));
+        addUnless(messages, options, "--retention-messages " + limits.messagesPerChannel());
+        addUnless(forget, options, "--forget-channels-after " + Durations.format(limits.forgetChannelsAfter()));
+        addUnless(latestPerKey, options, "--latest-per-key=" + limits.latestPerKey());
+        addUnless(presence, options, "--presence " + members.enabled());
+        addUnless(lease, options, "--presence-lease " + Durations.format(members.lease()));
+        addUnless(membersMax, options, "--members-max " + members.membersMax());
+        Told asked = members.joinLeave() ? Told.ASKED : Told.NONE;
+        addUnless(told, options, "--join-leave " + (members.forceJoinLeave() ? Told.ALL : asked));
+        return options;
+    }
+
+    private static void addUnless(@Nullable Object given, List<String> options, String option) {
+        if (given == null) {
+            options.add(option);
+        }
+    }
+
+    Optional<Duration> dedup() {
+        return Optional.ofNullable(dedup).map(text -> Durations.parse("--dedup-window", text));
+    }
+
+    OptionalLong messageBytes() {
+        return messageBytes == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(Sizes.parse("--message-bytes-max", messageBytes));
+    }
+}
