@@ -29,10 +29,11 @@ record MoveAdmission(Survey survey, boolean settled) {
         return danger(move).or(() -> isOptional(move) ? absence(move) : Optional.empty());
     }
 
-    /** Whether an operator has asked for the move by removing a node. */
+    /** Whether an operator has asked for the move by removing a node or altering a namespace. */
     private boolean isRequested(Move move) {
         ControlState state = survey.state();
         return move.cause() == Move.Cause.LEAVING_NODE
+                || (move.from().getMoveRequested() && !move.to().getMoveRequested())
                 || move.removed().stream().anyMatch(state.getLeavingList()::contains);
     }
 

@@ -46,10 +46,7 @@ final class RunningMoves {
     }
 
     static boolean changesMembers(Move move) {
-        return !Set.copyOf(move.from().getVotersList())
-                        .equals(Set.copyOf(move.to().getVotersList()))
-                || !Set.copyOf(move.from().getLearnersList())
-                        .equals(Set.copyOf(move.to().getLearnersList()));
+        return Move.changesMembers(move.from(), move.to());
     }
 
     /** Returns how many moves have finished since the last survey. */

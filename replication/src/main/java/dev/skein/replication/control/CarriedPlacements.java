@@ -1,6 +1,7 @@
 package dev.skein.replication.control;
 
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.ShardPlacement;
@@ -10,6 +11,7 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NamespacePlacements;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.Placements;
+import dev.skein.replication.balance.plan.Move;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -70,6 +72,35 @@ final class CarriedPlacements {
         return moved.build();
     }
 
+    /**
+     * Leaves the moves of an alteration to the balancer, which limits how many run at once. A shard that only gets
+     * another leader copies nothing, and changes with the command.
+     */
+    static ControlCommand deferMoves(ControlCommand planned, ControlState state) {
+        if (!planned.hasAlterNamespace() || FeatureGate.level(state) < FeatureLevel.COMBINED) {
+            return planned;
+        }
+        ControlCommand.Builder deferred = planned.toBuilder();
+        for (NamespacePlacements.Builder placed :
+                deferred.getPlacementsBuilder().getNamespacesBuilderList()) {
+            Namespace namespace =
+                    NamespaceLifecycle.find(state, placed.getNamespace()).orElseThrow();
+            for (int i = 0; i < placed.getShardsCount(); i++) {
+                ShardPlacement present =
+                        namespace.getPlacements(placed.getShards(i).getShard());
+                if (Move.changesMembers(present, placed.getShards(i))) {
+                    placed.setShards(
+                            i,
+                            present.toBuilder()
+                                    .clearBirthVoters()
+                                    .clearBirthLearners()
+                                    .setMoveRequested(true));
+                }
+            }
+        }
+        return deferred.build();
+    }
+
     /** Copies a command's placements into a namespace. One without placements is new and must get all of its shards. */
     static void apply(Placements carried, Namespace.Builder namespace, List<NodeRecord> nodes)
             throws ControlMachine.Refusal {
@@ -105,7 +136,8 @@ final class CarriedPlacements {
                     .clearLearners()
                     .addAllLearners(shard.getLearnersList())
                     .setHomeRegion(shard.getHomeRegion())
-                    .setQuorumRegion(shard.getQuorumRegion());
+                    .setQuorumRegion(shard.getQuorumRegion())
+                    .setMoveRequested(shard.getMoveRequested());
         }
     }
 

@@ -100,7 +100,10 @@ final class CommandPlanner {
             return SurvivorPlacement.attach(command, machine.state(), machine.regionOrder());
         }
         if (PlannedCommands.concerns(command) && FeatureGate.level(machine.state()) >= FeatureLevel.ELASTIC) {
-            return new PlannedCommands(machine.state(), machine.regionOrder(), conditions.get()).prepare(command);
+            ControlState state = machine.state();
+            ControlCommand planned =
+                    new PlannedCommands(state, machine.regionOrder(), conditions.get()).prepare(command);
+            return CarriedPlacements.deferMoves(planned, state);
         }
         if (!isBudgeted(command) || NamespaceLifecycle.isRepeatedRestore(machine.state(), command)) {
             return command;

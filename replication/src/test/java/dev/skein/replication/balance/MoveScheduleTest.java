@@ -61,6 +61,25 @@ class MoveScheduleTest {
     }
 
     @Test
+    void anAlterationGrowsToFiveVotersWithinTheLimitAlsoDuringAPause() {
+        cluster.state.getBalancerBuilder().setPaused(true).setMovesMax(2);
+        cluster.add("us-b");
+        cluster.add("eu-b");
+        var chat = cluster.state.getNamespacesBuilder(0);
+        chat.getSpecBuilder().clearVoters().setHomeRegion("eu");
+        chat.getPlacementsBuilderList().forEach(shard -> shard.setMoveRequested(true));
+
+        cluster.idle(2);
+        cluster.changeControlLeader();
+        assertEquals(SHARDS - 2, cluster.idle(20).getMovesPending());
+        assertEquals(2, cluster.started.size());
+
+        assertEquals(0, cluster.work(40).getMovesPending());
+        assertEquals(SHARDS, cluster.started.size());
+        assertEquals(2 * SHARDS, cluster.votesOn("us-b") + cluster.votesOn("eu-b"));
+    }
+
+    @Test
     void aPauseStopsEverythingButRemovals() {
         cluster.state.getBalancerBuilder().setPaused(true);
         cluster.add("eu-b");

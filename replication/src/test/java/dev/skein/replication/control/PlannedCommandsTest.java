@@ -10,6 +10,7 @@ import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Residency;
+import dev.skein.proto.admin.v1.ShardPlacement;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -25,6 +26,7 @@ import dev.skein.replication.balance.plan.Planner;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,25 @@ final class PlannedCommandsTest {
 
     private ControlState state = cluster("us/a", "us/b", "us/c", "eu/a", "eu/b", "eu/c", "ap/a", "ap/b", "ap/c");
     private Conditions observed = Conditions.NONE;
+
+    @Test
+    void anAlterationLeavesItsMovesToTheBalancerAndCanBeTakenBack() {
+        state = state.toBuilder().setFeatureLevel(FeatureLevel.COMBINED).build();
+        apply(create(chat().setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_ZONE)));
+        List<ShardPlacement> before = namespace().getPlacementsList();
+
+        commit(alter(restrictedTo("eu").setHomeRegion("eu")));
+
+        assertEquals(
+                before.stream()
+                        .map(shard -> shard.toBuilder().setMoveRequested(true).build())
+                        .toList(),
+                namespace().getPlacementsList());
+        assertEquals(before.size(), Planner.plan(state, observed).moves().size());
+
+        commit(alter(restrictedTo().setHomeRegion("us")));
+        assertEquals(before, namespace().getPlacementsList());
+    }
 
     @Test
     void aNewClusterIsPlacedAsAtEarlierLevelsAndThenLeftAlone() {
@@ -165,6 +186,16 @@ final class PlannedCommandsTest {
 
     private void apply(ControlCommand.Builder command) {
         state = new PlannedCommands(state, REGIONS, observed).after(command.build());
+    }
+
+    private void commit(ControlCommand.Builder command) {
+        ControlMachine machine = new ControlMachine(state, REGIONS);
+        CommandPlanner leader = new CommandPlanner(machine, planned -> {
+            machine.apply(1, planned);
+            return CompletableFuture.completedFuture(1L);
+        });
+        leader.propose(command.build()).join();
+        state = machine.state();
     }
 
     private Error refusal(ControlCommand.Builder command) {

@@ -93,6 +93,7 @@ final class Layout {
     private static boolean differs(ShardPlacement from, ShardPlacement to) {
         return !from.getVotersList().equals(to.getVotersList())
                 || !from.getLearnersList().equals(to.getLearnersList())
+                || from.getMoveRequested() != to.getMoveRequested()
                 || !from.getHomeRegion().equals(to.getHomeRegion())
                 || !from.getQuorumRegion().equals(to.getQuorumRegion());
     }

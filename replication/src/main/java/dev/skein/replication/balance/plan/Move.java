@@ -3,6 +3,7 @@ package dev.skein.replication.balance.plan;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.ShardPlacement;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +28,12 @@ public record Move(ShardId shard, ShardPlacement from, ShardPlacement to, Cause 
     /** Whether another node becomes the preferred leader. */
     public boolean changesLeader() {
         return !from.getVoters(0).equals(to.getVoters(0));
+    }
+
+    /** Whether two placements have different voters or learners, in whatever order. */
+    public static boolean changesMembers(ShardPlacement from, ShardPlacement to) {
+        return !Set.copyOf(from.getVotersList()).equals(Set.copyOf(to.getVotersList()))
+                || !Set.copyOf(from.getLearnersList()).equals(Set.copyOf(to.getLearnersList()));
     }
 
     private static List<String> difference(ShardPlacement with, ShardPlacement without) {

@@ -37,6 +37,9 @@ final class PlannedShard {
 
     ShardHome home;
 
+    /** An alteration of its namespace still waits for a move. */
+    boolean moveRequested;
+
     /** The most urgent cause of its changes so far. */
     Cause cause = Cause.LEADERS;
 
@@ -50,6 +53,7 @@ final class PlannedShard {
         this.from = from;
         this.bytes = conditions.shardBytes().getOrDefault(id, 0L);
         this.moving = conditions.moving().contains(id);
+        this.moveRequested = from.getMoveRequested();
         this.home = new ShardHome(from.getHomeRegion(), from.getQuorumRegion());
     }
 
@@ -166,6 +170,7 @@ final class PlannedShard {
     ShardPlacement placement() {
         ShardPlacement.Builder placed = ShardPlacement.newBuilder()
                 .setShard(from.getShard())
+                .setMoveRequested(moveRequested)
                 .setHomeRegion(home.region())
                 .setQuorumRegion(home.quorumRegion());
         voters.forEach(node -> placed.addVoters(node.id()));

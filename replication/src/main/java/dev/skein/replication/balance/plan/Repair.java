@@ -52,14 +52,19 @@ final class Repair {
         }
         chooseHome(shard);
         Optional<List<Object>> shape = shape(shard);
-        if (shape.filter(soundShapes::contains).isPresent()) {
+        if (!shard.moveRequested && shape.filter(soundShapes::contains).isPresent()) {
             return Optional.empty();
         }
         List<PlannedRegion> ring = layout.regionsOf(shard);
-        VoterSpread spread = new VoterSpread(shard, ring, command);
+        VoterSpread spread = new VoterSpread(shard, ring, command || shard.moveRequested);
         List<PlannedNode> voters = new ArrayList<>();
         Optional<String> problem = spread.problem().or(() -> fill(shard, spread.counts(), voters));
         apply(shard, problem.isEmpty() ? voters : belowGoal(shard, ring), ring);
+        // A request waits for room or for a node to return, but not for a goal that the nodes cannot meet.
+        if (shard.moveRequested && (problem.isEmpty() || spread.problem().isPresent())) {
+            shard.moveRequested = false;
+            shard.because(Cause.POLICY);
+        }
         problem.ifPresent(reason -> reportStuck(shard, reason));
         if (problem.isEmpty() && shard.replicas().equals(shard.origin) && shape.equals(shape(shard))) {
             shape.ifPresent(soundShapes::add);
@@ -257,6 +262,9 @@ final class Repair {
                 .filter(node -> !node.stays() || !shard.mayUse(node.region))
                 .toList();
         stuck.forEach(node -> obstacles.add(new Obstacle(shard.id, node.id(), reason)));
+        if (stuck.isEmpty() && shard.moveRequested) {
+            obstacles.add(new Obstacle(shard.id, shard.voters.get(0).id(), reason));
+        }
     }
 
     private static boolean hasQuorum(List<PlannedNode> voters) {
