@@ -59,6 +59,7 @@ public final class CompressingTransport implements NodeTransport {
     public void protectPeerPort(NettyServerBuilder port) {
         transport.protectPeerPort(port);
         port.channelFactory(this::listener);
+        port.compressorRegistry(SecretMarker.encodings()).intercept(new SecretMarker());
     }
 
     @Override
@@ -70,6 +71,7 @@ public final class CompressingTransport implements NodeTransport {
     public void protect(NettyChannelBuilder connection) {
         transport.protect(connection);
         connection.channelFactory(() -> prepare(new NioSocketChannel(), true));
+        connection.compressorRegistry(SecretMarker.encodings()).intercept(new SecretMarker());
     }
 
     @Override

@@ -1,10 +1,15 @@
 package dev.skein.server.compression;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -25,7 +30,7 @@ final class CompressionHandler extends ChannelDuplexHandler {
     static final int START = 0xf6;
 
     private static final Logger log = LoggerFactory.getLogger(CompressionHandler.class);
-    private static final int ZSTD = 1;
+    private static final int RECORDS = 2;
 
     /** Bytes that are compressed without waiting for a flush, so that the socket's backpressure sees them. */
     private static final int BATCH_BYTES = 64 << 10;
@@ -41,6 +46,9 @@ final class CompressionHandler extends ChannelDuplexHandler {
     private final CompressionMetrics metrics;
     private final FrameScanner sent;
     private final FrameScanner received;
+    private final SecretScanner secrets;
+    private final Records records = new Records();
+    private @Nullable ChannelPipeline pipeline;
     private Peer peer = Peer.UNKNOWN;
     private boolean offered;
     private boolean ended;
@@ -50,6 +58,9 @@ final class CompressionHandler extends ChannelDuplexHandler {
     /** Written and not yet compressed, and the promises of those writes. */
     private @Nullable ByteBuf batch;
 
+    /** The parts of the batch alternate between compressible and secret, in that order. These are the boundaries. */
+    private final List<Integer> boundaries = new ArrayList<>();
+
     private List<ChannelPromise> promises = new ArrayList<>();
 
     /** @param caller whether this node opened the connection */
@@ -58,6 +69,17 @@ final class CompressionHandler extends ChannelDuplexHandler {
         this.metrics = metrics;
         this.sent = new FrameScanner(caller);
         this.received = new FrameScanner(!caller);
+        this.secrets = new SecretScanner(sent, this::isOpen);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        pipeline = context.pipeline();
+    }
+
+    private boolean isOpen(int stream) {
+        Http2ConnectionHandler http2 = pipeline == null ? null : pipeline.get(Http2ConnectionHandler.class);
+        return http2 == null || http2.connection().stream(stream) != null;
     }
 
     @Override
@@ -76,13 +98,12 @@ final class CompressionHandler extends ChannelDuplexHandler {
     }
 
     private void writeUncompressed(ChannelHandlerContext context, ByteBuf bytes, ChannelPromise promise) {
-        for (int index = bytes.readerIndex(); index < bytes.writerIndex(); ) {
-            index = sent.scan(bytes, index);
-        }
+        secrets.scan(bytes, (from, to, secret) -> {});
         context.write(bytes, promise);
         if (!offered && sent.allowsFrame()) {
             offered = true;
-            context.write(frameHeader(OFFER, 1 + region.length).writeByte(ZSTD).writeBytes(region));
+            context.write(
+                    frameHeader(OFFER, 1 + region.length).writeByte(RECORDS).writeBytes(region));
         }
     }
 
@@ -99,6 +120,12 @@ final class CompressionHandler extends ChannelDuplexHandler {
             if (batch == null) {
                 batch = context.alloc().directBuffer();
             }
+            int offset = batch.writerIndex() - bytes.readerIndex();
+            secrets.scan(bytes, (from, to, secret) -> {
+                if (from < to && secret != isSecret(boundaries.size())) {
+                    boundaries.add(offset + from);
+                }
+            });
             batch.writeBytes(bytes);
         } catch (RuntimeException | OutOfMemoryError cause) {
             fail(context, cause);
@@ -126,7 +153,7 @@ final class CompressionHandler extends ChannelDuplexHandler {
         batch = null;
         ByteBuf output;
         try {
-            output = compressor.compress(input, context.alloc(), System.nanoTime());
+            output = encode(input, compressor, context.alloc());
             metrics.uncompressedSent().mark(input.readableBytes());
             metrics.compressedSent().mark(output.readableBytes());
         } catch (RuntimeException | OutOfMemoryError cause) {
@@ -137,6 +164,28 @@ final class CompressionHandler extends ChannelDuplexHandler {
         }
         List<ChannelPromise> written = takePromises();
         context.write(output).addListener(result -> complete(written, result.cause()));
+    }
+
+    private ByteBuf encode(ByteBuf input, Compressor zstd, ByteBufAllocator allocator) {
+        boundaries.add(input.writerIndex());
+        CompositeByteBuf output = allocator.compositeDirectBuffer(2 * boundaries.size());
+        try {
+            for (int part = 0, from = 0; part < boundaries.size(); from = boundaries.get(part++)) {
+                ByteBuf bytes = input.slice(from, boundaries.get(part) - from);
+                // A frame header between two secret parts would only grow.
+                boolean literal = isSecret(part) || bytes.readableBytes() <= Http2CodecUtil.FRAME_HEADER_LENGTH;
+                ByteBuf body = literal ? bytes.retain() : zstd.compress(bytes, allocator, System.nanoTime());
+                output.addComponents(true, Records.header(body.readableBytes(), literal), body);
+            }
+            return output.retain();
+        } finally {
+            boundaries.clear();
+            output.release();
+        }
+    }
+
+    private static boolean isSecret(int part) {
+        return part % 2 == 1;
     }
 
     private List<ChannelPromise> takePromises() {
@@ -164,7 +213,7 @@ final class CompressionHandler extends ChannelDuplexHandler {
             }
             if (decompressor != null && !ended) {
                 metrics.compressedReceived().mark(bytes.readableBytes());
-                decompressor.decompress(bytes, piece -> {
+                records.read(bytes, decompressor, piece -> {
                     metrics.uncompressedReceived().mark(piece.readableBytes());
                     context.fireChannelRead(piece);
                 });
@@ -194,7 +243,7 @@ final class CompressionHandler extends ChannelDuplexHandler {
     }
 
     private Peer classify(ByteBuffer offer) {
-        if (!offer.hasRemaining() || (offer.get() & ZSTD) == 0) {
+        if (!offer.hasRemaining() || (offer.get() & RECORDS) == 0) {
             return Peer.UNKNOWN;
         }
         return offer.equals(ByteBuffer.wrap(region)) ? Peer.SAME_REGION : Peer.OTHER_REGION;

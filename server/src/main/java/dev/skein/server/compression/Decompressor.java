@@ -50,9 +50,10 @@ final class Decompressor implements AutoCloseable {
      * Reads all of the input, which may end anywhere in the stream.
      *
      * @param output owns the buffers that it gets, and may close this decompressor
+     * @return the bytes of output
      * @throws IOException if the stream is corrupt or exceeds a limit
      */
-    void decompress(ByteBuf input, Consumer<ByteBuf> output) throws IOException {
+    long decompress(ByteBuf input, Consumer<ByteBuf> output) throws IOException {
         long total = 0;
         while (input.isReadable() && !closed) {
             input.readBytes(source.clear().limit(Math.min(SOURCE_BYTES, input.readableBytes())));
@@ -61,15 +62,20 @@ final class Decompressor implements AutoCloseable {
             do {
                 length = next();
                 total += length;
-                if (total > OUTPUT_BYTES_MAX) {
-                    throw new IOException("decompressed bytes of one read: " + total + " (expected: at most "
-                            + OUTPUT_BYTES_MAX + ")");
-                }
+                checkOutput(total);
                 if (length > 0) {
                     // A copy of the exact size, because gRPC may keep it for long.
                     output.accept(allocator.directBuffer(length).writeBytes(target.flip()));
                 }
             } while (!closed && (source.hasRemaining() || length == TARGET_BYTES));
+        }
+        return total;
+    }
+
+    static void checkOutput(long bytes) throws IOException {
+        if (bytes > OUTPUT_BYTES_MAX) {
+            throw new IOException(
+                    "decompressed bytes of one read: " + bytes + " (expected: at most " + OUTPUT_BYTES_MAX + ")");
         }
     }
 

@@ -21,6 +21,7 @@ final class FrameScanner {
 
     private boolean betweenFrames;
     private int payloadBytesLeft;
+    private int payloadBytesScanned;
     private int type = NO_FRAME;
 
     /** @param fromCaller whether the bytes begin with the client's connection preface */
@@ -34,6 +35,7 @@ final class FrameScanner {
         if (betweenFrames) {
             frame.clear();
         }
+        payloadBytesScanned = 0;
         int index = from;
         while (payloadBytesLeft == 0 && frame.position() < HEADER_BYTES) {
             if (index == bytes.writerIndex()) {
@@ -52,9 +54,27 @@ final class FrameScanner {
                 frame.put(bytes.getByte(index + i));
             }
         }
+        payloadBytesScanned = length;
         payloadBytesLeft -= length;
         betweenFrames = payloadBytesLeft == 0;
         return index + length;
+    }
+
+    /** How many bytes at the end of the last scan were payload. The next three methods describe their frame. */
+    int payloadBytesScanned() {
+        return payloadBytesScanned;
+    }
+
+    int type() {
+        return type;
+    }
+
+    int stream() {
+        return frame.getInt(5);
+    }
+
+    boolean isHeaderBlock() {
+        return type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION;
     }
 
     /** Whether the last byte that was scanned ended a frame of this type. */
@@ -69,7 +89,6 @@ final class FrameScanner {
 
     /** Whether another frame may be inserted here: after the first frame, and not inside a header block. */
     boolean allowsFrame() {
-        boolean headers = type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION;
-        return betweenFrames && type != NO_FRAME && (!headers || (frame.get(4) & Http2Flags.END_HEADERS) != 0);
+        return betweenFrames && type != NO_FRAME && (!isHeaderBlock() || (frame.get(4) & Http2Flags.END_HEADERS) != 0);
     }
 }

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
+import dev.skein.proto.node.v1.EmulateRequest;
+import dev.skein.proto.node.v1.EmulateResponse;
+import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.proto.replication.v1.LinkFrames;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
@@ -40,6 +43,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real gRPC over loopback. An end without a region has no compression, like a node of an earlier release. */
 class CompressingTransportIT {
+
+    private static final ByteString ZEROS = ByteString.copyFrom(new byte[100_000]);
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final MetricRegistry callerMetrics = new MetricRegistry();
@@ -82,6 +87,46 @@ class CompressingTransportIT {
         assertEquals(0, count(callerMetrics, "compressedBytesSent") + count(calleeMetrics, "compressedBytesSent"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"APPEND_ENTRIES,CONTROL,true", "GET_FILE,'',true", "APPEND_ENTRIES,chat,false"})
+    void controlEntriesAndSnapshotsAreNotCompressed(LinkFrame.Kind kind, String group, boolean secret)
+            throws Exception {
+        connect(true, "us", "eu");
+        var link = RaftLinkGrpc.newBlockingV2Stub(channel)
+                .withDeadlineAfter(60, TimeUnit.SECONDS)
+                .link();
+        LinkFrames message = LinkFrames.newBuilder()
+                .addFrames(LinkFrame.newBuilder()
+                        .setKind(kind)
+                        .setGroup(group)
+                        .setCallId(1)
+                        .setBody(ZEROS))
+                .build();
+
+        for (LinkFrames each : List.of(LinkFrames.getDefaultInstance(), message)) {
+            link.write(each);
+            assertEquals(each, link.read());
+        }
+
+        assertEquals(secret, count(calleeMetrics, "compressedBytesSent") > ZEROS.size());
+        assertEquals(group.equals("CONTROL"), count(callerMetrics, "compressedBytesSent") > ZEROS.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"eu,true", ",false"})
+    void aBrowsersCommandsAreNotCompressedAndAnyPeerReadsThem(String region, boolean negotiated) throws Exception {
+        connect(false, "us", region);
+        var node = NodeServiceGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
+
+        // More streams than the scanner remembers.
+        for (int i = 0; i < 100; i++) {
+            assertTrue(node.emulate(EmulateRequest.newBuilder().setFrame(ZEROS).build())
+                    .getFound());
+        }
+
+        assertEquals(negotiated, count(callerMetrics, "compressedBytesSent") > 99L * ZEROS.size());
+    }
+
     /** Small messages, and some that exceed a batch and the flow-control window. A quarter of each is random. */
     private void exchangeMessages() throws Exception {
         BlockingClientCall<LinkFrames, LinkFrames> link = RaftLinkGrpc.newBlockingV2Stub(channel)
@@ -107,7 +152,8 @@ class CompressingTransportIT {
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
                 .channelType(NioServerSocketChannel.class)
-                .addService(new Echo());
+                .addService(new Echo())
+                .addService(new Emulation());
         inRegion(transport, calleeRegion, calleeMetrics).protectPeerPort(port);
         server = port.build().start();
         NettyChannelBuilder connection = NettyChannelBuilder.forAddress(
@@ -126,6 +172,16 @@ class CompressingTransportIT {
     private static long count(MetricRegistry metrics, String name) {
         Meter meter = metrics.getMeters().get("link." + name);
         return meter == null ? 0 : meter.getCount();
+    }
+
+    private static final class Emulation extends NodeServiceGrpc.NodeServiceImplBase {
+        @Override
+        public void emulate(EmulateRequest request, StreamObserver<EmulateResponse> caller) {
+            caller.onNext(EmulateResponse.newBuilder()
+                    .setFound(request.getFrame().equals(ZEROS))
+                    .build());
+            caller.onCompleted();
+        }
     }
 
     private static final class Echo extends RaftLinkGrpc.RaftLinkImplBase {

@@ -67,7 +67,7 @@ class CompressionHandlerTest {
             if (random.nextBoolean()) {
                 random.nextBytes(payload);
             }
-            byte[] frame = frame(Http2FrameTypes.DATA, 0, payload);
+            byte[] frame = frame(i % 3 == 0 ? Http2FrameTypes.HEADERS : Http2FrameTypes.PING, 0, payload);
             write(caller, Arrays.copyOf(frame, 4), Arrays.copyOfRange(frame, 4, frame.length));
             expected.writeBytes(frame);
         }
@@ -92,6 +92,33 @@ class CompressionHandlerTest {
         assertTrue(sent(caller).length < DATA.length / 4);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 5, 20})
+    void theSizeOfAGuessDoesNotDependOnAnEarlierSecret(int split) {
+        String guess = "Bearer q7Lw0ZpX4vRt9KcYb2NhUe6JsA1dGm8F";
+
+        assertEquals(
+                bytesSent("apikey 3Hn5TgB8yWk1MzQ6fDx0VrC9jPa4LuS7", guess, split), bytesSent(guess, guess, split));
+    }
+
+    /** The marked message begins before the compression does, and another stream's frame interrupts it. */
+    private int bytesSent(String secret, String guess, int split) {
+        EmbeddedChannel channel = channel("us", true);
+        byte[] messages = Bytes.concat(message(true, secret), message(false, guess), message(true, secret));
+        byte[] otherStream = data(guess);
+        otherStream[8] = 3;
+        write(channel, PREFACE, SETTINGS, frame(Http2FrameTypes.DATA, 0, Arrays.copyOf(messages, split)));
+        read(channel, Bytes.concat(SETTINGS, offer("eu")), 100);
+        write(channel, otherStream, frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, secret.getBytes(UTF_8)));
+        write(
+                channel,
+                frame(Http2FrameTypes.DATA, 0, Arrays.copyOfRange(messages, split, messages.length)),
+                otherStream);
+        int bytes = sent(channel).length;
+        channel.finishAndReleaseAll();
+        return bytes;
+    }
+
     @Test
     void aPeerInTheSameRegionGetsNoCompression() {
         open(caller, "us");
@@ -102,7 +129,7 @@ class CompressionHandlerTest {
     @Test
     void aPeerThatOffersNothingOrOnlyUnknownFormatsGetsNoCompression() {
         write(caller, PREFACE, SETTINGS);
-        byte[] unknown = frame(CompressionHandler.OFFER, 0, new byte[] {2, 'e', 'u'});
+        byte[] unknown = frame(CompressionHandler.OFFER, 0, new byte[] {1, 'e', 'u'});
         byte[] received = Bytes.concat(SETTINGS, DATA, frame(CompressionHandler.OFFER, 0, new byte[0]), unknown);
 
         assertArrayEquals(received, read(caller, received, 5));
@@ -169,7 +196,7 @@ class CompressionHandlerTest {
         assertTrue(accepts(Zstd.compress(DATA)));
         drain(caller.inboundMessages());
 
-        byte[] two = Bytes.concat(Zstd.compress(DATA), Zstd.compress(SETTINGS));
+        byte[] two = record(Bytes.concat(Zstd.compress(DATA), Zstd.compress(SETTINGS)));
 
         assertArrayEquals(Bytes.concat(DATA, SETTINGS), read(caller, two, 1_000));
         assertArrayEquals(Bytes.concat(DATA, SETTINGS), read(caller, two, 1));
@@ -187,7 +214,7 @@ class CompressionHandlerTest {
 
     private boolean accepts(byte[] compressed) {
         open(caller, "eu");
-        caller.writeInbound(Unpooled.wrappedBuffer(START, compressed));
+        caller.writeInbound(Unpooled.wrappedBuffer(START, record(compressed)));
         return caller.isOpen();
     }
 
@@ -238,11 +265,23 @@ class CompressionHandlerTest {
     }
 
     private static byte[] offer(String region) {
-        return frame(CompressionHandler.OFFER, 0, ("\1" + region).getBytes(UTF_8));
+        return frame(CompressionHandler.OFFER, 0, ("\2" + region).getBytes(UTF_8));
     }
 
     private static byte[] data(String text) {
-        return frame(Http2FrameTypes.DATA, 0, text.getBytes(UTF_8));
+        return frame(Http2FrameTypes.DATA, 0, message(false, text));
+    }
+
+    private static byte[] message(boolean marked, String text) {
+        return ByteBuffer.allocate(5 + text.length())
+                .put((byte) (marked ? 1 : 0))
+                .putInt(text.length())
+                .put(text.getBytes(UTF_8))
+                .array();
+    }
+
+    private static byte[] record(byte[] compressed) {
+        return Bytes.concat(ByteBufUtil.getBytes(Records.header(compressed.length, false)), compressed);
     }
 
     private static byte[] frame(int type, int flags, byte[] payload) {
