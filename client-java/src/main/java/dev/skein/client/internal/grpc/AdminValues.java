@@ -129,9 +129,8 @@ final class AdminValues {
                 status.getNamespacesList().stream().map(AdminValues::health).toList(),
                 shard(status.getControl()),
                 Math.max(1, status.getFeatureLevel()),
-                status.hasBalancer()
-                        ? Optional.of(BalancerRequests.translate(status.getBalancer()))
-                        : Optional.empty());
+                status.hasBalancer() ? Optional.of(BalancerRequests.translate(status.getBalancer())) : Optional.empty(),
+                status.getWarningsList());
     }
 
     static ReplicaRow row(ReplicaDump row) {
