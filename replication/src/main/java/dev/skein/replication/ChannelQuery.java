@@ -13,6 +13,8 @@ import java.util.OptionalLong;
  * @param sinceMillis start at the first message whose log time isn't before this
  * @param logBytesMax a page that has a message ends when entries of so many bytes were looked through for it, which hold other channels' messages too. A wish: another node's replica
  *     isn't told
+ * @param window if not 0, a forward read starts earlier by as many readable messages as are missing among so many
+ *     serials from {@code fromSerial} on. Nodes below feature level 7 ignore it
  */
 public record ChannelQuery(
         String channel,
@@ -21,7 +23,8 @@ public record ChannelQuery(
         int messagesMax,
         long bytesMax,
         OptionalLong sinceMillis,
-        long logBytesMax) {
+        long logBytesMax,
+        long window) {
 
     /** For a page that is filled however much of the log that takes. */
     public ChannelQuery(
@@ -31,7 +34,7 @@ public record ChannelQuery(
             int messagesMax,
             long bytesMax,
             OptionalLong sinceMillis) {
-        this(channel, fromSerial, backward, messagesMax, bytesMax, sinceMillis, Long.MAX_VALUE);
+        this(channel, fromSerial, backward, messagesMax, bytesMax, sinceMillis, Long.MAX_VALUE, 0);
     }
 
     /** Ascending from a serial. */
@@ -41,6 +44,12 @@ public record ChannelQuery(
 
     /** The same with another {@link #logBytesMax}. */
     public ChannelQuery withinLogBytes(long max) {
-        return new ChannelQuery(channel, fromSerial, backward, messagesMax, bytesMax, sinceMillis, max);
+        return new ChannelQuery(channel, fromSerial, backward, messagesMax, bytesMax, sinceMillis, max, window);
+    }
+
+    /** The same with another {@link #window}. */
+    public ChannelQuery withWindow(long serials) {
+        return new ChannelQuery(
+                channel, fromSerial, backward, messagesMax, bytesMax, sinceMillis, logBytesMax, serials);
     }
 }

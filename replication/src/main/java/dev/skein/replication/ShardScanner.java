@@ -44,8 +44,8 @@ public interface ShardScanner {
     Optional<ScanPage> scanLive(ChannelPattern pattern, ShardPosition from, int eventsMax, int bytesMax);
 
     /**
-     * Counts the retained matching messages after a position from the index, without reading the log. Messages whose
-     * time to live has passed are included. May wait for the disk.
+     * Counts the readable matching messages after a position from the index, without reading the log. A long
+     * backlog may include expired ones. May wait for the disk.
      *
      * @param runsMax bounds the work; continue at {@link Count#next}
      */

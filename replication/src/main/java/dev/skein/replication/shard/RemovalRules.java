@@ -6,8 +6,8 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.replication.shard.channel.ChannelHead;
-import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Lineage;
+import dev.skein.replication.shard.channel.ReadableMessages;
 import dev.skein.replication.shard.channel.RunCursor;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.Refusals;
@@ -68,6 +68,6 @@ final class RemovalRules {
                 ? result
                 : result.setFirstSerial(first)
                         .setLastSerial(last)
-                        .setMessages(Gaps.countOutside(state, head, first, last));
+                        .setMessages(ReadableMessages.count(state, head, first, last, progress.logTime));
     }
 }

@@ -286,6 +286,11 @@ public final class ShardMachine implements AutoCloseable {
         return reader.read(query);
     }
 
+    /** Counts a channel's readable messages in a range, from the index. */
+    public long countReadable(String channel, long firstSerial, long lastSerial) {
+        return reader.countReadable(channel, firstSerial, lastSerial);
+    }
+
     /** See {@link dev.skein.replication.ShardReplica#channels}. */
     public Map<String, ChannelExtent> channels(String prefix, String after, int max) {
         return reader.channels(prefix, after, max);
@@ -300,6 +305,7 @@ public final class ShardMachine implements AutoCloseable {
     public RemovalResult previewRemoval(Removal removal) {
         try (StoreView view = guard.view(store)) {
             Progress progress = Progress.of(view);
+            progress.advanceTime(time.wallMillis());
             ChannelHead head = ChannelHead.of(view, progress, removal.getChannel());
             Optional<Error> refusal = RemovalRules.refusal(removal, view, progress, head);
             if (refusal.isPresent()) {

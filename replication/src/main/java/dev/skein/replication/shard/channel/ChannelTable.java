@@ -121,6 +121,18 @@ public final class ChannelTable {
         run.head.bytes += bytes;
         progress.shardSerial++;
         run.add(section, ordinal, bytes, progress.shardSerial);
+        if (MessageDetails.recordsSizes(progress)) {
+            run.details().addSize(bytes);
+        }
+    }
+
+    /** Notes the time to live, if any, of a message of the present entry. Call it in serial order. */
+    public void expires(ChannelKey channel, long serial, long ttlMillis) {
+        if (ttlMillis > 0 && MessageDetails.recordsTtls(progress)) {
+            RunBuilder run = run(heads.get(channel));
+            run.details().setTtl(serial - run.firstSerial, ttlMillis);
+            run.head.marks = run.head.marks.withLastExpiring(serial);
+        }
     }
 
     /** Indexes the entry's messages; returns the channels that got some. */

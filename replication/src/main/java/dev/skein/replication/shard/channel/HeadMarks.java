@@ -11,30 +11,50 @@ import dev.skein.replication.shard.row.RowWriter;
  * @param firstGap first serial of the lowest stored gap; 0 without gaps
  * @param clearedThrough all serials up to this one are trimmed or in gaps
  * @param keys rows in the table of keys
+ * @param lastExpiring no later serial has a time to live in the index; 0 below feature level 7
+ * @param tally {@link Tally#NONE} below feature level 7
  */
-record HeadMarks(long era, long firstGap, long clearedThrough, long keys) {
+record HeadMarks(long era, long firstGap, long clearedThrough, long keys, long lastExpiring, Tally tally) {
 
-    static final HeadMarks NONE = new HeadMarks(0, 0, 0, 0);
+    static final HeadMarks NONE = new HeadMarks(0, 0, 0, 0, 0, Tally.NONE);
 
     static HeadMarks read(RowReader row) {
-        return row.hasMore() ? new HeadMarks(row.number(), row.number(), row.number(), row.number()) : NONE;
+        return row.hasMore()
+                ? new HeadMarks(
+                        row.number(),
+                        row.number(),
+                        row.number(),
+                        row.number(),
+                        row.hasMore() ? row.number() : 0,
+                        Tally.read(row))
+                : NONE;
     }
 
     RowWriter write(RowWriter row) {
-        return equals(NONE)
-                ? row
-                : row.number(era).number(firstGap).number(clearedThrough).number(keys);
+        if (equals(NONE)) {
+            return row;
+        }
+        row.number(era).number(firstGap).number(clearedThrough).number(keys);
+        return lastExpiring == 0 && tally.equals(Tally.NONE) ? row : tally.write(row.number(lastExpiring));
     }
 
     HeadMarks inEra(long present) {
-        return new HeadMarks(present, firstGap, clearedThrough, keys);
+        return new HeadMarks(present, firstGap, clearedThrough, keys, lastExpiring, tally);
     }
 
     HeadMarks withGaps(long first, long cleared) {
-        return new HeadMarks(era, first, cleared, keys);
+        return new HeadMarks(era, first, cleared, keys, lastExpiring, tally);
     }
 
     HeadMarks plusKeys(long more) {
-        return new HeadMarks(era, firstGap, clearedThrough, keys + more);
+        return new HeadMarks(era, firstGap, clearedThrough, keys + more, lastExpiring, tally);
+    }
+
+    HeadMarks withLastExpiring(long serial) {
+        return new HeadMarks(era, firstGap, clearedThrough, keys, serial, tally);
+    }
+
+    HeadMarks withTally(Tally counted) {
+        return new HeadMarks(era, firstGap, clearedThrough, keys, lastExpiring, counted);
     }
 }

@@ -26,6 +26,7 @@ public final class RestoredRuns {
     // Of the present entry.
     private final List<Indexed> indexed = new ArrayList<>();
     private long newestMillis;
+    private MessageDetails.Builder details = new MessageDetails.Builder();
 
     public RestoredRuns(PendingWrites writes, Progress progress, ChannelTable channels) {
         this.writes = writes;
@@ -34,11 +35,22 @@ public final class RestoredRuns {
         this.gaps = channels.gaps;
     }
 
+    /** Notes the next message of the run that {@link #add} is called with next. */
+    public void describe(int offset, int bytes, long ttlMillis) {
+        if (MessageDetails.recordsSizes(progress)) {
+            details.addSize(bytes);
+        }
+        if (ttlMillis > 0 && MessageDetails.recordsTtls(progress)) {
+            details.setTtl(offset, ttlMillis);
+        }
+    }
+
     /** Adds a run above the channel's last serial. */
     public void add(String channel, Run run) {
         ChannelHead head = growing(channel);
         skipTo(head, run.firstSerial() - 1, run.timeMillis());
-        index(head, run);
+        index(head, run.with(details.build(run.count())));
+        details = new MessageDetails.Builder();
     }
 
     /**
@@ -106,6 +118,9 @@ public final class RestoredRuns {
         head.lastSerial = run.lastSerial();
         head.bytes += run.bytes();
         head.open.add(run);
+        if (run.expires()) {
+            head.marks = head.marks.withLastExpiring(run.lastSerial());
+        }
         channels.closeIfFull(head);
         indexed.add(new Indexed(head, run.firstSerial()));
         newestMillis = Math.max(newestMillis, run.timeMillis());

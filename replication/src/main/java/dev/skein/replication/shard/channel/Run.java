@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.channel;
 
+import dev.skein.replication.TailMessage;
 import java.util.List;
 
 /**
@@ -11,11 +12,47 @@ import java.util.List;
  * @param count messages
  * @param bytes of their bodies
  * @param slices where in the entry they are, in serial order
+ * @param details of the single messages
  */
-public record Run(long firstSerial, long index, long timeMillis, int count, long bytes, List<Slice> slices) {
+public record Run(
+        long firstSerial,
+        long index,
+        long timeMillis,
+        int count,
+        long bytes,
+        List<Slice> slices,
+        MessageDetails details) {
 
     public Run {
         slices = List.copyOf(slices);
+    }
+
+    /** A run without details. */
+    public Run(long firstSerial, long index, long timeMillis, int count, long bytes, List<Slice> slices) {
+        this(firstSerial, index, timeMillis, count, bytes, slices, MessageDetails.NONE);
+    }
+
+    Run with(MessageDetails known) {
+        return new Run(firstSerial, index, timeMillis, count, bytes, slices, known);
+    }
+
+    /** Whether any message is known to have a time to live. */
+    public boolean expires() {
+        return !details.ttls().isEmpty();
+    }
+
+    /** When a message expires; {@link Long#MAX_VALUE} if it never does, or was stored below feature level 7. */
+    public long expiresMillis(long serial) {
+        return TailMessage.expiry(timeMillis, details.ttlMillis((int) (serial - firstSerial)));
+    }
+
+    /** Bytes of the bodies in a range of the run. Without recorded sizes, each message has the average size. */
+    long bytes(long first, long last) {
+        int from = (int) (first - firstSerial);
+        int to = (int) (last - firstSerial + 1);
+        return details.sizes().isEmpty()
+                ? bytes * to / count - bytes * from / count
+                : details.sizes().subArray(from, to).stream().sum();
     }
 
     public long lastSerial() {

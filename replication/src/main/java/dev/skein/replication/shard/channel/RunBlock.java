@@ -20,6 +20,9 @@ public final class RunBlock extends RowWriter {
     /** A slice is four numbers. */
     private static final int SLICE_BYTES_MIN = 4;
 
+    /** Set in the count of a run whose slices are followed by {@link MessageDetails}. No count has this bit. */
+    private static final long DETAILED = 1L << 31;
+
     private long firstSerial;
     private int runs;
 
@@ -76,20 +79,25 @@ public final class RunBlock extends RowWriter {
         beginRun(
                 run.index(),
                 run.timeMillis(),
-                run.count(),
+                countField(run.count(), run.details()),
                 run.bytes(),
                 run.slices().size());
         for (Slice slice : run.slices()) {
             slice(slice.section(), slice.ordinal(), slice.count(), slice.shardSerial());
         }
+        run.details().write(this);
         shardSerial = run.lastShardSerial();
     }
 
-    /** Adds a run, see {@link Run}, whose slices must follow. */
-    void beginRun(long ofIndex, long ofTimeMillis, int messages, long bytes, int slices) {
+    static long countField(int messages, MessageDetails details) {
+        return details.isEmpty() ? messages : messages | DETAILED;
+    }
+
+    /** Adds a run, see {@link Run}, whose slices and details must follow. */
+    void beginRun(long ofIndex, long ofTimeMillis, long countField, long bytes, int slices) {
         number(ofIndex - index)
                 .number(ofTimeMillis - timeMillis)
-                .number(messages)
+                .number(countField)
                 .number(bytes)
                 .number(slices);
         index = ofIndex;
@@ -119,7 +127,10 @@ public final class RunBlock extends RowWriter {
     private static Run run(RowReader reader, Run before) {
         long index = before.index() + reader.number();
         long time = before.timeMillis() + reader.number();
-        int count = reader.count();
+        long countField = reader.number();
+        if (countField >>> Integer.SIZE != 0) {
+            throw reader.broken();
+        }
         long bytes = reader.number();
         int size = reader.count(SLICE_BYTES_MIN);
         List<Slice> slices = new ArrayList<>(size);
@@ -129,6 +140,7 @@ public final class RunBlock extends RowWriter {
             slices.add(slice);
             shardSerial = slice.shardSerial();
         }
-        return new Run(before.lastSerial() + 1, index, time, count, bytes, slices);
+        MessageDetails details = (countField & DETAILED) == 0 ? MessageDetails.NONE : MessageDetails.read(reader);
+        return new Run(before.lastSerial() + 1, index, time, (int) (countField & ~DETAILED), bytes, slices, details);
     }
 }

@@ -11,6 +11,7 @@ public final class RunBuilder {
     final long firstSerial;
     private int count;
     private long bytes;
+    private MessageDetails.@Nullable Builder details;
 
     /** The slices before the last one; nearly always there are none. */
     private @Nullable List<Slice> earlier;
@@ -38,6 +39,13 @@ public final class RunBuilder {
         bytes += messageBytes;
     }
 
+    MessageDetails.Builder details() {
+        if (details == null) {
+            details = new MessageDetails.Builder();
+        }
+        return details;
+    }
+
     private void begin(int ofSection, int ofOrdinal, long ofShardSerial) {
         if (messages > 0) {
             earlier = earlier == null ? new ArrayList<>() : earlier;
@@ -51,12 +59,15 @@ public final class RunBuilder {
 
     /** Puts the run at a block's end. */
     void addTo(RunBlock block, long index, long timeMillis) {
-        block.beginRun(index, timeMillis, count, bytes, earlier == null ? 1 : earlier.size() + 1);
+        MessageDetails known = details == null ? MessageDetails.NONE : details.build(count);
+        block.beginRun(
+                index, timeMillis, RunBlock.countField(count, known), bytes, earlier == null ? 1 : earlier.size() + 1);
         if (earlier != null) {
             for (Slice slice : earlier) {
                 block.slice(slice.section(), slice.ordinal(), slice.count(), slice.shardSerial());
             }
         }
         block.slice(section, ordinal, messages, shardSerial);
+        known.write(block);
     }
 }

@@ -59,7 +59,7 @@ public final class RunCursor implements AutoCloseable {
         throw notIndexed(head, serial);
     }
 
-    private static StateBrokenException notIndexed(ChannelHead head, long serial) {
+    static StateBrokenException notIndexed(ChannelHead head, long serial) {
         return new StateBrokenException("serial " + serial + " of " + head.channel() + " is retained but not indexed");
     }
 

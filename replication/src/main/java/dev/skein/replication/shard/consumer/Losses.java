@@ -12,11 +12,15 @@ import java.util.List;
 
 /**
  * Records what retention removes before a group is done with it. Only apply can tell: afterwards nothing says which
- * channels the missing shard serials belonged to. Deleted and superseded messages are not losses.
+ * channels the missing shard serials belonged to. Deleted, superseded and expired messages are not losses.
+ *
+ * @param run was trimmed at the log time {@code nowMillis}
  */
-final class Losses {
+record Losses(GroupRows group, StoreReader store, ChannelHead head, Run run, long nowMillis) {
 
-    private Losses() {}
+    static long trimmed(GroupRows group, StoreReader store, ChannelHead head, Run run, long first) {
+        return new Losses(group, store, head, run, 0).record(first);
+    }
 
     /**
      * Records the part of a trimmed run that the group is not done with.
@@ -24,7 +28,7 @@ final class Losses {
      * @param readable the channel's first serial that was neither trimmed nor in a gap
      * @return how many messages were lost
      */
-    static long trimmed(GroupRows group, StoreReader store, ChannelHead head, Run run, long readable) {
+    long record(long readable) {
         ChannelProgress row = group.channels.get(head.channel());
         long next = Math.max(readable, row == null ? run.firstSerialAbove(group.floor()) : row.getDoneThrough() + 1);
         long lost = 0;
@@ -32,10 +36,10 @@ final class Losses {
             if (done.getFirst() > run.lastSerial()) {
                 break;
             }
-            lost += addReadable(group, store, head, next, done.getFirst() - 1);
+            lost += addReadable(next, done.getFirst() - 1);
             next = Math.max(next, Math.min(done.getLast(), run.lastSerial()) + 1);
         }
-        return lost + addReadable(group, store, head, next, run.lastSerial());
+        return lost + addReadable(next, run.lastSerial());
     }
 
     /** Removes a loss as it was read, and keeps what was added since. */
@@ -55,12 +59,24 @@ final class Losses {
                 .build());
     }
 
-    private static long addReadable(GroupRows group, StoreReader store, ChannelHead head, long first, long last) {
+    private long addReadable(long first, long last) {
         long lost = 0;
         long next = first;
         for (HistoryGap gap : Gaps.overlapping(store, head, first, last, Integer.MAX_VALUE)) {
-            lost += add(group, head.channel(), next, gap.getFirstSerial() - 1);
+            lost += addUnexpired(next, gap.getFirstSerial() - 1);
             next = gap.getLastSerial() + 1;
+        }
+        return lost + addUnexpired(next, last);
+    }
+
+    private long addUnexpired(long first, long last) {
+        long lost = 0;
+        long next = first;
+        for (long serial = first; run.expires() && serial <= last; serial++) {
+            if (run.expiresMillis(serial) <= nowMillis) {
+                lost += add(group, head.channel(), next, serial - 1);
+                next = serial + 1;
+            }
         }
         return lost + add(group, head.channel(), next, last);
     }

@@ -11,6 +11,7 @@ import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Lineage;
+import dev.skein.replication.shard.channel.ReadableMessages;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.LoadGuard;
@@ -73,6 +74,13 @@ public final class ChannelReader {
             }
         }
         return found;
+    }
+
+    public long countReadable(String channel, long first, long last) {
+        try (StoreView view = guard.view(store)) {
+            long nowMillis = Math.max(time.wallMillis(), Progress.of(view).logTime);
+            return ReadableMessages.count(view, head(view, channel), first, last, nowMillis);
+        }
     }
 
     public ChannelPage read(ChannelQuery query) {

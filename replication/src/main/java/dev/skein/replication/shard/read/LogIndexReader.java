@@ -10,6 +10,7 @@ import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** Finds positions and counts messages in log order, from one view of the state and without the log. */
 final class LogIndexReader {
@@ -75,7 +76,8 @@ final class LogIndexReader {
     }
 
     /** See {@link ShardScanner#count}. */
-    ShardScanner.Count count(ChannelPattern pattern, ShardPosition from, int runsMax) {
+    ShardScanner.Count count(ChannelPattern pattern, ShardPosition from, int runsMax, long nowMillis) {
+        boolean expiring = false;
         long messages = 0;
         long oldestMillis = 0;
         long runsSeen = 0;
@@ -86,14 +88,15 @@ final class LogIndexReader {
                         .filter(run -> pattern.covers(run.channel()))
                         .toList();
                 for (IndexedRun run : index.retained(new EntryRuns(row.timeMillis(), matching))) {
-                    long readable = readableAfter(run, from.shardSerial());
+                    long readable = readableAfter(run, from.shardSerial(), nowMillis);
+                    expiring |= run.run().expires();
                     oldestMillis = messages == 0 && readable > 0 ? run.run().timeMillis() : oldestMillis;
                     messages += readable;
                 }
                 runsSeen += row.runs().size();
                 if (runsSeen >= runsMax) {
                     ShardPosition next = after(Keys.number(rows.key()), row, from);
-                    if (messages > 0 && hasEveryMessageAfter(pattern, next)) {
+                    if (messages > 0 && !expiring && hasEveryMessageAfter(pattern, next)) {
                         long rest = progress.shardSerial - next.shardSerial();
                         return new ShardScanner.Count(messages + rest, oldestMillis, end(progress), true);
                     }
@@ -118,13 +121,18 @@ final class LogIndexReader {
                 && !new TrimHorizon(view, progress, pattern).mayReach(position);
     }
 
-    private static long readableAfter(IndexedRun run, long shardSerial) {
+    private static long readableAfter(IndexedRun run, long shardSerial, long nowMillis) {
         long first = run.run().firstSerial();
         for (Slice slice : run.run().slices()) {
             first += Math.max(0, Math.min(slice.count(), shardSerial + 1 - slice.shardSerial()));
         }
         long from = first;
         long last = run.run().lastSerial();
+        if (run.run().expires()) {
+            return LongStream.rangeClosed(from, last)
+                    .filter(serial -> nowMillis < run.run().expiresMillis(serial) && run.causeAt(serial) == null)
+                    .count();
+        }
         long hidden = run.gaps().stream()
                 .mapToLong(gap -> Math.min(last, gap.getLastSerial()) - Math.max(from, gap.getFirstSerial()) + 1)
                 .filter(overlap -> overlap > 0)

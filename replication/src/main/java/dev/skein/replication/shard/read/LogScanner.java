@@ -122,7 +122,8 @@ public final class LogScanner implements ShardScanner {
     public Count count(ChannelPattern pattern, ShardPosition from, int runsMax) {
         try (StoreView view = views.get()) {
             Progress progress = Progress.of(view);
-            return new LogIndexReader(view, progress).count(pattern, inEpoch(progress, from), runsMax);
+            return new LogIndexReader(view, progress)
+                    .count(pattern, inEpoch(progress, from), runsMax, Math.max(time.wallMillis(), progress.logTime));
         }
     }
 

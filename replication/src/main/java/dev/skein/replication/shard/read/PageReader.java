@@ -8,6 +8,7 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.Lineage;
+import dev.skein.replication.shard.channel.ReadableMessages;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.RunCursor;
 import dev.skein.replication.shard.row.Progress;
@@ -23,6 +24,7 @@ final class PageReader {
     private final ChannelKey channel;
     private final ChannelHead head;
     private final ChannelExtent extent;
+    private final long nowMillis;
     private final PageCollector page;
 
     PageReader(StoreReader view, StoredEntries entries, ChannelQuery query, long wallMillis) {
@@ -33,7 +35,8 @@ final class PageReader {
         Progress progress = Progress.of(view);
         this.head = ChannelHead.of(view, progress, query.channel());
         this.extent = Lineage.extent(view, progress, head);
-        this.page = new PageCollector(query, Math.max(wallMillis, progress.logTime));
+        this.nowMillis = Math.max(wallMillis, progress.logTime);
+        this.page = new PageCollector(query, nowMillis);
     }
 
     ChannelPage read() {
@@ -135,6 +138,10 @@ final class PageReader {
     }
 
     private long startForward() {
+        if (query.window() > 0) {
+            long last = query.fromSerial() + query.window() - 1;
+            return ReadableMessages.startOfLast(view, head, last, query.window(), nowMillis);
+        }
         return query.sinceMillis().isPresent()
                 ? firstSerialSince(query.sinceMillis().getAsLong())
                 : Math.max(1, query.fromSerial());

@@ -44,7 +44,8 @@ final class StartResolver {
         return switch (start.getFromCase()) {
             case LATEST, FROM_NOT_SET ->
                 confirmedHead(shard, channel).thenApply(extent -> at(extent, extent.lastSerial() + 1));
-            case LAST -> confirmedHead(shard, channel).thenApply(extent -> at(extent, lastN(extent, start.getLast())));
+            case LAST ->
+                confirmedHead(shard, channel).thenCompose(extent -> last(shard, channel, extent, start.getLast()));
             case SERIAL -> atSerial(shard, channel, start.getSerial());
             case SINCE_MS -> since(shard, channel, sinceMillis(start));
             case POSITION -> after(shard, channel, start.getPosition());
@@ -65,6 +66,16 @@ final class StartResolver {
             checkReached(extent, serial - 1);
             return at(extent, serial);
         });
+    }
+
+    /** The last serials may include removed messages, and only a replica's index knows how many. */
+    private CompletableFuture<StartPoint> last(ShardId shard, String channel, ChannelExtent extent, int count) {
+        long from = lastN(extent, count);
+        if (count == 0 || from <= extent.firstSerial()) {
+            return CompletableFuture.completedFuture(at(extent, from));
+        }
+        ChannelQuery first = ChannelQuery.forward(channel, from, 1, 1).withWindow(Integer.toUnsignedLong(count));
+        return reads.page(shard, first, true).thenApply(page -> at(extent, Math.min(from, firstSerial(page))));
     }
 
     private CompletableFuture<StartPoint> since(ShardId shard, String channel, long sinceMillis) {

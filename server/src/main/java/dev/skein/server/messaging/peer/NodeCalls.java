@@ -103,12 +103,13 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     @Override
     public void readChannel(ReadChannelRequest request, StreamObserver<ReadChannelResponse> out) {
         ChannelQuery query = new ChannelQuery(
-                request.getChannel(),
-                request.getFromSerial(),
-                request.getBackward(),
-                Math.max(1, Math.min(request.getMessagesMax(), Limits.HISTORY_PAGE_MAX)),
-                Math.max(1, Math.min(request.getBytesMax(), Limits.HISTORY_PAGE_BYTES_MAX)),
-                request.hasSinceMs() ? OptionalLong.of(request.getSinceMs()) : OptionalLong.empty());
+                        request.getChannel(),
+                        request.getFromSerial(),
+                        request.getBackward(),
+                        Math.max(1, Math.min(request.getMessagesMax(), Limits.HISTORY_PAGE_MAX)),
+                        Math.max(1, Math.min(request.getBytesMax(), Limits.HISTORY_PAGE_BYTES_MAX)),
+                        request.hasSinceMs() ? OptionalLong.of(request.getSinceMs()) : OptionalLong.empty())
+                .withWindow(Integer.toUnsignedLong(request.getWindow()));
         respond(
                 read(request.getChannel(), request.getLinearizable(), replica -> pageOf(replica.read(query))),
                 error -> ReadChannelResponse.newBuilder().setError(error).build(),
@@ -228,8 +229,8 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                     .orElseGet(() -> CompletableFuture.failedFuture(new ReplicationException(Errors.of(
                             Reason.REASON_NO_REPLICA, Checks.text("channel", channel, "one with a replica here")))));
         } catch (IllegalArgumentException invalid) {
-            return CompletableFuture.failedFuture(
-                    new ReplicationException(Errors.of(Reason.REASON_INVALID_CHANNEL, invalid.getMessage())));
+            return CompletableFuture.failedFuture(new ReplicationException(
+                    Errors.of(Reason.REASON_INVALID_CHANNEL, String.valueOf(invalid.getMessage()))));
         }
     }
 

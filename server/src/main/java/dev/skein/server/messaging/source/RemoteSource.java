@@ -58,6 +58,7 @@ final class RemoteSource implements ChannelSource {
                 .setChannel(query.channel())
                 .setFromSerial(query.fromSerial())
                 .setBackward(query.backward())
+                .setWindow((int) query.window())
                 .setMessagesMax(query.messagesMax())
                 .setBytesMax(query.bytesMax())
                 .setLinearizable(linearizable);
