@@ -6,9 +6,11 @@ import dev.skein.core.ShardId;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ImportBatch;
+import dev.skein.proto.replication.v1.LetterCommand;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.replication.consumer.ShardGroups;
+import dev.skein.replication.consumer.ShardLetters;
 import dev.skein.replication.presence.ShardPresence;
 import dev.skein.wire.SectionView;
 import java.util.Map;
@@ -156,6 +158,16 @@ public interface ShardReplica {
     /** The shard's consumer groups. */
     default ShardGroups groups() {
         throw unsupported("consumer groups");
+    }
+
+    /** The shard's tables of dead letters. */
+    default ShardLetters letters() {
+        throw unsupported("dead letters");
+    }
+
+    /** Proposes a change to those tables. Completes and fails like {@link #remove}. */
+    default CompletableFuture<Void> changeLetters(LetterCommand command) {
+        return CompletableFuture.failedFuture(unsupported("dead letters"));
     }
 
     /** Hands leadership to another voter; completes when asked, not when done. */

@@ -22,6 +22,7 @@ import dev.skein.server.grpc.DeletionCalls;
 import dev.skein.server.grpc.MessagingCalls;
 import dev.skein.server.grpc.PresenceCalls;
 import dev.skein.server.health.Readiness;
+import dev.skein.server.letters.LetterRelay;
 import dev.skein.server.locate.RouterNeighbours;
 import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.MessagingServices;
@@ -49,6 +50,8 @@ final class RunningMessaging implements AutoCloseable {
     private final NodeContext context;
     private final MessagingServices services;
     private final ConsumerGroups groups;
+    private final DeadLetterPublisher deadLetters;
+    private final LetterRelay letterRelay;
     private final List<BindableService> clientServices;
     private final Optional<EdgeSessions> gateway;
     private final Cleanup cleanup = new Cleanup();
@@ -84,6 +87,8 @@ final class RunningMessaging implements AutoCloseable {
                         context.loops().peers(),
                         context.loops().edge()));
         cleanup.add(services);
+        deadLetters = new DeadLetterPublisher(services);
+        letterRelay = cleanup.add(new LetterRelay(services, deadLetters::inFlight));
         groups = new ConsumerGroups(services);
         MessagingCalls grpc = new MessagingCalls(services);
         gateway = context.config().node().edge().map(configured -> new EdgeSessions(services, access, audit, hooks));
@@ -143,7 +148,11 @@ final class RunningMessaging implements AutoCloseable {
     }
 
     DeadLetters deadLetters() {
-        return new DeadLetterPublisher(services.publishing(), services.loops().of(0));
+        return deadLetters;
+    }
+
+    LetterRelay letterRelay() {
+        return letterRelay;
     }
 
     ConsumerGroups groups() {

@@ -28,6 +28,7 @@ import dev.skein.server.health.LoopLag;
 import dev.skein.server.health.NodeFacts;
 import dev.skein.server.health.Readiness;
 import dev.skein.server.health.Shedder;
+import dev.skein.server.letters.LetterRelay;
 import dev.skein.server.locate.Neighbours;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.RouterNeighbours;
@@ -141,6 +142,7 @@ public final class SkeinServer implements AutoCloseable {
                 NodeDispatch dispatch = cleanup.add(new NodeDispatch(id(), replication, messaging.deadLetters()));
                 replication.onControl(state -> dispatch.refresh());
                 house.every(NodeDispatch.REFRESH_MILLIS, dispatch::refresh);
+                house.every(LetterRelay.TICK_MILLIS, messaging.letterRelay()::tick);
             }
             facts.countSessionsWith(messaging.sessions()::count);
 
@@ -329,6 +331,7 @@ public final class SkeinServer implements AutoCloseable {
         services.add(discovery.service());
         services.add(router.gossipService().bindService());
         services.add(messaging.nodeService().bindService());
+        services.add(messaging.letterRelay().bindService());
         return services;
     }
 

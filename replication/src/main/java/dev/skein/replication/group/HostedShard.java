@@ -4,6 +4,7 @@ import static dev.skein.replication.group.ShardLog.Status.nodes;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
@@ -11,6 +12,7 @@ import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ImportBatch;
+import dev.skein.proto.replication.v1.LetterCommand;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.proto.replication.v1.ShardEntry;
@@ -31,6 +33,7 @@ import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.ShardScanner;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.consumer.ShardGroups;
+import dev.skein.replication.consumer.ShardLetters;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.dispatch.ShardDispatch;
 import dev.skein.replication.group.GroupMachine.CommittedEntries;
@@ -284,6 +287,24 @@ public final class HostedShard implements ShardReplica, GroupMachine {
         return command(ImportEntries.entry(batch), refusal.or(this::clockInDoubt), outcome -> ((CommandOutcome.Imported)
                         outcome)
                 .through());
+    }
+
+    @Override
+    public ShardLetters letters() {
+        requireRunning();
+        return machine.letters();
+    }
+
+    @Override
+    public CompletableFuture<Void> changeLetters(LetterCommand command) {
+        Optional<Error> refused = machine.featureLevel() < FeatureLevel.COMBINED
+                ? Optional.of(Errors.of(
+                        Reason.REASON_FEATURE_LEVEL_TOO_LOW,
+                        Checks.text("feature level of the shard", machine.featureLevel(), "7 or more")))
+                : clockInDoubt();
+        ShardEntry.Builder entry = ShardEntry.newBuilder()
+                .setLetters(command.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()));
+        return command(entry, refused, Function.identity()).thenAccept(applied -> {});
     }
 
     private <T> CompletableFuture<T> command(

@@ -1,24 +1,29 @@
 package dev.skein.server.dispatch;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import dev.skein.proto.client.v1.Header;
-import dev.skein.proto.client.v1.MessageBody;
-import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.error.v1.Reason;
-import dev.skein.proto.replication.v1.PublishSection;
-import dev.skein.proto.replication.v1.SectionChannel;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.LetterCommand;
+import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.consumer.DeadLetters;
+import dev.skein.replication.consumer.DeadLetters.Letter;
+import dev.skein.replication.consumer.LeasedMessage;
+import dev.skein.replication.consumer.LetterFormat;
+import dev.skein.server.letters.LetterCommands;
+import dev.skein.server.letters.LetterSources;
 import dev.skein.server.loop.Loop;
+import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.wire.SectionView;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Publishes dead letters through the normal publish path.
@@ -26,30 +31,89 @@ import java.util.concurrent.CompletableFuture;
  * <p>Each letter is the first message of a producer of its own, whose id is derived from the group's generation and the
  * failed message. The dead-letter shard remembers a producer for seven days, whatever its deduplication window is, so
  * any leader may repeat the publish within that time.
+ *
+ * <p>The letter's watches are stored first, and then the original is read again. So a removal either comes before that
+ * read and no letter is published, or it finds the watch and retracts the letter, even one that is still on its way.
  */
 public final class DeadLetterPublisher implements DeadLetters {
 
-    private static final String HEADER_PREFIX = "skein-dead-letter-";
-
-    /** Valid in namespaces of any payload format. */
-    private static final ByteString OMITTED_PAYLOAD = ByteString.copyFromUtf8("{}");
-
+    private final MessagingServices messaging;
+    private final LetterCommands commands;
     private final PublishCheck check;
     private final Loop loop;
     private final Publisher publisher;
 
-    public DeadLetterPublisher(Publisher.Parts parts, Loop loop) {
+    /** Each dispatcher limits how many it has. */
+    private final Set<Attempt> inFlight = ConcurrentHashMap.newKeySet();
+
+    private record Attempt(List<String> channels, CompletableFuture<Void> done) {}
+
+    public DeadLetterPublisher(MessagingServices messaging) {
+        Publisher.Parts parts = messaging.publishing().ofGateway();
+        this.messaging = messaging;
+        this.commands = new LetterCommands(messaging);
         this.check = parts.check();
-        this.loop = loop;
+        this.loop = messaging.loops().of(0);
         this.publisher = new Publisher(parts, loop);
     }
 
     @Override
     public CompletableFuture<Void> publish(Letter letter) {
-        SectionView section = acceptable(letter);
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(letter).thenCompose(this::watchAndStore);
+        Attempt attempt = new Attempt(List.of(letter.channel(), target(letter)), done);
+        inFlight.add(attempt);
+        return done.whenComplete((stored, failure) -> inFlight.remove(attempt));
+    }
+
+    /** Completes when the letters that are now on their way from or to a namespace are stored or have failed. */
+    public CompletableFuture<Void> inFlight(String namespace) {
+        return CompletableFuture.allOf(inFlight.stream()
+                        .filter(each ->
+                                each.channels().stream().anyMatch(channel -> channel.startsWith(namespace + ":")))
+                        .map(Attempt::done)
+                        .toArray(CompletableFuture[]::new))
+                .exceptionally(failure -> null);
+    }
+
+    private CompletableFuture<Void> watchAndStore(Letter letter) {
+        Replication replication = messaging.parts().replication();
+        ControlState state = replication.control();
+        LetterDraft draft =
+                new LetterDraft(letter, state, namespace(state, letter.channel()), namespace(state, target(letter)));
+        if (draft.watches().isEmpty()) {
+            return store(draft.section(check, messaging.parts().time().wallMillis()));
+        }
+        ShardId shard = messaging.shards().locate(letter.channel()).shard();
+        long now = replication
+                .replica(shard)
+                .map(replica -> replica.letters().nowMillis())
+                .orElseGet(messaging.parts().time()::wallMillis);
+        SectionView section = draft.section(check, now);
+        return CompletableFuture.allOf(draft.watches().entrySet().stream()
+                        .map(each -> commands.send(
+                                each.getValue(),
+                                each.getKey().getOrigin().getChannel(),
+                                LetterCommand.newBuilder().addWatch(each.getKey())))
+                        .toArray(CompletableFuture[]::new))
+                .thenCompose(watched -> isReadable(shard, letter))
+                .thenCompose(readable -> readable ? store(section) : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<Boolean> isReadable(ShardId shard, Letter letter) {
+        LeasedMessage failed = letter.message();
+        return messaging
+                .fanout()
+                .reads()
+                .page(shard, ChannelQuery.forward(letter.channel(), failed.serial(), 1, 1), true)
+                .thenApply(page -> page.messages().stream()
+                        .anyMatch(found ->
+                                found.serial() == failed.serial() && found.timeMillis() == failed.timeMillis()));
+    }
+
+    private CompletableFuture<Void> store(SectionView section) {
         CompletableFuture<Void> stored = new CompletableFuture<>();
         loop.execute(() -> publisher.publish(section, 0, outcome -> {
-            // A reused sequence means that the letter is stored in another form, chosen under other namespace limits.
+            // A reused sequence means that the letter is stored in another form, or was retracted before it arrived.
             if (outcome instanceof PublishOutcome.Refused refused
                     && refused.error().getReason() != Reason.REASON_SEQUENCE_REUSED) {
                 stored.completeExceptionally(new ReplicationException(refused.error()));
@@ -60,97 +124,13 @@ public final class DeadLetterPublisher implements DeadLetters {
         return stored;
     }
 
-    /**
-     * The letter with as much of the message as the dead-letter channel accepts. A letter that could never be published
-     * would block its channel for ever; one without its payload still says where to find it.
-     */
-    private SectionView acceptable(Letter letter) {
-        MessageBody original = body(letter);
-        MessageBody labels = labels(letter, original);
-        MessageBody.Builder body = labels.toBuilder().setPayload(original.getPayload());
-        original.getHeadersList().stream()
-                .filter(header -> !header.getKey().startsWith(PublishCheck.RESERVED_HEADERS))
-                .filter(header -> !header.getKey().startsWith(HEADER_PREFIX))
-                .forEach(body::addHeaders);
-        SectionView whole = section(letter, body);
-        if (check.refusal(whole) == null) {
-            return whole;
-        }
-        SectionView bare = section(
-                letter,
-                labels.toBuilder().addHeaders(header("omitted", "headers")).setPayload(original.getPayload()));
-        if (check.refusal(bare) == null) {
-            return bare;
-        }
-        return section(
-                letter,
-                labels.toBuilder()
-                        .addHeaders(header("omitted", "headers,payload"))
-                        .setPayload(OMITTED_PAYLOAD));
+    private Namespace namespace(ControlState state, String channel) {
+        String name = LetterFormat.namespace(channel);
+        return LetterSources.open(state, name)
+                .orElseThrow(() -> new ReplicationException(messaging.shards().unknown(name)));
     }
 
-    /** The id and the key become headers: in the dead-letter channel they would collide with other channels' ones. */
-    private static MessageBody labels(Letter letter, MessageBody original) {
-        MessageBody.Builder body = MessageBody.newBuilder()
-                .addHeaders(header("group", letter.group().name()))
-                .addHeaders(header("channel", letter.channel()))
-                .addHeaders(header("serial", Long.toString(letter.message().serial())))
-                .addHeaders(header("time-ms", Long.toString(letter.message().timeMillis())))
-                .addHeaders(header("attempts", Integer.toString(letter.attempts())))
-                .addHeaders(header("reason", letter.reason()));
-        if (!original.getMessageId().isEmpty()) {
-            body.addHeaders(header("message-id", original.getMessageId()));
-        }
-        if (!original.getKey().isEmpty()) {
-            body.addHeaders(header("key", original.getKey()));
-        }
-        return body.build();
-    }
-
-    private static Header header(String name, String value) {
-        return Header.newBuilder()
-                .setKey(HEADER_PREFIX + name)
-                .setValue(ByteString.copyFromUtf8(value))
-                .build();
-    }
-
-    private static MessageBody body(Letter letter) {
-        try {
-            return StoredMessage.parseFrom(letter.message().encoded()).getBody();
-        } catch (InvalidProtocolBufferException damaged) {
-            throw new IllegalStateException("a stored message cannot be read", damaged);
-        }
-    }
-
-    private static SectionView section(Letter letter, MessageBody.Builder body) {
-        PublishSection section = PublishSection.newBuilder()
-                .setProducer(producer(letter))
-                .setFirstSequence(1)
-                .addChannels(SectionChannel.newBuilder()
-                        .setChannel(letter.group().retries().deadLetterChannel().orElseThrow())
-                        .addMessages(body.build().toByteString()))
-                .build();
-        try {
-            return SectionView.of(section.toByteString());
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException(impossible);
-        }
-    }
-
-    /** The time, unlike the epoch, tells a message that survived a forced recovery from one that reuses its serial. */
-    private static ByteString producer(Letter letter) {
-        String identity = String.join(
-                "\0",
-                letter.group().name(),
-                Long.toString(letter.group().generation()),
-                letter.channel(),
-                Long.toString(letter.message().serial()),
-                Long.toString(letter.message().timeMillis()));
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(identity.getBytes(StandardCharsets.UTF_8));
-            return ByteString.copyFrom(hash, 0, 16);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+    private static String target(Letter letter) {
+        return letter.group().retries().deadLetterChannel().orElseThrow();
     }
 }

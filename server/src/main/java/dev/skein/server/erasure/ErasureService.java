@@ -1,9 +1,11 @@
 package dev.skein.server.erasure;
 
+import com.google.common.cache.CacheBuilder;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
+import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.EraseRequest;
 import dev.skein.proto.admin.v1.EraseResponse;
 import dev.skein.proto.admin.v1.ErasureGrpc;
@@ -20,6 +22,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.access.Caller;
 import dev.skein.server.admin.Reply;
+import dev.skein.server.letters.LetterSurvey;
 import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.UnaryAnswer;
 import dev.skein.wire.ChannelHash;
@@ -27,8 +30,11 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Asks every node how far an erasure is. Nodes without a replica are asked too: the log of a node keeps the records of
@@ -37,13 +43,23 @@ import java.util.concurrent.TimeUnit;
 public final class ErasureService extends ErasureGrpc.ErasureImplBase {
 
     private static final long NODE_TIMEOUT_MILLIS = 2_000;
+    private static final int SURVEYS_MAX = 256;
 
     private final Replication replication;
     private final PeerChannels peers;
+    private final LetterSurvey letters;
+
+    /** The shards with dead letters of each erasure, known once those are unreadable. A forgotten one starts again. */
+    private final Map<EraseOnNodeRequest, CompletableFuture<Set<ShardId>>> surveys = CacheBuilder.newBuilder()
+            .maximumSize(SURVEYS_MAX)
+            .expireAfterAccess(1, TimeUnit.MINUTES)
+            .<EraseOnNodeRequest, CompletableFuture<Set<ShardId>>>build()
+            .asMap();
 
     public ErasureService(Replication replication, PeerChannels peers) {
         this.replication = replication;
         this.peers = peers;
+        this.letters = new LetterSurvey(replication, peers);
     }
 
     @Override
@@ -52,8 +68,52 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
             authorize(request);
             ControlState state = replication.control();
             FeatureGate.require(state, FeatureLevel.DELETION, "erasure");
-            return askAll(state, forNodes(request, state));
+            EraseOnNodeRequest forNodes = forNodes(request, state);
+            CompletableFuture<EraseResponse> own = askAll(state, forNodes);
+            return letters.isNeeded() ? own.thenCombine(eraseLetters(state, forNodes), ErasureService::merge) : own;
         });
+    }
+
+    /** Erases the shards that have held the namespace's dead letters, once those have followed their originals. */
+    private CompletableFuture<EraseResponse> eraseLetters(ControlState state, EraseOnNodeRequest request) {
+        CompletableFuture<Set<ShardId>> survey =
+                surveys.computeIfAbsent(request, first -> letters.settle(first.getNamespace()));
+        if (!survey.isDone()) {
+            return CompletableFuture.completedFuture(pendingEverywhere(state, "removing dead letters"));
+        }
+        // With the same ticket, a shard that holds both could have begun its pass before the letters were removed.
+        return survey.thenCompose(shards -> shards.stream()
+                        .map(shard -> askAll(
+                                state,
+                                EraseOnNodeRequest.newBuilder()
+                                        .setTicket(~request.getTicket())
+                                        .setNamespace(shard.namespace())
+                                        .setShard(shard.number())
+                                        .build()))
+                        .reduce(
+                                CompletableFuture.completedFuture(EraseResponse.getDefaultInstance()),
+                                (some, more) -> some.thenCombine(more, ErasureService::merge)))
+                .exceptionally(failure -> {
+                    surveys.remove(request, survey);
+                    return pendingEverywhere(
+                            state, Reply.asRefusal(failure).error().getText());
+                });
+    }
+
+    private static EraseResponse pendingEverywhere(ControlState state, String reason) {
+        EraseResponse.Builder response = EraseResponse.newBuilder();
+        state.getNodesList()
+                .forEach(node ->
+                        response.addPendingBuilder().setNode(node.getNode()).setReason(reason));
+        return response.build();
+    }
+
+    private static EraseResponse merge(EraseResponse some, EraseResponse more) {
+        return EraseResponse.newBuilder()
+                .addAllPending(Stream.concat(some.getPendingList().stream(), more.getPendingList().stream())
+                        .distinct()
+                        .toList())
+                .build();
     }
 
     private static void authorize(EraseRequest request) {

@@ -10,6 +10,7 @@ import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.node.v1.ProposeControlRequest;
+import dev.skein.proto.replication.v1.DeadLetterRelayGrpc;
 import dev.skein.proto.replication.v1.DiscoverRequest;
 import dev.skein.proto.replication.v1.DiscoveryGrpc;
 import dev.skein.proto.replication.v1.JoinRequest;
@@ -95,6 +96,7 @@ final class PeerRpcs {
         put(all, BackupPeerGrpc.getExportMethod(), PeerRpc.ANONYMOUS);
         put(all, BackupPeerGrpc.getImportMethod(), PeerRpc.ANONYMOUS);
         GatewaysGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
+        DeadLetterRelayGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
         LeasesGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
         AdminGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));
         SurvivorGrpc.getServiceDescriptor().getMethods().forEach(method -> put(all, method, PeerRpc.ANONYMOUS));

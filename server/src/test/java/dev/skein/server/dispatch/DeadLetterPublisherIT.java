@@ -88,9 +88,7 @@ class DeadLetterPublisherIT {
 
     private void publish(int node, DeadLetters.Letter letter) throws Exception {
         MessagingServices messaging = cluster.node(node).messaging();
-        new DeadLetterPublisher(messaging.publishing(), messaging.loops().of(0))
-                .publish(letter)
-                .get(1, TimeUnit.MINUTES);
+        new DeadLetterPublisher(messaging).publish(letter).get(1, TimeUnit.MINUTES);
     }
 
     private List<MessageBody> stored() {

@@ -11,6 +11,7 @@ import dev.skein.proto.replication.v1.LetterSummary;
 import dev.skein.proto.replication.v1.LetterWatch;
 import dev.skein.proto.replication.v1.RemovedRange;
 import dev.skein.replication.consumer.ShardLetters;
+import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.StateBrokenException;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
@@ -23,11 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The keys of the dead-letter tables, which share one table byte, and how their rows are read. */
-public final class LetterRows {
-
-    /** The first byte of all keys. The second one is the kind of row. */
-    public static final byte TABLE = 'd';
+/** The keys of the dead-letter tables, whose second byte is the kind of row, and how their rows are read. */
+final class LetterRows {
 
     static final byte[] SUMMARY = key('s');
     static final byte[] WATCHES = key('w');
@@ -150,7 +148,7 @@ public final class LetterRows {
     /** Numbers are big-endian, and names end with a zero byte. */
     private static byte[] key(char kind, Object... parts) {
         ByteArrayOutputStream key = new ByteArrayOutputStream();
-        key.write(TABLE);
+        key.write(Keys.LETTERS);
         key.write(kind);
         for (Object part : parts) {
             if (part instanceof Long number) {

@@ -2,6 +2,7 @@ package dev.skein.replication.shard.letter;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.ChannelName;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
@@ -20,6 +21,7 @@ import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.read.EntryView;
+import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.wire.ChannelKey;
@@ -27,6 +29,7 @@ import dev.skein.wire.SectionView;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** What apply does about dead letters. It does nothing below feature level 7. Owned by the apply thread. */
 public final class LetterTables {
@@ -104,7 +107,7 @@ public final class LetterTables {
     }
 
     public void apply(LetterCommand command) throws InvalidProtocolBufferException {
-        if (!isOn()) {
+        if (!isOn() || !isWellFormed(command)) {
             return;
         }
         command.getWatchList().forEach(watches::watch);
@@ -127,6 +130,27 @@ public final class LetterTables {
             summary.setAdoption(command.getAdoption());
         }
         save();
+    }
+
+    /** A malformed command changes nothing, so that it cannot stop the shard. */
+    private static boolean isWellFormed(LetterCommand command) {
+        return Stream.of(command.getWatchList(), command.getUnwatchList(), command.getRetractList())
+                        .flatMap(List::stream)
+                        .allMatch(watch -> isWellFormed(watch.getLetter(), watch.getOrigin()))
+                && command.getAdoptList().stream().allMatch(row -> row.getLineage().getOriginsList().stream()
+                        .allMatch(origin -> isWellFormed(row.getLetter(), origin)));
+    }
+
+    private static boolean isWellFormed(LetterRef letter, LetterOrigin origin) {
+        try {
+            return letter.getId().size() == Keys.PRODUCER_BYTES
+                    && letter.getSerial() >= 0
+                    && origin.getSerial() >= 0
+                    && Stream.of(letter.getChannel(), origin.getChannel())
+                            .allMatch(name -> ChannelName.parse(name).full().equals(name));
+        } catch (IllegalArgumentException invalid) {
+            return false;
+        }
     }
 
     private boolean isLetter(SectionView section) {

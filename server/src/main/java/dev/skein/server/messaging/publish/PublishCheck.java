@@ -12,6 +12,7 @@ import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.server.locate.NamespaceFacts;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.wire.ChannelHash;
@@ -56,7 +57,7 @@ public final class PublishCheck {
         this.mayReserve = mayReserve;
     }
 
-    /** The same for a gateway's own sections, which may carry reserved headers. */
+    /** The same for a node's own sections, which may carry reserved headers and producer ids. */
     PublishCheck ofGateway() {
         return new PublishCheck(shards, true);
     }
@@ -97,7 +98,7 @@ public final class PublishCheck {
         return facts == null || facts.shards() == numberedFor ? null : ShardMap.createdAgain(facts);
     }
 
-    private static @Nullable Error wrongShape(SectionView section) {
+    private @Nullable Error wrongShape(SectionView section) {
         int parts = section.parts();
         if (parts == 0) {
             return invalid("channels", parts, "at least 1");
@@ -116,7 +117,7 @@ public final class PublishCheck {
                 : wrongProducer(section);
     }
 
-    private static @Nullable Error wrongProducer(SectionView section) {
+    private @Nullable Error wrongProducer(SectionView section) {
         int size = section.producer().size();
         if (size != 0 && size != PRODUCER_BYTES) {
             return invalid("producer bytes", size, "0 or " + PRODUCER_BYTES);
@@ -124,6 +125,9 @@ public final class PublishCheck {
         long first = section.firstSequence();
         if (size == 0 && first != 0) {
             return invalid("first_sequence", Long.toUnsignedString(first), "0 without a producer");
+        }
+        if (first == 1 && !mayReserve && LetterFormat.isLetter(section.producer())) {
+            return invalid("producer", "an id that is reserved for dead letters", "16 random bytes");
         }
         boolean countable = first >= 1 && first <= Long.MAX_VALUE - Limits.MESSAGES_PER_PUBLISH_MAX;
         return size != 0 && !countable
@@ -213,7 +217,7 @@ public final class PublishCheck {
         if (section.size() > Limits.PUBLISH_BYTES_MAX) {
             return new Refused(tooLarge("section bytes", section.size(), "at most " + Limits.PUBLISH_BYTES_MAX));
         }
-        boolean repeatable = !section.producer().isEmpty() || !section.ephemeral() && bodies.allNamed();
+        boolean repeatable = !section.producer().isEmpty() || (!section.ephemeral() && bodies.allNamed());
         SectionView full = place.hasShortName ? withFullNames(section) : section;
         return full == null
                 ? new Refused(invalid("section", section.size() + " bytes", "a serialised Section"))
@@ -232,7 +236,7 @@ public final class PublishCheck {
     /** Whether the generated parser takes it, which looks at the channels' bytes. */
     private static boolean isReadable(SectionView section) {
         try {
-            PublishSection.parseFrom(section.bytes());
+            var unused = PublishSection.parseFrom(section.bytes());
             return true;
         } catch (InvalidProtocolBufferException notUtf8) {
             return false;

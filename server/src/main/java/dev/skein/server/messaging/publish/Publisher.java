@@ -154,7 +154,7 @@ public final class Publisher {
             RandomGenerator random,
             PublishMetrics metrics) {
 
-        /** The same for a gateway, which may set reserved headers. */
+        /** The same for a gateway and for dead letters, which may use reserved headers and producer ids. */
         public Parts ofGateway() {
             return new Parts(check.ofGateway(), proposals, leaders, unanswered, time, random, metrics);
         }

@@ -3,6 +3,7 @@ package dev.skein.server.messaging.publish;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,6 +19,7 @@ import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.server.locate.ShardMap;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.SectionView;
@@ -55,6 +57,15 @@ class PublishCheckTest {
         assertTrue(passed(section(named)).repeatable());
         assertFalse(passed(section(named, body(1))).repeatable());
         assertFalse(passed(section(named).setEphemeral(true)).repeatable());
+    }
+
+    @Test
+    void theProducerIdOfADeadLetterIsRefusedToClients() {
+        ByteString id = LetterFormat.id(LetterFormat.hash(ByteString.EMPTY));
+        SectionView section = view(section(body(1)).setProducer(id).setFirstSequence(1));
+
+        assertEquals(Reason.REASON_INVALID_ARGUMENT, check.refusal(section).getReason());
+        assertNull(check.ofGateway().refusal(section));
     }
 
     @Test
