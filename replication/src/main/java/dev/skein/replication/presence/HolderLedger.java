@@ -33,6 +33,13 @@ public final class HolderLedger {
     // Their clients have lost this node and may have entered at another, whose entry must not be overwritten.
     private final Set<Place> disconnected = new HashSet<>();
 
+    // New members that no change has carried yet.
+    private final Set<Place> unsent = new HashSet<>();
+
+    // They left while unsent. Their join is still sent once, so that subscribers get both events. At most one change's
+    // worth is kept; beyond that, join and leave cancel out.
+    private final Map<Place, PresenceEnter> departed = new HashMap<>();
+
     private long generation = 1;
     private long sequence;
     private boolean begun;
@@ -50,7 +57,10 @@ public final class HolderLedger {
     /** A member enters, or is to look like this from now on. Sent even if unchanged: another node may hold it now. */
     public void enter(PresenceEnter enter) {
         Place place = new Place(enter.getChannel(), enter.getClient());
-        members.put(place, enter);
+        if (members.put(place, enter) == null) {
+            unsent.add(place);
+        }
+        departed.remove(place);
         disconnected.remove(place);
         refused.remove(place);
         untold.add(place);
@@ -67,7 +77,13 @@ public final class HolderLedger {
     /** A member leaves. */
     public void leave(String channel, String client) {
         Place place = new Place(channel, client);
-        if (members.remove(place) != null) {
+        PresenceEnter entered = members.remove(place);
+        if (entered != null) {
+            if (unsent.remove(place)
+                    && !disconnected.contains(place)
+                    && departed.size() < Limits.MEMBERS_PER_CHANGE_MAX) {
+                departed.put(place, entered);
+            }
             disconnected.remove(place);
             refused.remove(place);
             untold.add(place);
@@ -81,7 +97,10 @@ public final class HolderLedger {
 
     /** With how many changes everything is told, one that is under way included. */
     public int changesToTell() {
-        return 1 + (underWay ? 1 : 0) + untold.size() / (Limits.MEMBERS_PER_CHANGE_MAX / 2);
+        return 1
+                + (underWay ? 1 : 0)
+                + (departed.isEmpty() ? 0 : 1)
+                + untold.size() / (Limits.MEMBERS_PER_CHANGE_MAX / 2);
     }
 
     /** Whether nothing is left to tell, now or later. */
@@ -125,11 +144,14 @@ public final class HolderLedger {
             next.remove();
             bytes += tell(place, change);
         }
+        // A shard applies leaves before joins, so these leave with the next change.
+        entering.stream().filter(place -> !members.containsKey(place)).forEach(untold::add);
         return change.build();
     }
 
     private long tell(Place place, PresenceChange.Builder change) {
-        PresenceEnter enter = members.get(place);
+        unsent.remove(place);
+        PresenceEnter enter = members.containsKey(place) ? members.get(place) : departed.remove(place);
         if (enter == null) {
             PresenceLeave leave = PresenceLeave.newBuilder()
                     .setChannel(place.channel)
@@ -209,6 +231,7 @@ public final class HolderLedger {
         untold.clear();
         refused.clear();
         untold.addAll(members.keySet());
+        untold.addAll(departed.keySet());
     }
 
     /** By which the shard knows its members. */
@@ -228,6 +251,8 @@ public final class HolderLedger {
                 .setEndsMembersMax(Limits.MEMBERS_PER_CHANGE_MAX)
                 .build();
         members.clear();
+        unsent.clear();
+        departed.clear();
         disconnected.clear();
         underWay = false;
         beginAnew();

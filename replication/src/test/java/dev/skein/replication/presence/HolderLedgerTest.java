@@ -21,6 +21,23 @@ final class HolderLedgerTest {
     private final HolderLedger ledger = new HolderLedger(7);
 
     @Test
+    void aMemberThatLeavesBeforeItsJoinIsSentStillJoinsFirst() {
+        ledger.enter(enter("a"));
+        ledger.leave("default:room", "a");
+
+        PresenceChange join = next();
+        assertEquals(List.of("a"), clients(join));
+        assertEquals(0, join.getLeavesCount());
+        ledger.answered(join.getSequence(), APPLIED);
+
+        PresenceChange leave = next();
+        assertEquals(List.of(), clients(leave));
+        assertEquals(1, leave.getLeavesCount());
+        ledger.answered(leave.getSequence(), APPLIED);
+        assertTrue(ledger.isTold());
+    }
+
+    @Test
     void oneChangeIsUnderWayAtATime() {
         ledger.enter(enter("a"));
         PresenceChange first = next();

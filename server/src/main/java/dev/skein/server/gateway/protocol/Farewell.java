@@ -62,4 +62,9 @@ public record Farewell(int code, String reason) {
             default -> refusal.getCode() >= 400 && !refusal.getTemporary() ? PERMISSION_DENIED : INTERNAL;
         };
     }
+
+    /** Code 3000 is never sent: as in Centrifugo, the client sees only that its transport has closed. */
+    public boolean isSilent() {
+        return code == 3000;
+    }
 }

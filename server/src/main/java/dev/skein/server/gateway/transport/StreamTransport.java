@@ -87,7 +87,7 @@ public final class StreamTransport implements Transport {
 
     @Override
     public void close(Farewell farewell) {
-        response.end(framed(List.of(codec.encode(farewell.push()))));
+        response.end(framed(farewell.isSilent() ? List.of() : List.of(codec.encode(farewell.push()))));
     }
 
     private ByteBuf framed(List<byte[]> replies) {

@@ -191,6 +191,11 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
 
     @Override
     public void close(Farewell farewell) {
+        if (farewell.isSilent()) {
+            closing = true;
+            connection.close();
+            return;
+        }
         if (codec.isOneWay()) {
             send(List.of(codec.encode(farewell.push())));
         }
