@@ -123,7 +123,9 @@ record ImportApplier(
             draft.bytes += section.messageBytes(i);
             progress.shardSerial++;
             section.checksum(i, crc);
-            journal.expires(TailMessage.expiry(draft.timeMillis, MessageFields.ttlMillis(section, i, reader)));
+            long ttlMillis = MessageFields.ttlMillis(section, i, reader);
+            journal.expires(TailMessage.expiry(draft.timeMillis, ttlMillis));
+            runs.describe(draft.count - 1, section.messageBytes(i), ttlMillis);
             ByteString id = ids.covers(draft.timeMillis) ? ids.idOf(section, i, reader) : ByteString.EMPTY;
             if (!id.isEmpty()) {
                 ids.remember(draft.channel, id, serial, progress.shardSerial, draft.timeMillis);

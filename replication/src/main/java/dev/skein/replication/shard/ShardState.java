@@ -183,7 +183,9 @@ final class ShardState {
         WireReader reader = section.reader();
         for (int i = 0; i < slice.count() && !section.ephemeral(); i++) {
             int ordinal = slice.ordinal() + i;
-            journal.expires(TailMessage.expiry(slice.timeMillis(), MessageFields.ttlMillis(section, ordinal, reader)));
+            long ttlMillis = MessageFields.ttlMillis(section, ordinal, reader);
+            journal.expires(TailMessage.expiry(slice.timeMillis(), ttlMillis));
+            channels.expires(slice.channel(), slice.serial() + i, ttlMillis);
             ByteString key = keyed ? MessageFields.key(section, ordinal, reader) : ByteString.EMPTY;
             if (!key.isEmpty()) {
                 letters.keyed(slice.channel(), key, slice.serial() + i);

@@ -53,7 +53,7 @@ final class Restores {
         NamespaceRules.requireLevel(
                 replication.control(),
                 ControlCommand.newBuilder().setCreateNamespace(spec).build());
-        if (Replicas.find(replication.control(), spec.getName()).isPresent()) {
+        if (Replicas.find(replication.control(), spec.getName()).isPresent() || request.getGroupsCount() > 0) {
             return resume(request);
         }
         if (request.getValidateOnly()) {

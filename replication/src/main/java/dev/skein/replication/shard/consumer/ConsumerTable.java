@@ -122,7 +122,7 @@ public final class ConsumerTable {
         return refusal;
     }
 
-    /** Retention has removed a run. See {@link Losses#trimmed}. */
+    /** Retention has removed a run. See {@link Losses}. */
     public void trimmed(ChannelHead head, Run run, long readable) {
         if (groups.isEmpty()) {
             return;
@@ -131,7 +131,7 @@ public final class ConsumerTable {
         for (GroupRows group : groups.values()) {
             if (group.matches(channel)) {
                 used.add(group);
-                if (Losses.trimmed(group, writes, head, run, readable) > 0) {
+                if (new Losses(group, writes, head, run, progress.logTime).record(readable) > 0) {
                     changed.add(group.name());
                     digest(group);
                 }
