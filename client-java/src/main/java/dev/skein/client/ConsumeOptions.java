@@ -62,6 +62,9 @@ public final class ConsumeOptions {
     /**
      * How long after the start of a handler call its lease is extended automatically; by default 10 minutes. After
      * that, the lease expires unless the application extends it. Zero turns automatic extension off.
+     *
+     * <p>A call that outlasts both this timeout and its lease is interrupted. If it has not returned a second later,
+     * its channel continues without it, and it no longer counts toward the concurrency.
      */
     public ConsumeOptions withProcessingTimeout(Duration timeout) {
         boolean valid = !timeout.isNegative() && timeout.compareTo(PROCESSING_TIMEOUT_MAX) <= 0;

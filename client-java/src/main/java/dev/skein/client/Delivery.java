@@ -47,7 +47,8 @@ public interface Delivery {
      * <p>An output without a message id gets one that is derived from the group, this message, the output's channel and
      * the number of earlier outputs to that channel. A repeated delivery therefore publishes duplicates, which the
      * cluster drops. This requires that the handler publishes its outputs to a channel in the same order each time, and
-     * that the repetition happens within the deduplication window of the output's namespace.
+     * that the repetition happens within the deduplication window of the output's namespace. A reset of the group gives
+     * new ids, so the outputs are stored again.
      *
      * <p>The handler need not wait for the future: the acknowledgement does.
      *

@@ -20,6 +20,7 @@ import java.util.List;
 final class DeliveriesReader {
     private static final int FRAME = ConsumeResponse.DELIVERIES_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
     private static final int EPOCH = Deliveries.EPOCH_FIELD_NUMBER << 3 | WIRETYPE_VARINT;
+    private static final int GENERATION = Deliveries.GENERATION_FIELD_NUMBER << 3 | WIRETYPE_VARINT;
     private static final int DELIVERY = Deliveries.DELIVERIES_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
     private static final int ID = Delivery.ID_FIELD_NUMBER << 3 | WIRETYPE_VARINT;
     private static final int CHANNEL = Delivery.CHANNEL_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
@@ -62,15 +63,18 @@ final class DeliveriesReader {
 
     private void readDeliveries(WireReader in) throws InvalidProtocolBufferException {
         long epoch = 0;
+        long generation = 0;
         for (int tag = in.tag(); tag != 0; tag = in.tag()) {
             switch (tag) {
                 case EPOCH -> epoch = in.varint();
+                case GENERATION -> generation = in.varint();
                 case DELIVERY -> leases.add(readDelivery(nested(in)));
                 default -> in.skip(tag);
             }
         }
         for (Lease lease : leases) {
             lease.epoch = epoch;
+            lease.generation = generation == 0 ? stream.groupId : generation;
         }
     }
 

@@ -41,6 +41,7 @@ final class DeliveryQueue {
     private final int concurrency;
     private final long processingNanos;
     private final Prefetch prefetch;
+    private final HandlerCalls calls;
     private final Map<String, Lane> lanes = new HashMap<>();
     private final Deque<Lease> ready = new ArrayDeque<>();
 
@@ -49,10 +50,8 @@ final class DeliveryQueue {
 
     private int active;
 
-    /** Tasks that call {@link #next}, and those of them that are in the handler. */
+    /** Tasks that call {@link #next}, except for those whose handler call was abandoned. */
     private int runners;
-
-    private int running;
 
     /** The deliveries of one channel, in order. */
     static final class Lane {
@@ -75,6 +74,7 @@ final class DeliveryQueue {
         this.clock = clock;
         this.concurrency = options.concurrency();
         this.processingNanos = options.processingTimeout().toNanos();
+        this.calls = new HandlerCalls(processingNanos);
         this.prefetch = new Prefetch(options.prefetch(), clock.getAsLong());
     }
 
@@ -102,7 +102,7 @@ final class DeliveryQueue {
 
     /** How many more tasks must be started. Each calls {@link #next} until that returns null. */
     synchronized int claimRunners() {
-        int more = Math.max(0, Math.min(concurrency - runners, ready.size() - (runners - running)));
+        int more = Math.max(0, Math.min(concurrency - runners, ready.size() - (runners - calls.running())));
         runners += more;
         return more;
     }
@@ -121,22 +121,22 @@ final class DeliveryQueue {
     synchronized @Nullable Lease next(@Nullable Lease handled, boolean more) {
         long now = clock.getAsLong();
         if (handled != null) {
-            handled.running = false;
-            running--;
+            if (!calls.end(handled)) {
+                return null;
+            }
             prefetch.handled(handled.sinceNanos, now);
             advance(handled.lane, now);
         }
         while (more && !ready.isEmpty()) {
             Lease lease = ready.remove();
-            if (now - lease.deadlineNanos >= 0) {
+            if (lease.removed || now - lease.deadlineNanos >= 0) {
                 release(lease);
                 continue;
             }
             lease.state = State.ACTIVE;
-            lease.running = true;
+            calls.begin(lease);
             lease.sinceNanos = now;
             active++;
-            running++;
             return lease;
         }
         runners--;
@@ -196,6 +196,21 @@ final class DeliveryQueue {
         lose(stream.held().stream().filter(lease -> revoked.contains(lease.id)).toList());
     }
 
+    synchronized void removed(StreamLeases stream, List<Long> ids) {
+        Set<Long> removed = new HashSet<>(ids);
+        stream.held().forEach(lease -> lease.removed |= removed.contains(lease.id));
+    }
+
+    /** Lets channels continue whose handler call is overdue. Returns how many threads abandoned calls occupy. */
+    synchronized int stopOverdueCalls() {
+        long now = clock.getAsLong();
+        for (Lease abandoned : calls.stopOverdue(now)) {
+            runners--;
+            advance(abandoned.lane, now);
+        }
+        return calls.abandoned();
+    }
+
     /** The stream has ended, and its leases with it. */
     synchronized void revokeAll(StreamLeases stream) {
         lose(stream.held());
@@ -216,12 +231,12 @@ final class DeliveryQueue {
     }
 
     synchronized boolean isHandling() {
-        return running > 0;
+        return calls.running() > 0;
     }
 
     /** The unused credit that the server should have. */
     synchronized int credit() {
-        return prefetch.credit(held, held - active, concurrency - running - ready.size(), clock.getAsLong());
+        return prefetch.credit(held, held - active, concurrency - calls.running() - ready.size(), clock.getAsLong());
     }
 
     /** Releases the stream's deliveries that have waited too long, and extends the leases that are still needed. */

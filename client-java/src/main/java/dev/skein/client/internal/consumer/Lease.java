@@ -25,6 +25,7 @@ final class Lease {
     // Set by DeliveriesReader, before the queue gets the lease.
     long id;
     long epoch;
+    long generation;
     String channel = "";
     int deliveryCount;
     boolean isGap;
@@ -37,10 +38,13 @@ final class Lease {
 
     State state = State.WAITING;
 
+    /** Its message is no longer readable, so it is released instead of being given to the handler. */
+    boolean removed;
+
     /** Null in an unordered group. */
     DeliveryQueue.@Nullable Lane lane;
 
-    /** Whether its handler call is in progress, which can outlast the lease. */
+    /** Whether its handler call is in progress, which can outlast the lease, and was not abandoned. */
     boolean running;
 
     /** When it arrived, became the next of its channel, or was given to the handler, whichever came last. */

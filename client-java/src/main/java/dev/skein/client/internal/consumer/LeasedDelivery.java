@@ -114,7 +114,7 @@ final class LeasedDelivery implements Delivery {
         }
         String target = Channel.parse(channel).full();
         if (outputs == null) {
-            outputs = new Outputs(lease.stream.groupId, message);
+            outputs = new Outputs(lease.generation, message);
         }
         CompletableFuture<Receipt> receipt = worker.publish(target, outputs.identify(target, output));
         outputs.add(receipt);

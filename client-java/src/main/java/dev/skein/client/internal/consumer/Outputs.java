@@ -24,9 +24,11 @@ final class Outputs {
     /**
      * The source is identified by its time and not its epoch: a forced recovery changes the epoch of the messages that
      * it keeps, and assigns the serials of lost ones again at a later time.
+     *
+     * @param generation the id of the group until its first reset, so that only a reset gives new message ids
      */
-    Outputs(long groupId, Message input) {
-        this.source = groupId + "\n" + input.channel() + "\n" + input.serial() + "\n"
+    Outputs(long generation, Message input) {
+        this.source = generation + "\n" + input.channel() + "\n" + input.serial() + "\n"
                 + input.time().toEpochMilli();
     }
 

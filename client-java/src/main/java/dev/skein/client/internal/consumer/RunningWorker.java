@@ -81,8 +81,9 @@ final class RunningWorker implements Worker {
 
     private static Executor threads(String group, int count) {
         AtomicInteger number = new AtomicInteger();
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(count, count, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
+        // The queue never refuses a task, so only the core size limits the threads.
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                count, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
                     Thread thread = new Thread(task, "skein-worker-" + group + "-" + number.incrementAndGet());
                     thread.setDaemon(true);
                     return thread;
@@ -172,6 +173,16 @@ final class RunningWorker implements Worker {
     /** Called on the loop before it collects what is due. */
     void flushing() {
         flushRequested.set(false);
+    }
+
+    /** Stops handler calls that hang, and replaces the threads of those that cannot be stopped. */
+    void stopOverdueCalls() {
+        int threads = options.concurrency() + queue.stopOverdueCalls();
+        if (options.executor().isEmpty()
+                && executor instanceof ThreadPoolExecutor own
+                && own.getCorePoolSize() != threads) {
+            own.setCorePoolSize(threads);
+        }
     }
 
     void startHandlers() {

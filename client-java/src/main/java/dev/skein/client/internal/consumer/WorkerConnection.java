@@ -115,6 +115,7 @@ final class WorkerConnection implements WorkerStream.Owner {
         if (!ended) {
             timers.in(MAINTENANCE_INTERVAL, this::maintain);
             List.copyOf(streams).forEach(WorkerStream::maintain);
+            worker.stopOverdueCalls();
             worker.startHandlers();
             flush();
         }

@@ -102,6 +102,7 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
             }
             case SETTLED -> requests.answered(frame.getSettled());
             case REVOKED -> queue.revoke(stream.leases, frame.getRevoked().getIdsList());
+            case REMOVED -> queue.removed(stream.leases, frame.getRemoved().getIdsList());
             case GO_AWAY -> owner.goAway(this, frame.getGoAway());
             default -> {
                 return;

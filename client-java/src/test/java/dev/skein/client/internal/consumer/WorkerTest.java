@@ -11,6 +11,8 @@ import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
+import dev.skein.proto.client.v1.ConsumeResponse;
+import dev.skein.proto.client.v1.RemovedDeliveries;
 import dev.skein.proto.client.v1.Settle;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +48,22 @@ class WorkerTest {
 
         assertEquals(List.of("a1", "b3", "a2"), test.handled());
         assertEquals(1, test.deliveries.get(2).message().position().epoch());
+    }
+
+    @Test
+    void aRemovedMessageIsReleasedUnlessTheHandlerHasIt() {
+        ScriptedWorker test = new ScriptedWorker(MANUAL, delivery -> {});
+        test.stream().deliver("a1", "a2");
+        test.stream()
+                .receive(ConsumeResponse.newBuilder()
+                        .setRemoved(RemovedDeliveries.newBuilder().addIds(1).addIds(2)));
+
+        test.deliveries.get(0).acknowledge();
+        test.run();
+
+        assertEquals(List.of("a1"), test.handled());
+        assertEquals(List.of(1L), test.stream().sent(Settle::getAcknowledgeList));
+        assertEquals(List.of(2L), test.stream().sent(Settle::getReleaseList));
     }
 
     @Test
