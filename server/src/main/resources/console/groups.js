@@ -118,6 +118,13 @@ function workerRow({ name, node, inFlight }) {
     el('td', { class: 'wraps' }, untrusted(name)), el('td', {}, node), figure('in-flight', number(inFlight)));
 }
 
+function failingRow({ channel, serial, attempts, reason, problem }) {
+  return el('tr', {},
+    el('td', { class: 'wraps' }, el('a', { href: channelLink(channel) }, untrusted(channel))),
+    figure('serial', String(serial)), figure('attempts', number(attempts)),
+    el('td', { class: 'wraps' }, untrusted(problem ? `its dead letter is not stored: ${problem}` : reason)));
+}
+
 async function showDetails() {
   const name = selected();
   const group = groups.some((each) => each.name === name) ? await call('group', { name }) : null;
@@ -131,6 +138,8 @@ async function showDetails() {
     update(byId('settings'), settings(group));
     update(byId('shard-rows'), group.shards.map(shardRow));
     update(byId('worker-rows'), group.workers.map(workerRow));
+    byId('failing').hidden = !group.failing.length;
+    update(byId('failing-rows'), group.failing.map(failingRow));
   }
 }
 

@@ -8,6 +8,7 @@ import dev.skein.client.groups.GroupStatus;
 import dev.skein.client.groups.GroupStatus.Lag;
 import dev.skein.client.groups.Webhook;
 import dev.skein.core.text.Durations;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -58,6 +59,16 @@ final class GroupFormat {
                 "estimated", lag.estimated());
     }
 
+    private static Map<String, Object> json(GroupStatus.Failing message) {
+        return Json.of(
+                "channel", message.channel(),
+                "serial", message.serial(),
+                "attempts", message.attempts(),
+                "reason", message.reason(),
+                "nextAttempt", message.nextAttempt().map(Instant::toString).orElse(null),
+                "problem", message.problem().orElse(null));
+    }
+
     static Map<String, Object> summary(GroupStatus status) {
         Map<String, Object> json = json(status.group(), false);
         json.put("lag", json(status.lag()));
@@ -83,6 +94,7 @@ final class GroupFormat {
                         .map(worker ->
                                 Json.of("name", worker.name(), "node", worker.node(), "inFlight", worker.inFlight()))
                         .toList());
+        json.put("failing", status.failing().stream().map(GroupFormat::json).toList());
         return json;
     }
 
@@ -135,7 +147,26 @@ final class GroupFormat {
             lines.add("");
             lines.addAll(workers.lines());
         }
+        if (!status.failing().isEmpty()) {
+            lines.add("");
+            lines.addAll(failing(status).lines());
+        }
         return lines;
+    }
+
+    private static Output.Table failing(GroupStatus status) {
+        Output.Table table = new Output.Table("FAILING CHANNEL", "SERIAL", "ATTEMPTS", "NEXT ATTEMPT", "REASON");
+        for (GroupStatus.Failing message : status.failing()) {
+            table.row(
+                    message.channel(),
+                    message.serial(),
+                    message.attempts(),
+                    message.nextAttempt().map(Instant::toString).orElse("none"),
+                    message.problem()
+                            .map(problem -> "its dead letter is not stored: " + problem)
+                            .orElse(message.reason()));
+        }
+        return table;
     }
 
     private static Output.Table shards(GroupStatus status) {

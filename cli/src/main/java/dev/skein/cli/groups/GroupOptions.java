@@ -1,6 +1,7 @@
 package dev.skein.cli.groups;
 
 import dev.skein.client.groups.GroupSpec;
+import dev.skein.client.groups.GroupUpdate;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
 import java.time.Duration;
@@ -21,52 +22,30 @@ final class GroupOptions {
     @Option(names = "--unordered", description = "Give a channel's messages to several workers at once.")
     private boolean unordered;
 
-    @Option(
-            names = "--lease",
-            paramLabel = "DURATION",
-            description = "How long a worker may hold a message without an extension. Default: 30s.")
-    private @Nullable String lease;
-
-    @Option(
-            names = "--dead-letter",
-            paramLabel = "CHANNEL",
-            description = "Where a message goes after its last attempt. Default: it is retried for ever.")
-    private @Nullable String deadLetter;
-
-    @Option(
-            names = "--attempts-max",
-            paramLabel = "N",
-            description = "Deliveries before a message becomes a dead letter. Default: 5, or 20 for a webhook.")
-    private @Nullable Integer attempts;
-
-    @Option(
-            names = "--backoff-min",
-            paramLabel = "DURATION",
-            description = "The delay after the first failure; it then doubles. Default: 1s.")
-    private @Nullable String backoffMin;
-
-    @Option(
-            names = "--backoff-max",
-            paramLabel = "DURATION",
-            description = "The longest delay. Default: 1m, or 1h for a webhook.")
-    private @Nullable String backoffMax;
+    @Mixin
+    private DeliveryOptions delivery = new DeliveryOptions();
 
     @Mixin
     private WebhookOptions webhook = new WebhookOptions();
 
     GroupSpec spec(String name) {
-        Checks.check(attempts == null || deadLetter != null, "--attempts-max", "given without --dead-letter", "both");
+        GroupUpdate given = delivery.given();
+        Checks.check(
+                given.attemptsMax() == 0 || given.deadLetterChannel().isPresent(),
+                "--attempts-max",
+                "given without --dead-letter",
+                "both");
         Checks.check(
                 !webhook.isGiven() || webhook.hasUrl(), "--webhook", "not given", "a URL with --webhook-* options");
         return new GroupSpec(
                 name,
                 channels,
                 !unordered,
-                duration("--lease", lease),
-                positive("--attempts-max", attempts),
-                duration("--backoff-min", backoffMin),
-                duration("--backoff-max", backoffMax),
-                Optional.ofNullable(deadLetter),
+                given.lease(),
+                given.attemptsMax(),
+                given.backoffMin(),
+                given.backoffMax(),
+                given.deadLetterChannel(),
                 webhook.isGiven() ? Optional.of(webhook.webhook()) : Optional.empty());
     }
 

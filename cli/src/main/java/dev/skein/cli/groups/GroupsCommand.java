@@ -11,6 +11,7 @@ import dev.skein.client.groups.Group;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.client.groups.GroupStatus;
+import dev.skein.client.groups.GroupUpdate;
 import dev.skein.client.groups.Groups;
 import dev.skein.client.groups.Webhook;
 import dev.skein.core.Checks;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -50,7 +52,8 @@ public final class GroupsCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "COMMAND: none given (expected: create, list, describe, reset, pause, resume, update or delete)");
+                "COMMAND: none given (expected: create, list, describe, reset, pause, resume, update, retry, "
+                        + "skip or delete)");
     }
 
     @Command(name = "create", description = "Creates a consumer group. With --webhook, the cluster consumes it.")
@@ -89,7 +92,7 @@ public final class GroupsCommand implements Runnable {
                 .print(Json.of("groups", all.stream().map(GroupFormat::summary).toList()), GroupFormat.table(all));
     }
 
-    @Command(name = "describe", description = "Prints a group's settings, its lag in each shard, and its workers.")
+    @Command(name = "describe", description = "Prints a group's settings, lag, workers and failing messages.")
     void describe(
             @Mixin ClusterOptions cluster, @Parameters(paramLabel = "NAME", description = "The group.") String name) {
         GroupStatus status = call(cluster, groups -> groups.describe(name));
@@ -134,15 +137,60 @@ public final class GroupsCommand implements Runnable {
         cluster.output().print(GroupFormat.json(group, false), "resumed group " + name);
     }
 
-    @Command(name = "update", description = "Changes a webhook's settings. The others and the progress are kept.")
+    @Command(name = "update", description = "Changes a group's settings. The others and the progress are kept.")
     void update(
             @Mixin ClusterOptions cluster,
             @Parameters(paramLabel = "NAME", description = "The group.") String name,
-            @Mixin WebhookOptions options) {
-        Checks.check(options.isGiven(), "options", "none given", "--webhook or another --webhook-* option");
-        Webhook change = options.webhook();
-        Group group = call(cluster, groups -> groups.updateWebhook(name, change));
+            @Mixin DeliveryOptions delivery,
+            @Option(names = "--no-dead-letter", description = "Remove the dead-letter channel, and retry for ever.")
+                    boolean noDeadLetter,
+            @Mixin WebhookOptions webhook) {
+        GroupUpdate given = delivery.given();
+        given.deadLetterChannel()
+                .ifPresent(channel -> Checks.check(
+                        !channel.isEmpty() && !noDeadLetter,
+                        "--dead-letter",
+                        '"' + channel + '"',
+                        "either a channel or --no-dead-letter"));
+        GroupUpdate settings = noDeadLetter ? given.withoutDeadLetters() : given;
+        GroupUpdate update = webhook.isGiven() ? settings.withWebhook(webhook.webhook()) : settings;
+        Checks.check(!update.equals(GroupUpdate.none()), "options", "none given", "a setting to change");
+        // A webhook's own settings can be changed before feature level 7 too.
+        Group group = call(
+                cluster,
+                groups -> settings.equals(GroupUpdate.none())
+                        ? groups.updateWebhook(name, update.webhook().orElseThrow())
+                        : groups.update(name, update));
         cluster.output().print(GroupFormat.json(group, false), "updated group " + name);
+    }
+
+    @Command(name = "retry", description = "Delivers failing messages now. This uses no attempt.")
+    void retry(
+            @Mixin ClusterOptions cluster,
+            @Parameters(paramLabel = "NAME", description = "The group.") String name,
+            @Option(names = "--channel", paramLabel = "CHANNEL", description = "Only this channel's.") @Nullable
+                    String channel,
+            @Option(names = "--serial", paramLabel = "N", description = "Only this message of the channel.")
+                    long serial) {
+        long messages = call(cluster, groups -> groups.retry(name, channel == null ? "" : channel, serial));
+        cluster.output()
+                .print(
+                        Json.of("name", name, "retried", messages),
+                        "retrying " + messages + (messages == 1 ? " message" : " messages") + " of group " + name);
+    }
+
+    @Command(name = "skip", description = "Gives up on a failing message. It goes to the dead-letter channel, if any.")
+    void skip(
+            @Mixin ClusterOptions cluster,
+            @Parameters(paramLabel = "NAME", description = "The group.") String name,
+            @Option(names = "--channel", paramLabel = "CHANNEL", required = true, description = "Its channel.")
+                    String channel,
+            @Option(names = "--serial", paramLabel = "N", required = true, description = "Its serial.") long serial) {
+        call(cluster, groups -> groups.skip(name, channel, serial));
+        cluster.output()
+                .print(
+                        Json.of("name", name, "channel", channel, "serial", serial, "skipped", true),
+                        "skipped serial " + serial + " of " + channel + " in group " + name);
     }
 
     @Command(name = "delete", description = "Deletes a group and its progress, but no messages. Its workers end.")

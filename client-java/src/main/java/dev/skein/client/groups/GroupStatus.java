@@ -1,6 +1,7 @@
 package dev.skein.client.groups;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,12 +14,26 @@ import java.util.Optional;
  * @param workers connected workers, at most 1,000
  * @param workerCount all connected workers
  * @param shardsUnavailable shards whose leader did not respond
+ * @param failing at most 100 of the retrying messages, those with the most attempts first
  */
 public record GroupStatus(
-        Group group, Lag lag, List<Shard> shards, List<Member> workers, int workerCount, int shardsUnavailable) {
+        Group group,
+        Lag lag,
+        List<Shard> shards,
+        List<Member> workers,
+        int workerCount,
+        int shardsUnavailable,
+        List<Failing> failing) {
     public GroupStatus {
         shards = List.copyOf(shards);
         workers = List.copyOf(workers);
+        failing = List.copyOf(failing);
+    }
+
+    /** A status without failing messages. */
+    public GroupStatus(
+            Group group, Lag lag, List<Shard> shards, List<Member> workers, int workerCount, int shardsUnavailable) {
+        this(group, lag, shards, workers, workerCount, shardsUnavailable, List.of());
     }
 
     /**
@@ -51,4 +66,22 @@ public record GroupStatus(
      * @param inFlight messages that it holds
      */
     public record Member(String name, String node, long inFlight) {}
+
+    /**
+     * A message whose delivery has failed, and that is neither acknowledged nor a dead letter yet.
+     *
+     * @param channel with its namespace
+     * @param serial its position in the channel
+     * @param attempts deliveries that have failed
+     * @param reason why the last one failed; may be empty
+     * @param nextAttempt when its next delivery is due; empty if it is becoming a dead letter
+     * @param problem why its dead letter cannot be published
+     */
+    public record Failing(
+            String channel,
+            long serial,
+            int attempts,
+            String reason,
+            Optional<Instant> nextAttempt,
+            Optional<String> problem) {}
 }

@@ -9,6 +9,7 @@ import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.GroupSpec;
 import dev.skein.proto.admin.v1.GroupStart;
+import dev.skein.proto.admin.v1.GroupUpdate;
 import dev.skein.proto.admin.v1.WebhookSpec;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -49,7 +50,7 @@ public final class GroupRules {
         ConsumerGroup.Builder shown = group.toBuilder();
         shown.getStartBuilder().clearAfterIndexes().clearAfterEpochs();
         if (group.getSpec().hasWebhook()) {
-            shown.getSpecBuilder().getWebhookBuilder().clearSecret();
+            shown.getSpecBuilder().getWebhookBuilder().clearSecret().clearPreviousSecret();
         }
         return shown.build();
     }
@@ -64,9 +65,14 @@ public final class GroupRules {
         return command(changeOf(group).setReset(start).setGeneration(group.getGeneration()));
     }
 
-    /** The command that replaces the settings of a webhook. */
+    /** The command that replaces the settings of a webhook, before feature level 7. */
     public static ControlCommand.Builder updateWebhook(ConsumerGroup group, WebhookSpec webhook) {
         return command(changeOf(group).setWebhook(webhook));
+    }
+
+    /** The command that changes some settings. */
+    public static ControlCommand.Builder update(ConsumerGroup group, GroupUpdate update) {
+        return command(changeOf(group).setUpdate(update));
     }
 
     /** The command that deletes a group. */
@@ -84,6 +90,7 @@ public final class GroupRules {
         String namespace = namespaceOf(spec);
         NamespaceLifecycle.indexOf(next, namespace);
         checkCount(next, namespace);
+        DeadLetterRoutes.check(next, spec);
         long version = raiseVersion(next, timeMillis);
         next.addGroups(
                 -at - 1,
@@ -108,6 +115,7 @@ public final class GroupRules {
             case PAUSED -> next.setGroups(at, group.setPaused(change.getPaused()));
             case WEBHOOK ->
                 next.setGroups(at, group.setSpec(group.getSpec().toBuilder().setWebhook(change.getWebhook())));
+            case UPDATE -> next.setGroups(at, group.setSpec(updated(next, group.getSpec(), change.getUpdate())));
             case RESET -> {
                 if (group.getGeneration() == change.getGeneration()) {
                     group.setGeneration(raiseVersion(next, timeMillis));
@@ -118,12 +126,24 @@ public final class GroupRules {
                 next.removeGroups(at);
                 raiseVersion(next, timeMillis);
             }
-            default -> throw refuse(Reason.REASON_INVALID_ARGUMENT, Checks.text("change", "not set", "one"));
+            case CHANGE_NOT_SET ->
+                throw refuse(Reason.REASON_INVALID_ARGUMENT, Checks.text("change", "not set", "one"));
         }
     }
 
+    private static GroupSpec updated(ControlState.Builder state, GroupSpec present, GroupUpdate update)
+            throws ControlMachine.Refusal {
+        GroupSpec spec = GroupUpdates.merge(present, update);
+        GroupUpdates.checkConsistent(spec);
+        if (update.hasDeadLetterChannel()) {
+            DeadLetterRoutes.check(state, spec);
+        }
+        return spec;
+    }
+
     /** Deletes the groups of a deleted namespace. A state without groups stays as it is. */
-    static void deleteAll(ControlState.Builder next, String namespace, long timeMillis) {
+    static void deleteAll(ControlState.Builder next, String namespace, long timeMillis) throws ControlMachine.Refusal {
+        DeadLetterRoutes.checkUnused(next, namespace);
         List<ConsumerGroup> kept = next.getGroupsList().stream()
                 .filter(group -> !group.getNamespace().equals(namespace))
                 .toList();

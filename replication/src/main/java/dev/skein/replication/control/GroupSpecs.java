@@ -6,6 +6,7 @@ import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.GroupSpec;
+import dev.skein.proto.admin.v1.GroupUpdate;
 import dev.skein.proto.admin.v1.WebhookSpec;
 import java.util.regex.Pattern;
 
@@ -47,6 +48,23 @@ public final class GroupSpecs {
         completeBackoff(spec);
         completeDeadLetters(spec, channels);
         return spec.build();
+    }
+
+    /**
+     * Validates an update against the present settings. A first dead-letter channel brings the default attempts.
+     *
+     * @throws IllegalArgumentException naming the first field that is invalid
+     */
+    public static GroupUpdate complete(GroupSpec present, GroupUpdate wanted) {
+        GroupSpec spec = complete(GroupUpdates.merge(present, wanted));
+        GroupUpdate.Builder update = wanted.toBuilder();
+        if (wanted.hasDeadLetterChannel()) {
+            update.setDeadLetterChannel(spec.getDeadLetterChannel());
+        }
+        if (present.getAttemptsMax() == 0) {
+            update.setAttemptsMax(spec.getAttemptsMax());
+        }
+        return update.build();
     }
 
     /** Throws {@link IllegalArgumentException} unless a group can have this name. */

@@ -12,6 +12,7 @@ import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.GroupSpec;
 import dev.skein.proto.admin.v1.GroupStart;
+import dev.skein.proto.admin.v1.GroupUpdate;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.error.v1.Error;
@@ -30,7 +31,7 @@ class GroupRulesTest {
     private static final GroupStart EARLIEST =
             GroupStart.newBuilder().setEarliest(true).build();
 
-    private final ControlMachine machine = new ControlMachine(
+    private ControlMachine machine = new ControlMachine(
             ControlState.newBuilder()
                     .setFeatureLevel(FeatureLevel.CONSUMER_GROUPS)
                     .addNamespaces(Namespace.newBuilder()
@@ -65,6 +66,56 @@ class GroupRulesTest {
         assertEquals(Reason.REASON_NOT_FOUND, apply(GroupRules.delete(old)));
         assertEquals(Reason.REASON_NOT_FOUND, apply(GroupRules.pause(old, true)));
         assertTrue(group("push").getGeneration() > old.getGeneration());
+    }
+
+    @Test
+    void updatesFromTheSameViewAllHoldUnlessTheyContradict() throws Exception {
+        raiseLevel();
+        apply(create("name: 'g' channels: 'chat:*' webhook { secret: 'old' timeout_ms: 100 }"));
+        ConsumerGroup seen = group("g");
+
+        assertNull(apply(update(seen, "webhook { secret: 'new' previous_secret_expires_ms: 7 }")));
+        assertNull(apply(update(seen, "webhook { secret: 'new' previous_secret_expires_ms: 8 }")));
+        assertNull(apply(update(seen, "webhook { timeout_ms: 5000 }")));
+        assertEquals(Reason.REASON_INVALID_ARGUMENT, apply(update(seen, "lease_ms: 2000")));
+
+        assertEquals(
+                spec("webhook { secret: 'new' previous_secret: 'old' previous_secret_expires_ms: 7 timeout_ms: 5000 }")
+                        .getWebhook(),
+                group("g").getSpec().getWebhook());
+        assertEquals("", GroupRules.redacted(group("g")).getSpec().getWebhook().getPreviousSecret());
+        assertEquals(seen.getGeneration(), group("g").getGeneration());
+    }
+
+    @Test
+    void aCycleOfDeadLettersIsRefusedButAChainIsNot() throws Exception {
+        raiseLevel();
+        assertNull(apply(create("name: 'a' channels: 'chat:a*' dead_letter_channel: 'chat:b'")));
+        assertNull(apply(create("name: 'b' channels: 'chat:b' dead_letter_channel: 'jobs:c'")));
+
+        assertEquals(
+                Reason.REASON_INVALID_ARGUMENT,
+                apply(create("name: 'c' channels: 'jobs:*' dead_letter_channel: 'chat:a1'")));
+        assertEquals(Reason.REASON_INVALID_ARGUMENT, apply(update(group("b"), "dead_letter_channel: 'chat:a'")));
+    }
+
+    @Test
+    void aDeadLetterChannelAlwaysHasItsNamespace() throws Exception {
+        raiseLevel();
+        apply(create("name: 'a' channels: 'chat:*' dead_letter_channel: 'jobs:dead'"));
+        apply(create("name: 'own' channels: 'jobs:a' dead_letter_channel: 'jobs:dead'"));
+        assertEquals(Reason.REASON_INVALID_ARGUMENT, apply(deleteNamespace("jobs")));
+
+        assertNull(apply(update(group("a"), "dead_letter_channel: ''")));
+        assertNull(apply(deleteNamespace("jobs")));
+        assertEquals(Reason.REASON_UNKNOWN_NAMESPACE, apply(update(group("a"), "dead_letter_channel: 'jobs:dead'")));
+    }
+
+    @Test
+    void entriesOfLevelSixReplayWithoutTheChecksOfDeadLetterChannels() throws Exception {
+        assertNull(apply(create("name: 'a' channels: 'chat:*' dead_letter_channel: 'jobs:dead'")));
+        assertNull(apply(create("name: 'b' channels: 'jobs:*' dead_letter_channel: 'chat:dead'")));
+        assertNull(apply(deleteNamespace("jobs")));
     }
 
     @Test
@@ -155,6 +206,23 @@ class GroupRulesTest {
 
     private static GroupSpec spec(String text) throws TextFormat.ParseException {
         return TextFormat.parse(text, GroupSpec.class);
+    }
+
+    private void raiseLevel() {
+        machine = new ControlMachine(
+                machine.state().toBuilder()
+                        .setFeatureLevel(FeatureLevel.COMBINED)
+                        .build(),
+                List.of("us"));
+    }
+
+    private static ControlCommand.Builder update(ConsumerGroup seen, String text) throws TextFormat.ParseException {
+        return GroupRules.update(seen, GroupSpecs.complete(seen.getSpec(), TextFormat.parse(text, GroupUpdate.class)));
+    }
+
+    private static ControlCommand.Builder create(String text) throws TextFormat.ParseException {
+        return ControlCommand.newBuilder()
+                .setCreateGroup(CreateGroupRequest.newBuilder().setSpec(GroupSpecs.complete(spec(text))));
     }
 
     private static ControlCommand.Builder create(String name, String channels) {

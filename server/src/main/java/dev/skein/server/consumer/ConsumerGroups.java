@@ -190,9 +190,9 @@ public final class ConsumerGroups {
         return start.build();
     }
 
-    /** Retries or skips failing messages in the shards of some channels, and returns their number. */
-    public CompletableFuture<Long> act(ChannelPattern channels, InspectShardRequest action) {
-        return all(ShardDefinitions.shards(replication.control(), channels).stream()
+    /** Retries or skips failing messages in some shards, and returns their number. */
+    public CompletableFuture<Long> act(List<ShardId> shards, InspectShardRequest action) {
+        return all(shards.stream()
                         .map(shard -> inspector.inspect(shard, List.of(), action))
                         .toList())
                 .thenApply(reports ->

@@ -4,27 +4,33 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.DeleteGroupRequest;
 import dev.skein.proto.admin.v1.DeleteGroupResponse;
 import dev.skein.proto.admin.v1.DescribeGroupRequest;
+import dev.skein.proto.admin.v1.FailingMessagesRequest;
+import dev.skein.proto.admin.v1.FailingMessagesResponse;
 import dev.skein.proto.admin.v1.GroupDescription;
 import dev.skein.proto.admin.v1.GroupSpec;
 import dev.skein.proto.admin.v1.GroupStart;
+import dev.skein.proto.admin.v1.GroupUpdate;
 import dev.skein.proto.admin.v1.GroupsGrpc;
 import dev.skein.proto.admin.v1.ListGroupsRequest;
 import dev.skein.proto.admin.v1.ListGroupsResponse;
 import dev.skein.proto.admin.v1.PauseGroupRequest;
 import dev.skein.proto.admin.v1.ResetGroupRequest;
 import dev.skein.proto.admin.v1.ResumeGroupRequest;
+import dev.skein.proto.admin.v1.UpdateGroupRequest;
 import dev.skein.proto.admin.v1.UpdateWebhookRequest;
 import dev.skein.proto.admin.v1.WebhookSpec;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.GroupRules;
 import dev.skein.replication.control.GroupSpecs;
 import dev.skein.server.admin.ControlPlane;
@@ -44,6 +50,7 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
     private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
 
     private final ConsumerGroups groups;
+    private final FailingMessageCalls failing;
     private final ControlPlane control;
     private final List<String> webhookAllow;
     private final TimeSource time;
@@ -51,6 +58,7 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
     /** @param webhookAllow this node's {@code node.webhooks.allow} */
     public GroupsService(ConsumerGroups groups, ControlPlane control, List<String> webhookAllow, TimeSource time) {
         this.groups = groups;
+        this.failing = new FailingMessageCalls(groups);
         this.control = control;
         this.webhookAllow = List.copyOf(webhookAllow);
         this.time = time;
@@ -110,18 +118,30 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void updateWebhook(UpdateWebhookRequest request, StreamObserver<ConsumerGroup> caller) {
+        GroupUpdate update =
+                GroupUpdate.newBuilder().setWebhook(request.getWebhook()).build();
         Reply.async(
                 caller,
-                () -> change(request.getName(), group -> {
-                    GroupSpec spec = group.getSpec();
-                    Checks.check(spec.hasWebhook(), "group", spec.getName(), "one that was created with a webhook");
-                    WebhookSpec merged = spec.getWebhook().toBuilder()
-                            .mergeFrom(request.getWebhook())
-                            .build();
-                    WebhookSpec webhook = WebhookRules.accept(merged, webhookAllow);
-                    GroupSpecs.checkTimeout(webhook, spec.getLeaseMs());
-                    return GroupRules.updateWebhook(group, webhook);
-                }));
+                () -> change(
+                        request.getName(),
+                        group -> FeatureGate.level(groups.state()) >= FeatureLevel.COMBINED
+                                ? update(group, update)
+                                : replaceWebhook(group, request.getWebhook())));
+    }
+
+    @Override
+    public void updateGroup(UpdateGroupRequest request, StreamObserver<ConsumerGroup> caller) {
+        Reply.async(caller, () -> change(request.getName(), group -> update(group, request.getUpdate())));
+    }
+
+    @Override
+    public void retryMessages(FailingMessagesRequest request, StreamObserver<FailingMessagesResponse> caller) {
+        Reply.async(caller, () -> failing.retry(request));
+    }
+
+    @Override
+    public void skipMessage(FailingMessagesRequest request, StreamObserver<FailingMessagesResponse> caller) {
+        Reply.async(caller, () -> failing.skip(request));
     }
 
     @Override
@@ -143,14 +163,55 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
         return GroupSpecs.complete(known.build());
     }
 
+    /** Throws {@link ReplicationException} if some node of the cluster could not read these settings. */
+    public static void requireLevel(ControlState state, GroupSpec spec) {
+        if (ChannelPattern.isExtended(spec.getChannels())) {
+            FeatureGate.require(state, FeatureLevel.COMBINED, "these characters in a pattern");
+        }
+        if (WebhookRules.needsCombinedLevel(spec.getWebhook())) {
+            FeatureGate.require(state, FeatureLevel.COMBINED, "this host name in a webhook's URL");
+        }
+    }
+
+    private ControlCommand.Builder update(ConsumerGroup group, GroupUpdate wanted) {
+        FeatureGate.require(groups.state(), FeatureLevel.COMBINED, "changing a group's settings");
+        GroupUpdate.Builder known = wanted.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
+        if (wanted.hasWebhook()) {
+            requireWebhook(group.getSpec());
+            known.setWebhook(WebhookRules.acceptChange(wanted.getWebhook(), webhookAllow, time.wallMillis()));
+        }
+        GroupUpdate update = GroupSpecs.complete(group.getSpec(), known.build());
+        requireNamespaceOf(update.getDeadLetterChannel());
+        return GroupRules.update(group, update);
+    }
+
+    /** Before feature level 7, apply cannot merge. */
+    private ControlCommand.Builder replaceWebhook(ConsumerGroup group, WebhookSpec change) {
+        GroupSpec spec = group.getSpec();
+        requireWebhook(spec);
+        WebhookSpec webhook = WebhookRules.accept(
+                spec.getWebhook().toBuilder().mergeFrom(change).build(), webhookAllow);
+        GroupSpecs.checkTimeout(webhook, spec.getLeaseMs());
+        requireLevel(groups.state(), spec.toBuilder().setWebhook(webhook).build());
+        return GroupRules.updateWebhook(group, webhook);
+    }
+
+    private static void requireWebhook(GroupSpec spec) {
+        Checks.check(spec.hasWebhook(), "group", spec.getName(), "one that was created with a webhook");
+    }
+
+    private void requireNamespaceOf(String deadLetterChannel) {
+        if (!deadLetterChannel.isEmpty()) {
+            groups.requireNamespace(ChannelName.parse(deadLetterChannel).namespace());
+        }
+    }
+
     private GroupSpec accept(GroupSpec wanted) {
         ControlState state = groups.state();
         GroupSpec spec = complete(wanted, webhookAllow);
         groups.requireNamespace(ChannelPattern.parse(spec.getChannels()).namespace());
-        if (!spec.getDeadLetterChannel().isEmpty()) {
-            groups.requireNamespace(
-                    ChannelName.parse(spec.getDeadLetterChannel()).namespace());
-        }
+        requireNamespaceOf(spec.getDeadLetterChannel());
+        requireLevel(state, spec);
         if (GroupRules.find(state, spec.getName()).isPresent()) {
             throw exists(spec);
         }

@@ -52,6 +52,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups and patterns as applications and operators use them, on a node that stays up. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -117,6 +119,102 @@ class ConsumersIT {
         assertEquals(List.of(1, 2, 3), attempts);
         assertEquals(List.of(1L, 3L), serials(handled).get("default:poison.0"));
         eventually(() -> assertEquals(1, await(client.describeChannel("dead")).lastSerial()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMessageThatStopsItsWorkersTakesNoOtherWithIt(boolean ordered) {
+        String name = "crash-" + ordered;
+        GroupSpec spec = GroupSpec.of(name, name + ".*").withBackoff(SOON, SOON).withDeadLetters(name, 1);
+        create(ordered ? spec : spec.unordered());
+        publish(client, name + ".", 8, 1);
+        ConsumeOptions abrupt = MANUAL.withCloseTimeout(Duration.ofMillis(1));
+        Queue<Delivery> held = new ConcurrentLinkedQueue<>();
+        try (Worker first = client.consume(name, abrupt, held::add)) {
+            eventually(() -> assertEquals(8, held.size()));
+        }
+
+        CompletableFuture<Delivery> poison = new CompletableFuture<>();
+        try (Worker second = client.consume(name, abrupt, poison::complete)) {
+            await(poison);
+        }
+        Queue<Delivery> handled = new ConcurrentLinkedQueue<>();
+        try (Worker third = client.consume(name, 8, handled::add)) {
+            awaitLag(name, 0);
+        }
+
+        assertEquals(7, handled.size());
+        assertEquals(1, await(client.describeChannel(name)).lastSerial());
+    }
+
+    @Test
+    void aHandlerThatIgnoresItsInterruptIsAbandoned() {
+        create(GroupSpec.of("hang", "hang0").withLease(Duration.ofSeconds(1)).withBackoff(SOON, SOON));
+        publish(client, "hang", 1, 2);
+        CompletableFuture<Void> stuck = new CompletableFuture<>();
+        CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+
+        try (Worker worker =
+                client.consume("hang", ConsumeOptions.concurrency(1).withProcessingTimeout(SOON), delivery -> {
+                    if (delivery.message().serial() == 1 && delivery.deliveryCount() == 1) {
+                        stuck.join();
+                        interrupted.complete(Thread.interrupted());
+                    }
+                })) {
+            awaitLag("hang", 0);
+        } finally {
+            stuck.complete(null);
+        }
+
+        assertTrue(await(interrupted));
+    }
+
+    @Test
+    void outputsAreStoredAgainAfterAResetAlsoByAConnectedWorker() {
+        create(GroupSpec.of("again", "again0"));
+        publish(client, "again", 1, 3);
+
+        try (Worker worker =
+                client.consume("again", 1, delivery -> delivery.publish("again.out", OutgoingMessage.of("x")))) {
+            awaitLag("again", 0);
+            await(client.groups().reset("again", GroupStart.earliest()));
+            awaitLag("again", 0);
+        }
+
+        assertEquals(6, await(client.describeChannel("again.out")).lastSerial());
+    }
+
+    @Test
+    void anOperatorFindsRetriesAndSkipsAFailingMessage() throws IOException {
+        skein(0, "groups create stuck --channels stuck.* --backoff-min 1h");
+        publish(client, "stuck.", 1, 2);
+        Queue<Long> seen = new ConcurrentLinkedQueue<>();
+
+        try (Worker worker = client.consume("stuck", 1, delivery -> {
+            seen.add(delivery.message().serial());
+            throw new IOException("no space");
+        })) {
+            eventually(() -> assertTrue(skein(0, "groups describe stuck").out().stream()
+                    .anyMatch(line -> line.matches("default:stuck.0 +1 +1 .*no space"))));
+            assertEquals(
+                    List.of("retrying 1 message of group stuck"),
+                    skein(0, "groups retry stuck").out());
+            eventually(() -> assertEquals(List.of(1L, 1L), List.copyOf(seen)));
+
+            assertTrue(skein(1, "groups skip stuck --channel stuck.0 --serial 2")
+                    .err()
+                    .contains("NOT_FOUND"));
+            skein(0, "groups skip stuck --channel stuck.0 --serial 1");
+            eventually(() -> assertTrue(seen.contains(2L)));
+            skein(0, "groups update stuck --dead-letter unstuck --attempts-max 1");
+            awaitLag("stuck", 0);
+        }
+
+        assertEquals(1, await(client.describeChannel("unstuck")).lastSerial());
+        JsonNode updated = json(
+                skein(0, "groups update stuck --no-dead-letter --json").out().get(0));
+        assertEquals(0, updated.path("attemptsMax").asInt());
+        assertEquals(3_600_000, updated.path("backoffMinMs").asInt());
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.skein.client.groups.Group;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.client.groups.GroupStatus;
+import dev.skein.client.groups.GroupUpdate;
 import dev.skein.client.groups.Groups;
 import dev.skein.client.groups.Webhook;
 import dev.skein.proto.admin.v1.ConsumerGroup;
@@ -11,6 +12,8 @@ import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.DeleteGroupRequest;
 import dev.skein.proto.admin.v1.DeleteGroupResponse;
 import dev.skein.proto.admin.v1.DescribeGroupRequest;
+import dev.skein.proto.admin.v1.FailingMessagesRequest;
+import dev.skein.proto.admin.v1.FailingMessagesResponse;
 import dev.skein.proto.admin.v1.GroupDescription;
 import dev.skein.proto.admin.v1.GroupsGrpc;
 import dev.skein.proto.admin.v1.ListGroupsRequest;
@@ -18,6 +21,7 @@ import dev.skein.proto.admin.v1.ListGroupsResponse;
 import dev.skein.proto.admin.v1.PauseGroupRequest;
 import dev.skein.proto.admin.v1.ResetGroupRequest;
 import dev.skein.proto.admin.v1.ResumeGroupRequest;
+import dev.skein.proto.admin.v1.UpdateGroupRequest;
 import dev.skein.proto.admin.v1.UpdateWebhookRequest;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -107,6 +111,37 @@ public final class GroupRequests implements Groups {
                 .setWebhook(GroupValues.webhook(webhook))
                 .build();
         return change(true, (stub, response) -> stub.updateWebhook(request, response));
+    }
+
+    @Override
+    public CompletableFuture<Group> update(String name, GroupUpdate update) {
+        UpdateGroupRequest request = UpdateGroupRequest.newBuilder()
+                .setName(name)
+                .setUpdate(GroupValues.update(update))
+                .build();
+        return change(true, (stub, response) -> stub.updateGroup(request, response));
+    }
+
+    @Override
+    public CompletableFuture<Long> retry(String name, String channel, long serial) {
+        FailingMessagesRequest request = failing(name, channel, serial);
+        return this.<FailingMessagesResponse>send(true, (stub, response) -> stub.retryMessages(request, response))
+                .thenApply(FailingMessagesResponse::getMessages);
+    }
+
+    @Override
+    public CompletableFuture<Void> skip(String name, String channel, long serial) {
+        FailingMessagesRequest request = failing(name, channel, serial);
+        return this.<FailingMessagesResponse>send(false, (stub, response) -> stub.skipMessage(request, response))
+                .thenAccept(skipped -> {});
+    }
+
+    private static FailingMessagesRequest failing(String name, String channel, long serial) {
+        return FailingMessagesRequest.newBuilder()
+                .setName(name)
+                .setChannel(channel)
+                .setSerial(serial)
+                .build();
     }
 
     @Override

@@ -4,8 +4,10 @@ import dev.skein.client.groups.Group;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.client.groups.GroupStatus;
+import dev.skein.client.groups.GroupUpdate;
 import dev.skein.client.groups.Webhook;
 import dev.skein.proto.admin.v1.ConsumerGroup;
+import dev.skein.proto.admin.v1.FailingMessage;
 import dev.skein.proto.admin.v1.GroupDescription;
 import dev.skein.proto.admin.v1.GroupLag;
 import dev.skein.proto.admin.v1.WebhookSpec;
@@ -28,6 +30,17 @@ final class GroupValues {
                 .setBackoffMaxMs((int) spec.backoffMax().toMillis())
                 .setDeadLetterChannel(spec.deadLetterChannel().orElse(""));
         spec.webhook().map(GroupValues::webhook).ifPresent(wire::setWebhook);
+        return wire.build();
+    }
+
+    static dev.skein.proto.admin.v1.GroupUpdate update(GroupUpdate update) {
+        var wire = dev.skein.proto.admin.v1.GroupUpdate.newBuilder()
+                .setLeaseMs((int) update.lease().toMillis())
+                .setAttemptsMax(update.attemptsMax())
+                .setBackoffMinMs((int) update.backoffMin().toMillis())
+                .setBackoffMaxMs((int) update.backoffMax().toMillis());
+        update.deadLetterChannel().ifPresent(wire::setDeadLetterChannel);
+        update.webhook().map(GroupValues::webhook).ifPresent(wire::setWebhook);
         return wire.build();
     }
 
@@ -82,7 +95,18 @@ final class GroupValues {
                         .map(worker -> new GroupStatus.Member(worker.getName(), worker.getNode(), worker.getInFlight()))
                         .toList(),
                 description.getWorkerCount(),
-                description.getShardsUnavailable());
+                description.getShardsUnavailable(),
+                description.getFailingList().stream().map(GroupValues::failing).toList());
+    }
+
+    private static GroupStatus.Failing failing(FailingMessage message) {
+        return new GroupStatus.Failing(
+                message.getChannel(),
+                message.getSerial(),
+                message.getAttempts(),
+                message.getReason(),
+                Optional.of(message.getRetryMs()).filter(millis -> millis != 0).map(Instant::ofEpochMilli),
+                text(message.getProblem()));
     }
 
     private static GroupSpec spec(dev.skein.proto.admin.v1.GroupSpec spec) {

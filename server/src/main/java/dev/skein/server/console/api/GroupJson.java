@@ -33,6 +33,13 @@ final class GroupJson {
                 .put("name", worker.getName())
                 .put("node", worker.getNode())
                 .put("inFlight", worker.getInFlight()));
+        ArrayNode failing = json.putArray("failing");
+        description.getFailingList().forEach(message -> failing.addObject()
+                .put("channel", message.getChannel())
+                .put("serial", message.getSerial())
+                .put("attempts", message.getAttempts())
+                .put("reason", message.getReason())
+                .put("problem", message.getProblem()));
         ArrayNode shards = json.putArray("shards");
         description
                 .getShardsList()
