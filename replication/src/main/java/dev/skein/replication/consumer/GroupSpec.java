@@ -3,6 +3,7 @@ package dev.skein.replication.consumer;
 import dev.skein.core.ChannelPattern;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * What a shard needs to know about a consumer group.
@@ -44,14 +45,18 @@ public record GroupSpec(
      * @param attemptsMax failed deliveries after which it becomes a dead letter; 0: no limit
      * @param backoff the delay after the first failure, which doubles with each further one
      * @param deadLetterChannel full name; if empty, the message is dropped after its last attempt
-     * @param receiver changes when a webhook's URL or secret does, which ends the backoff
+     * @param webhook a hash of the webhook's URL and secret, so that changing them ends the backoff
      */
     public record Retries(
-            int attemptsMax, Duration backoff, Duration backoffMax, Optional<String> deadLetterChannel, int receiver) {
+            int attemptsMax,
+            Duration backoff,
+            Duration backoffMax,
+            Optional<String> deadLetterChannel,
+            OptionalInt webhook) {
 
         /** For a group without a webhook. */
         public Retries(int attemptsMax, Duration backoff, Duration backoffMax, Optional<String> deadLetterChannel) {
-            this(attemptsMax, backoff, backoffMax, deadLetterChannel, 0);
+            this(attemptsMax, backoff, backoffMax, deadLetterChannel, OptionalInt.empty());
         }
     }
 }

@@ -8,6 +8,7 @@ import dev.skein.proto.admin.v1.GroupSpec;
 import dev.skein.proto.replication.v1.ControlState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 
@@ -59,7 +60,13 @@ final class DeadLetterRoutes {
                 ControlMachine.refuseIf(Checks.text("dead_letter_channel", start.getDeadLetterChannel(), "no cycle")
                         + "; group " + sender.getName() + " would send the dead letters back to " + channel);
             }
-            unvisited.removeIf(reader -> reader.channels().covers(channel) && reached.add(reader.spec()));
+            for (Iterator<Reader> readers = unvisited.iterator(); readers.hasNext(); ) {
+                Reader reader = readers.next();
+                if (reader.channels().covers(channel)) {
+                    reached.add(reader.spec());
+                    readers.remove();
+                }
+            }
         }
     }
 

@@ -115,9 +115,12 @@ final class Failures {
         return retry.getNotBeforeMs() == 0;
     }
 
+    /** A webhook has no suspects: its workers are the nodes, which no message can stop. */
     boolean isSuspect(Slot slot) {
         int interrupted = slot.retry == null ? 0 : slot.retry.getInterrupted();
-        return interrupted >= INTERRUPTIONS_OF_SUSPECT || (interrupted > 0 && isLast(slot.attempts() + 1));
+        return interrupted > 0
+                && host.spec().retries().webhook().isEmpty()
+                && (interrupted >= INTERRUPTIONS_OF_SUSPECT || isLast(slot.attempts() + 1));
     }
 
     /** Why the last dead letter was not stored; empty if it was. */

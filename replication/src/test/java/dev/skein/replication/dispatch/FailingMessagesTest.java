@@ -8,6 +8,7 @@ import static dev.skein.replication.dispatch.DispatchingShard.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.skein.core.ChannelPattern;
 import dev.skein.proto.admin.v1.FailingMessage;
 import dev.skein.replication.consumer.GroupSpec;
 import dev.skein.replication.consumer.Lease;
@@ -148,6 +149,18 @@ class FailingMessagesTest {
         shard.publish(1, "room");
         shard.run(2 * LEASE_MILLIS - 200);
         assertEquals(List.of(), worker.expired);
+    }
+
+    @Test
+    void aFailureIsStoredForAChannelWithAStarInItsName() {
+        GroupSpec usual = group(true, 0);
+        ChannelPattern star = ChannelPattern.parse("default:room\\*");
+        shard.define(new GroupSpec(GROUP, 1, star, usual.start(), true, false, usual.lease(), usual.retries()));
+        shard.publish(1, "room*", "room");
+        TestWorker worker = shard.worker(10);
+        worker.reject(worker.take());
+        shard.run(BACKOFF_MILLIS);
+        assertEquals(List.of("room* 1 #2"), worker.held());
     }
 
     private TestWorker workerWith(GroupSpec spec) {

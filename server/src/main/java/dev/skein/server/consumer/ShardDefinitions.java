@@ -4,6 +4,7 @@ import dev.skein.core.ChannelPattern;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.GroupStart;
+import dev.skein.proto.admin.v1.WebhookSpec;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.consumer.GroupSpec;
 import dev.skein.replication.control.NamespaceLifecycle;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /** Which shards a consumer group runs in, and what each of them needs to know about it. Stateless. */
@@ -66,8 +68,11 @@ public final class ShardDefinitions {
                         Duration.ofMillis(spec.getBackoffMinMs()),
                         Duration.ofMillis(spec.getBackoffMaxMs()),
                         Optional.of(spec.getDeadLetterChannel()).filter(channel -> !channel.isEmpty()),
-                        Objects.hash(
-                                spec.getWebhook().getUrl(), spec.getWebhook().getSecret())));
+                        spec.hasWebhook() ? OptionalInt.of(hash(spec.getWebhook())) : OptionalInt.empty()));
+    }
+
+    private static int hash(WebhookSpec webhook) {
+        return Objects.hash(webhook.getUrl(), webhook.getSecret());
     }
 
     /** @param place of the shard among the group's shards */

@@ -2,6 +2,7 @@ package dev.skein.replication.shard.consumer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.ChannelPattern;
 import dev.skein.proto.replication.v1.ChannelLoss;
 import dev.skein.proto.replication.v1.ChannelProgress;
 import dev.skein.proto.replication.v1.ConsumerProgress;
@@ -39,8 +40,15 @@ final class GroupRows {
                 new ChannelBuckets<>(ChannelBuckets.PROGRESS, store, group, seed, channelBuckets, header.getChannels());
         this.losses =
                 new ChannelBuckets<>(ChannelBuckets.LOSSES, store, group, seed, lossBuckets, header.getLostChannels());
-        this.isPrefix = pattern.endsWith("*");
-        this.prefix = isPrefix ? pattern.substring(0, pattern.length() - 1) : pattern;
+        if (pattern.contains("\\*")) {
+            // Patterns have escapes only from feature level 7 on.
+            ChannelPattern escaped = ChannelPattern.parse(pattern);
+            this.isPrefix = escaped.isPrefix();
+            this.prefix = escaped.prefix();
+        } else {
+            this.isPrefix = pattern.endsWith("*");
+            this.prefix = isPrefix ? pattern.substring(0, pattern.length() - 1) : pattern;
+        }
     }
 
     static GroupRows read(StoreReader store, byte[] row) {
