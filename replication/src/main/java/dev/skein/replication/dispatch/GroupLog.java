@@ -6,7 +6,6 @@ import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.replication.v1.ChannelLoss;
 import dev.skein.proto.replication.v1.ConsumerFloor;
 import dev.skein.proto.replication.v1.ConsumerProgress;
-import dev.skein.proto.replication.v1.Removal;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.ScanPage;
@@ -84,12 +83,7 @@ final class GroupLog {
     /** How many messages of a range are still readable, from the index. */
     long countReadable(String channel, long firstSerial, long lastSerial) {
         reads++;
-        return machine.previewRemoval(Removal.newBuilder()
-                        .setChannel(channel)
-                        .setFirstSerial(firstSerial)
-                        .setLastSerial(lastSerial)
-                        .build())
-                .getMessages();
+        return machine.countReadable(channel, firstSerial, lastSerial);
     }
 
     /** Counts the reads by serial, so that a caller can bound its work. */

@@ -12,6 +12,7 @@ import dev.skein.proto.client.v1.JoinGroup;
 import dev.skein.proto.client.v1.Pong;
 import dev.skein.proto.client.v1.Refresh;
 import dev.skein.proto.client.v1.Refreshed;
+import dev.skein.proto.client.v1.RemovedDeliveries;
 import dev.skein.proto.client.v1.Revoked;
 import dev.skein.proto.client.v1.Settled;
 import dev.skein.proto.error.v1.Error;
@@ -24,6 +25,7 @@ import dev.skein.server.consumer.Worker;
 import dev.skein.server.grpc.wire.FrameBytes;
 import dev.skein.server.messaging.session.SessionRegistry;
 import dev.skein.wire.Errors;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -199,6 +201,12 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
     @Override
     public void revoked(Revoked revoked) {
         respond(ConsumeResponse.newBuilder().setRevoked(revoked));
+    }
+
+    @Override
+    public void removed(List<Long> ids) {
+        respond(ConsumeResponse.newBuilder()
+                .setRemoved(RemovedDeliveries.newBuilder().addAllIds(ids)));
     }
 
     @Override

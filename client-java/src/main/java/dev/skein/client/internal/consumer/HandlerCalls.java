@@ -3,7 +3,6 @@ package dev.skein.client.internal.consumer;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +21,8 @@ final class HandlerCalls {
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long processingNanos;
-    private final Map<Lease, Thread> threads = new IdentityHashMap<>();
-    private final Map<Lease, Long> interruptedNanos = new IdentityHashMap<>();
+    private final IdentityHashMap<Lease, Thread> threads = new IdentityHashMap<>();
+    private final IdentityHashMap<Lease, Long> interruptedNanos = new IdentityHashMap<>();
     private int abandoned;
 
     HandlerCalls(long processingNanos) {
