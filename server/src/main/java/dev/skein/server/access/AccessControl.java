@@ -3,6 +3,8 @@ package dev.skein.server.access;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.Capability;
+import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Quota;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.ControlState;
@@ -19,7 +21,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +52,11 @@ public final class AccessControl implements AutoCloseable {
     /** Of keys that have a quota, by their id; others count nothing. */
     private final Map<String, Usage> usage = new ConcurrentHashMap<>();
 
+    /** Open streams whose services do not watch the credential. */
+    private final Set<RevocableCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
+
     private volatile Optional<ChannelHooks> hooks = Optional.empty();
+    private volatile Map<String, NamespaceSpec> namespaces = Map.of();
     private volatile AccessState state;
     private String lastProblem = "";
 
@@ -83,11 +91,18 @@ public final class AccessControl implements AutoCloseable {
     /** Takes over a newer control state. */
     public synchronized void update(ControlState control) {
         state = state.with(control);
+        namespaces = control.getNamespacesList().stream()
+                .map(Namespace::getSpec)
+                .collect(Collectors.toUnmodifiableMap(NamespaceSpec::getName, spec -> spec));
         usage.keySet().removeIf(id -> !state.keys().containsKey(id));
     }
 
-    /** Reads key files again and starts the fetches that are due. Unusable files change nothing. Reads a disk. */
+    /**
+     * Ends idle streams of revoked credentials, reads key files again and starts the fetches that are due. Unusable
+     * files change nothing. Reads a disk.
+     */
     public void reload() {
+        calls.forEach(RevocableCall::check);
         tokens.tick();
         try {
             take(ConfiguredKeys.read(config.apiKeys()));
@@ -190,6 +205,15 @@ public final class AccessControl implements AutoCloseable {
 
     Caller caller(Grant grant, Usage connection, boolean clientPort) {
         return new Caller(this, grant, connection, time, clientPort);
+    }
+
+    /** The defaults for a namespace that does not exist. */
+    NamespaceSpec namespace(String name) {
+        return namespaces.getOrDefault(name, NamespaceSpec.getDefaultInstance());
+    }
+
+    Set<RevocableCall<?, ?>> calls() {
+        return calls;
     }
 
     AccessState state() {

@@ -1,6 +1,9 @@
 package dev.skein.server.access;
 
+import dev.skein.proto.client.v1.ConsumersGrpc;
 import dev.skein.proto.client.v1.MessagingGrpc;
+import dev.skein.proto.client.v1.PatternsGrpc;
+import dev.skein.proto.client.v1.PresenceGrpc;
 import dev.skein.proto.edge.v1.ServerApiGrpc;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.wire.Errors;
@@ -8,6 +11,7 @@ import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -21,6 +25,7 @@ import io.grpc.netty.NettyServerBuilder;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +38,13 @@ public final class AccessGuard implements ServerInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final Attributes.Key<Usage> CONNECTION = Attributes.Key.create("skein-connection-usage");
+
+    /** Services whose streams end by themselves when their credential expires or is revoked. */
+    private static final Set<String> WATCHING = Set.of(
+            MessagingGrpc.SERVICE_NAME,
+            PatternsGrpc.SERVICE_NAME,
+            PresenceGrpc.SERVICE_NAME,
+            ConsumersGrpc.SERVICE_NAME);
 
     private final AccessControl access;
     private final Denials denials;
@@ -94,12 +106,15 @@ public final class AccessGuard implements ServerInterceptor {
     }
 
     /** A session takes its caller when it starts, and is spared a change of context with each frame. */
-    private static <Q, A> ServerCall.Listener<Q> start(
+    private <Q, A> ServerCall.Listener<Q> start(
             Caller caller, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Context context = caller.in(Context.current());
-        if (!call.getMethodDescriptor()
-                .getFullMethodName()
-                .equals(MessagingGrpc.getSessionMethod().getFullMethodName())) {
+        MethodDescriptor<Q, A> method = call.getMethodDescriptor();
+        if (!method.getType().serverSendsOneMessage() && !WATCHING.contains(method.getServiceName())) {
+            RevocableCall<Q, A> revocable = new RevocableCall<>(call, access, caller.grant());
+            return revocable.watch(Contexts.interceptCall(context, revocable, headers, next));
+        }
+        if (!method.getFullMethodName().equals(MessagingGrpc.getSessionMethod().getFullMethodName())) {
             return Contexts.interceptCall(context, call, headers, next);
         }
         Context before = context.attach();

@@ -86,6 +86,9 @@ public record AdminRpc(List<Permission> anyOf, String action, boolean polled) {
         table.accept(GroupsGrpc.getPauseGroupMethod(), action("group.pause", PERMISSION_ADMIN));
         table.accept(GroupsGrpc.getResumeGroupMethod(), action("group.resume", PERMISSION_ADMIN));
         table.accept(GroupsGrpc.getUpdateWebhookMethod(), action("group.update", PERMISSION_ADMIN));
+        table.accept(GroupsGrpc.getUpdateGroupMethod(), action("group.update", PERMISSION_ADMIN));
+        table.accept(GroupsGrpc.getRetryMessagesMethod(), action("group.retry", PERMISSION_ADMIN));
+        table.accept(GroupsGrpc.getSkipMessageMethod(), action("group.skip", PERMISSION_ADMIN));
         table.accept(GroupsGrpc.getDeleteGroupMethod(), action("group.delete", PERMISSION_ADMIN));
         table.accept(BackupGrpc.getBeginBackupMethod(), action("backup.create", PERMISSION_BACKUP));
         table.accept(BackupGrpc.getExportMethod(), unrecorded(PERMISSION_BACKUP));

@@ -1,6 +1,5 @@
 package dev.skein.server.access;
 
-import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
@@ -10,15 +9,13 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.access.jwt.RefusalCause;
 import dev.skein.server.access.jwt.RefusedCredential;
-import dev.skein.server.access.token.Capabilities;
 import dev.skein.server.access.token.ConnectionClaims;
 import dev.skein.server.access.token.Grant;
-import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.config.CapabilityRules;
+import dev.skein.server.config.IssuerConfig;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.Context;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Caller {
 
-    /** Channels whose decision is remembered; when it is full, all are forgotten. */
-    private static final int CHANNELS_KNOWN_MAX = 256;
-
     private static final String SUBJECT = "sub:";
 
     private static final Context.Key<Caller> OF_CALL = Context.key("skein-caller");
@@ -41,7 +35,7 @@ public final class Caller {
     private final Usage connection;
     private final boolean clientPort;
 
-    private final Map<String, Integer> rights = new HashMap<>();
+    private final ChannelRights rights;
     private Grant grant;
     private Usage shared;
     private AccessState seen;
@@ -53,6 +47,7 @@ public final class Caller {
         this.time = time;
         this.connection = connection;
         this.grant = grant;
+        this.rights = new ChannelRights(this, access, connection, clientPort);
         this.shared = access.usageOf(grant);
         // What the grant was checked against may be older than what holds now.
         this.seen = AccessState.NOTHING;
@@ -65,6 +60,14 @@ public final class Caller {
 
     Context in(Context context) {
         return context.withValue(OF_CALL, this);
+    }
+
+    public ChannelRights rights() {
+        return rights;
+    }
+
+    Grant grant() {
+        return grant;
     }
 
     /** Who it is. */
@@ -117,29 +120,18 @@ public final class Caller {
      */
     public @Nullable Error may(Permission permission, String written) {
         Error problem = problem();
-        return problem == null ? allowed(permission, written) : problem;
+        return problem == null ? rights.denial(permission, written) : problem;
     }
 
-    /** Whether one capability grants a permission on every channel that a pattern covers. Null, or why not. */
+    /** As {@link ChannelRights#mayConsume}. */
     public @Nullable Error mayOnAll(Permission permission, ChannelPattern channels) {
-        Error problem = problem();
-        if (problem != null || (!grant.isAnonymous() && grant.capabilities().hasOnAll(permission, channels))) {
-            return problem;
-        }
-        String word = CapabilityRules.word(permission);
-        return denied(
-                "channels",
-                channels.toString(),
-                "a pattern on all of which " + holder() + " has the permission " + word,
-                Map.of("permission", word, "channel", channels.toString()));
+        return rights.mayConsume(channels);
     }
 
     /** Whether a section may be published; what is let in counts. Null, or why not. */
     public @Nullable Error mayPublish(SectionView section) {
         Error problem = problem();
-        for (int part = 0; problem == null && part < section.parts(); part++) {
-            problem = allowed(Permission.PERMISSION_PUBLISH, section.channel(part));
-        }
+        problem = problem == null ? rights.denial(section) : problem;
         return problem == null ? take(section.messages(), section.size()) : problem;
     }
 
@@ -157,7 +149,7 @@ public final class Caller {
 
     /** Whether the client may be in a channel and look like this; each change counts as a message. Null, or why not. */
     public @Nullable Error mayAttend(String written, int bytes) {
-        Error problem = may(Permission.PERMISSION_PRESENCE, written);
+        Error problem = rights.mayEnter(written, bytes > 0);
         return problem == null ? take(1, bytes) : problem;
     }
 
@@ -257,9 +249,15 @@ public final class Caller {
                     Checks.text(
                             "refresh.authorization", "a credential of " + newer.holder(), "one of " + grant.holder()));
         }
+        if (clientPort && (newer.heldBy() == IssuerConfig.Holders.USERS) != rights.isUser()) {
+            // What the stream has opened was checked by other rules. After this reason, a client connects again.
+            return Errors.of(
+                    Reason.REASON_CREDENTIAL_EXPIRED,
+                    "a stream cannot change between a user's and a service's token; connect again");
+        }
         grant = newer;
         seen = AccessState.NOTHING;
-        rights.clear();
+        rights.forget();
         return null;
     }
 
@@ -271,33 +269,6 @@ public final class Caller {
     public void endAt(long wallMillis) {
         grant = grant.endingAt(wallMillis);
         seen = AccessState.NOTHING;
-    }
-
-    private @Nullable Error allowed(Permission permission, String written) {
-        Integer mask = rights.get(written);
-        if (mask == null) {
-            try {
-                ChannelName channel = ChannelName.parse(clientPort ? written : PrivateChannels.normalize(written));
-                // Guests get into a private channel only by a subscription token, and only to receive.
-                boolean closed = grant.isAnonymous() && PrivateChannels.isPrivate(written);
-                mask = closed ? 0 : grant.capabilities().on(channel.full());
-            } catch (IllegalArgumentException invalid) {
-                return Errors.of(Reason.REASON_INVALID_CHANNEL, String.valueOf(invalid.getMessage()));
-            }
-            if (rights.size() >= CHANNELS_KNOWN_MAX) {
-                rights.clear();
-            }
-            rights.put(written, mask);
-        }
-        if ((mask & Capabilities.bit(permission)) != 0) {
-            return null;
-        }
-        String word = CapabilityRules.word(permission);
-        return denied(
-                "channel",
-                written,
-                "one on which " + holder() + " has the permission " + word,
-                Map.of("permission", word, "channel", written));
     }
 
     private @Nullable Error take(int messages, int bytes) {

@@ -1,5 +1,8 @@
 package dev.skein.server.access;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.Quota;
@@ -21,6 +24,9 @@ public final class Usage {
     private final @Nullable RateBucket messages;
     private final @Nullable RateBucket bytes;
     private final AtomicInteger streams = new AtomicInteger();
+    private @Nullable Multiset<Subscriber> subscribers;
+
+    record Subscriber(String holder, ChannelName channel) {}
 
     Usage(String of, Quota quota, TimeSource time) {
         this.of = of;
@@ -58,6 +64,14 @@ public final class Usage {
         if (bytes != null) {
             bytes.charge(moreBytes, nowNanos);
         }
+    }
+
+    /** The open gRPC subscriptions of a connection's users. Most connections never need the set. */
+    synchronized Multiset<Subscriber> subscribers() {
+        if (subscribers == null) {
+            subscribers = ConcurrentHashMultiset.create();
+        }
+        return subscribers;
     }
 
     /** One stream more; null, or why not. */

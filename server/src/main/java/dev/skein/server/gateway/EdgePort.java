@@ -24,7 +24,6 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -102,27 +101,6 @@ public final class EdgePort implements AutoCloseable {
         }
         sessions.started();
         return new EdgePort(bound.channel());
-    }
-
-    /** Opens a port that responds under any host name. */
-    public static EdgePort open(
-            InetSocketAddress address,
-            Optional<EdgeTls> tls,
-            List<String> origins,
-            Optional<Console> console,
-            Supplier<String> readiness,
-            EdgeSessions sessions,
-            EventLoopGroup acceptor,
-            EventLoopGroup connections)
-            throws IOException {
-        return open(
-                new EdgeConfig(io.netty.util.NetUtil.toSocketAddressString(address), origins, Optional.empty(), false),
-                tls,
-                console,
-                readiness,
-                sessions,
-                acceptor,
-                connections);
     }
 
     /** The port, the real one if 0 was asked for. */

@@ -1,9 +1,10 @@
 package dev.skein.server.grpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ChannelPattern;
-import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.PatternCaughtUp;
+import dev.skein.proto.client.v1.PatternEvent;
 import dev.skein.proto.client.v1.PatternEvents;
 import dev.skein.proto.client.v1.PatternPosition;
 import dev.skein.proto.client.v1.PatternStarted;
@@ -18,6 +19,7 @@ import dev.skein.server.messaging.fanout.PatternOutlet;
 import dev.skein.server.messaging.fanout.PatternSubscription;
 import dev.skein.wire.Errors;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One call of the {@code SubscribePattern} RPC. Owned by one loop. */
@@ -25,6 +27,8 @@ final class PatternStream extends ServerStream implements PatternOutlet {
 
     private final SubscribePatternRequest request;
     private @Nullable PatternSubscription subscription;
+    /** Null unless the caller is a user, from whom some channels are hidden. */
+    private @Nullable Predicate<String> visible;
 
     PatternStream(Sessions.Admission admission, SubscribePatternRequest request) {
         super(admission, request.getHeartbeatMs());
@@ -43,8 +47,12 @@ final class PatternStream extends ServerStream implements PatternOutlet {
         }
         try {
             ChannelPattern pattern = ChannelPattern.parseInNamespace(request.getPattern());
-            Error denied = caller == null ? null : caller.mayOnAll(Permission.PERMISSION_SUBSCRIBE, pattern);
+            boolean inPast = request.getEarliest() || request.hasSinceMs() || request.hasResumeToken();
+            Error denied = caller == null ? null : caller.rights().maySubscribe(pattern, inPast);
             if (denied == null) {
+                visible = caller != null && caller.rights().isUser()
+                        ? caller.rights().visibleIn(pattern)
+                        : null;
                 subscription = parts.fanout().patterns().open(pattern, request, loop, this);
             } else {
                 fail(denied);
@@ -98,7 +106,7 @@ final class PatternStream extends ServerStream implements PatternOutlet {
     public void events(int shard, ByteString events, PatternPosition through) {
         PatternEvents rest =
                 PatternEvents.newBuilder().setShard(shard).setThrough(through).build();
-        send(FrameBytes.ofPatternEvents(events.concat(rest.toByteString()), token()));
+        send(FrameBytes.ofPatternEvents(withoutHidden(events).concat(rest.toByteString()), token()));
     }
 
     @Override
@@ -109,6 +117,25 @@ final class PatternStream extends ServerStream implements PatternOutlet {
     @Override
     public void ended(Error error) {
         fail(error);
+    }
+
+    private ByteString withoutHidden(ByteString events) {
+        if (visible == null) {
+            return events;
+        }
+        try {
+            PatternEvents.Builder shown = PatternEvents.newBuilder();
+            for (PatternEvent event : PatternEvents.parseFrom(events).getEventsList()) {
+                // A gap of the whole shard names no channel.
+                if ((event.hasGap() && event.getChannel().isEmpty()) || visible.test(event.getChannel())) {
+                    shown.addEvents(event);
+                }
+            }
+            return shown.build().toByteString();
+        } catch (InvalidProtocolBufferException malformed) {
+            fail(Errors.of(Reason.REASON_INTERNAL, "a replica sent malformed events"));
+            return ByteString.EMPTY;
+        }
     }
 
     private ByteString token() {

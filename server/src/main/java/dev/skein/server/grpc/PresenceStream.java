@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.EnterChannel;
 import dev.skein.proto.client.v1.MemberChange;
 import dev.skein.proto.client.v1.MemberChangeKind;
@@ -17,6 +18,7 @@ import dev.skein.proto.replication.v1.PresenceEnter;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.presence.PresenceEvent;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.ChannelHooks;
 import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.presence.MemberFeeds;
 import dev.skein.server.messaging.presence.PresenceDesk;
@@ -70,6 +72,12 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
 
     private final Map<String, Place> entered = new HashMap<>();
     private final Map<String, Watch> watched = new HashMap<>();
+    /** Null unless the caller is a user. */
+    private final ChannelHooks.@Nullable Client hooks;
+
+    /** No frame is read while the hook decides. */
+    private boolean asking;
+
     private String client = "";
     private int changesAhead;
     private int unheard;
@@ -87,6 +95,8 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         this.loop = loop;
         this.out = out;
         this.caller = caller;
+        this.hooks =
+                caller != null && caller.rights().isUser() ? caller.rights().askHooks(loop) : null;
         out.setOnReadyHandler(() -> loop.execute(this::ready));
     }
 
@@ -115,13 +125,19 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
             if (!ended) {
                 handle(frame);
             }
-            if (!ended && out.isReady()) {
-                out.request(1);
-            } else {
-                // A client that only talks isn't heard until it takes its answers.
-                framesHeld++;
+            if (!asking) {
+                readNext();
             }
         });
+    }
+
+    private void readNext() {
+        if (!ended && out.isReady()) {
+            out.request(1);
+        } else {
+            // A client that only talks isn't heard until it takes its answers.
+            framesHeld++;
+        }
     }
 
     @Override
@@ -198,6 +214,39 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
                     Checks.text("data bytes", bytes, "at most " + Limits.MEMBER_INFO_BYTES_MAX));
         }
         checkRoom(place.channel());
+        if (hooks == null
+                || caller == null
+                || !caller.rights().needsHook(Permission.PERMISSION_SUBSCRIBE, place.channel())) {
+            join(requestId, place, request);
+            return;
+        }
+        asking = true;
+        hooks.subscribe(
+                place.channel(),
+                expiresMs -> decided(requestId, () -> {
+                    // The stream ends with the approval. The client then enters again, and the hook decides again.
+                    caller.endAt(Math.min(caller.expiresMs(), expiresMs));
+                    join(requestId, place, request);
+                }),
+                denial -> decided(requestId, () -> {
+                    answer(requestId, denial.error());
+                    if (denial.disconnect()) {
+                        fail(denial.error());
+                    }
+                }));
+    }
+
+    private void decided(long requestId, Runnable outcome) {
+        try {
+            outcome.run();
+        } catch (ReplicationException refused) {
+            answer(requestId, refused.error());
+        }
+        asking = false;
+        readNext();
+    }
+
+    private void join(long requestId, Place place, EnterChannel request) {
         PresenceEnter enter = PresenceEnter.newBuilder()
                 .setChannel(place.channel())
                 .setClient(client)
@@ -370,6 +419,9 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         ended = true;
         if (caller != null) {
             caller.closeStream();
+        }
+        if (hooks != null) {
+            hooks.close();
         }
         watched.values().forEach(Watch::end);
         watched.clear();

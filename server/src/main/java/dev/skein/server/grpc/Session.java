@@ -21,6 +21,7 @@ import dev.skein.wire.SectionView;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,8 @@ final class Session extends ClientStream {
     private static final long MOVE_MILLIS = 5_000;
 
     private final Publisher publisher;
+    /** Takes the place of the publisher if the caller is a user. */
+    private final @Nullable UserPublisher ofUser;
 
     private final SessionSubscriptions subscriptions;
     private final Set<Long> requests = new HashSet<>();
@@ -63,6 +66,9 @@ final class Session extends ClientStream {
     Session(Sessions.Admission admission) {
         super(admission);
         publisher = new Publisher(parts.publishing(), loop);
+        ofUser = caller != null && caller.rights().isUser()
+                ? new UserPublisher(parts.publishing(), loop, caller.rights(), this::fail)
+                : null;
         subscriptions =
                 new SessionSubscriptions(parts, this, caller, parts.fanout().pump(loop, transport::isReady));
         lastHeardNanos = openedNanos();
@@ -131,6 +137,7 @@ final class Session extends ClientStream {
             fail(notGood);
             return;
         }
+        subscriptions.tick();
         if (late) {
             lastHeardNanos = now;
             lastReadyNanos = now;
@@ -249,10 +256,15 @@ final class Session extends ClientStream {
             denied = parts.publishing().check().wrongShardCount(publishing.section(), publishing.shards());
         }
         if (denied == null) {
-            publisher.publish(publishing.section(), publishing.timeoutMs(), outcome -> {
+            Consumer<PublishOutcome> reply = outcome -> {
                 requests.remove(id);
                 receipts(id, publishing.section(), outcome);
-            });
+            };
+            if (ofUser == null) {
+                publisher.publish(publishing.section(), publishing.timeoutMs(), reply);
+            } else {
+                ofUser.publish(publishing.section(), publishing.timeoutMs(), reply);
+            }
         } else {
             parts.publishing().metrics().rejected(denied.getReason());
             requests.remove(id);
@@ -277,7 +289,8 @@ final class Session extends ClientStream {
         Receipts.Builder receipts = Receipts.newBuilder().setRequestId(id);
         if (outcome instanceof PublishOutcome.Accepted accepted) {
             receipts.addAllRuns(accepted.runs());
-            if (hello != null && hello.getNameLeaders()) {
+            // A user keeps publishing here, where its subscriptions and this node's hooks are.
+            if (hello != null && hello.getNameLeaders() && ofUser == null) {
                 publisher.leaderOf(section).ifPresent(leader -> receipts.setLeader(leader.value()));
             }
         } else if (outcome instanceof PublishOutcome.Refused refused) {
@@ -288,7 +301,7 @@ final class Session extends ClientStream {
     }
 
     private void completeWhenAnswered() {
-        if (finishing && !ended && publisher.inFlight() == 0) {
+        if (finishing && !ended && requests.isEmpty()) {
             end();
             transport.complete();
         }
@@ -332,6 +345,9 @@ final class Session extends ClientStream {
     @Override
     void release() {
         publisher.close();
+        if (ofUser != null) {
+            ofUser.close();
+        }
         subscriptions.close();
     }
 

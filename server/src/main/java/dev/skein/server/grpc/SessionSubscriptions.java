@@ -8,12 +8,14 @@ import dev.skein.proto.client.v1.Gap;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.client.v1.ServerFrame;
+import dev.skein.proto.client.v1.Start;
 import dev.skein.proto.client.v1.Subscribe;
 import dev.skein.proto.client.v1.Subscribed;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.ChannelHooks;
 import dev.skein.server.grpc.wire.FrameBytes;
 import dev.skein.server.messaging.fanout.Outlet;
 import dev.skein.server.messaging.fanout.Pump;
@@ -23,6 +25,7 @@ import dev.skein.wire.Errors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What a session's client follows. Owned by the session's loop. */
@@ -37,6 +40,8 @@ final class SessionSubscriptions implements Outlet {
     private final Pump pump;
     private final StartPace starts;
     private final Map<Integer, Subscription> open = new HashMap<>();
+    /** Null unless the caller is a user. */
+    private final @Nullable UserSubscriptions ofUser;
 
     SessionSubscriptions(Sessions.Parts parts, ClientStream session, @Nullable Caller caller, Pump pump) {
         this.parts = parts;
@@ -45,6 +50,19 @@ final class SessionSubscriptions implements Outlet {
         this.pump = pump;
         this.starts =
                 new StartPace(parts.limits().subscriptionsMax(), parts.time().nanoTime());
+        this.ofUser = caller != null && caller.rights().isUser()
+                ? new UserSubscriptions(caller.rights(), session.loop(), this::approved, this::denied)
+                : null;
+    }
+
+    private Set<Integer> ids() {
+        return ofUser == null ? open.keySet() : ofUser.ids();
+    }
+
+    void tick() {
+        if (ofUser != null) {
+            ofUser.tick(parts.time().wallMillis());
+        }
     }
 
     int count() {
@@ -63,39 +81,65 @@ final class SessionSubscriptions implements Outlet {
 
     void subscribe(Subscribe subscribe) {
         int id = subscribe.getSubscriptionId();
-        if (open.containsKey(id)) {
+        if (ids().contains(id)) {
             session.fail(Errors.of(
                     Reason.REASON_PROTOCOL_VIOLATION,
                     Checks.text("subscribe.subscription_id", Integer.toUnsignedString(id), "one that isn't open")));
             return;
         }
-        Error refused = refusal(subscribe.getChannel());
+        Error refused = refusal(subscribe);
         if (refused != null) {
             refuse(id, refused);
-            return;
+        } else if (ofUser != null) {
+            ofUser.add(subscribe);
+        } else {
+            start(subscribe);
         }
+    }
+
+    /** The credential may have changed while the hook decided. */
+    private void approved(Subscribe subscribe) {
+        Error denied = denial(subscribe);
+        if (denied == null) {
+            start(subscribe);
+        } else {
+            refuse(subscribe.getSubscriptionId(), denied);
+        }
+    }
+
+    private void denied(int id, ChannelHooks.Denial denial) {
+        end(id, denial.error());
+        if (denial.disconnect()) {
+            session.fail(denial.error());
+        }
+    }
+
+    private void start(Subscribe subscribe) {
+        int id = subscribe.getSubscriptionId();
         Subscription opened = parts.fanout().open(subscribe, session.loop(), this, error -> refuse(id, error));
         if (opened != null) {
             open.put(id, opened);
         }
     }
 
-    private @Nullable Error refusal(String channel) {
+    private @Nullable Error refusal(Subscribe subscribe) {
         int max = parts.limits().subscriptionsMax();
-        if (open.size() >= max) {
+        if (ids().size() >= max) {
             String expected = "at most " + max + " in a session";
             return Errors.of(
-                    Reason.REASON_TOO_MANY_SUBSCRIPTIONS, Checks.text("subscriptions", open.size() + 1, expected));
+                    Reason.REASON_TOO_MANY_SUBSCRIPTIONS, Checks.text("subscriptions", ids().size() + 1, expected));
         }
         if (!starts.take(parts.time().nanoTime())) {
             return Errors.of(
                     Reason.REASON_OVERLOADED, "the session starts subscriptions too quickly; retry after a pause");
         }
-        return denial(channel);
+        return denial(subscribe);
     }
 
-    private @Nullable Error denial(String channel) {
-        return caller == null ? null : caller.may(Permission.PERMISSION_SUBSCRIBE, channel);
+    private @Nullable Error denial(Subscribe subscribe) {
+        Start start = subscribe.getStart();
+        boolean inPast = !start.hasLatest() && start.getFromCase() != Start.FromCase.FROM_NOT_SET;
+        return caller == null ? null : caller.rights().maySubscribe(subscribe.getChannel(), inPast);
     }
 
     void demand(Demand demand) {
@@ -103,22 +147,39 @@ final class SessionSubscriptions implements Outlet {
         Subscription subscription = open.get(demand.getSubscriptionId());
         if (subscription != null) {
             subscription.demand(demand.getMessages());
+        } else if (ofUser != null) {
+            ofUser.demand(demand);
         }
     }
 
     void unsubscribe(int id) {
+        if (ids().contains(id)) {
+            end(id, null);
+        }
+    }
+
+    private void end(int id, @Nullable Error error) {
         Subscription subscription = open.remove(id);
         if (subscription != null) {
             pump.forget(subscription);
             subscription.close();
-            session.subscriptionClosed(id, null);
         }
+        closed(id, error);
+    }
+
+    private void closed(int id, @Nullable Error error) {
+        if (ofUser != null) {
+            ofUser.remove(id);
+        }
+        session.subscriptionClosed(id, error);
     }
 
     /** Ends those that a new credential doesn't allow. */
     void closeDenied() {
         for (Subscription subscription : List.copyOf(open.values())) {
-            Error denied = denial(subscription.channel());
+            Error denied = caller == null
+                    ? null
+                    : caller.rights().mayContinue(Permission.PERMISSION_SUBSCRIBE, subscription.channel());
             if (denied != null) {
                 subscription.close();
                 ended(subscription, denied);
@@ -131,11 +192,14 @@ final class SessionSubscriptions implements Outlet {
         List.copyOf(open.values()).forEach(Subscription::close);
         open.clear();
         pump.close();
+        if (ofUser != null) {
+            ofUser.close();
+        }
     }
 
     private void refuse(int id, Error error) {
         parts.publishing().metrics().rejected(error.getReason());
-        session.subscriptionClosed(id, error);
+        closed(id, error);
     }
 
     // ---- what the service says
@@ -198,6 +262,6 @@ final class SessionSubscriptions implements Outlet {
     public void ended(Subscription subscription, @Nullable Error error) {
         open.remove(subscription.id());
         pump.forget(subscription);
-        session.subscriptionClosed(subscription.id(), error);
+        closed(subscription.id(), error);
     }
 }

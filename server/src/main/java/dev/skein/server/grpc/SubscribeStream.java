@@ -42,6 +42,12 @@ final class SubscribeStream extends ServerStream {
     }
 
     @Override
+    public void tick(long now, boolean late) {
+        super.tick(now, late);
+        subscription.tick();
+    }
+
+    @Override
     boolean isHeldUp() {
         return subscription.areHeldUp();
     }

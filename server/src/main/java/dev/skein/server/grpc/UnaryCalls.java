@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -73,33 +74,50 @@ final class UnaryCalls {
         Publish publish = request.getPublish();
         try {
             SectionView section = SectionView.of(publish.getSection().toByteString());
+            Loop loop = loops.of(section.parts() == 0 ? 0 : section.channel(0).hashCode());
+            Caller sender = Caller.ofCall();
+            UserPublisher ofUser = sender != null && sender.rights().isUser()
+                    ? new UserPublisher(publishing, loop, sender.rights(), noSession -> {})
+                    : null;
             if (isDenied(caller -> caller.mayPublish(section), out)) {
                 return;
             }
             Error outdated = publishing.check().wrongShardCount(section, publish.getShards());
             if (outdated == null) {
-                publish(section, publish.getTimeoutMs(), out);
+                publish(section, publish.getTimeoutMs(), loop, ofUser, out);
             } else {
                 out.onError(Errors.toStatus(outdated));
             }
         } catch (InvalidProtocolBufferException malformed) {
-            String text = Checks.text("section", malformed.getMessage(), "a serialised Section");
+            String text = Checks.text("section", String.valueOf(malformed.getMessage()), "a serialised Section");
             out.onError(Errors.toStatus(Errors.of(Reason.REASON_INVALID_ARGUMENT, text)));
         }
     }
 
-    private void publish(SectionView section, int timeoutMs, StreamObserver<PublishResponse> out) {
+    private void publish(
+            SectionView section,
+            int timeoutMs,
+            Loop loop,
+            @Nullable UserPublisher ofUser,
+            StreamObserver<PublishResponse> out) {
         if (publishes.incrementAndGet() > PUBLISHES_MAX) {
             publishes.decrementAndGet();
             String text = Checks.text("unanswered publishes", PUBLISHES_MAX + 1, "at most " + PUBLISHES_MAX);
             out.onError(Errors.toStatus(Errors.of(Reason.REASON_OVERLOADED, text)));
             return;
         }
-        Loop loop = loops.of(section.parts() == 0 ? 0 : section.channel(0).hashCode());
-        loop.execute(() -> new Publisher(publishing, loop).publish(section, timeoutMs, outcome -> {
+
+        Consumer<PublishOutcome> reply = outcome -> {
             publishes.decrementAndGet();
             respond(outcome, out);
-        }));
+        };
+        loop.execute(() -> {
+            if (ofUser == null) {
+                new Publisher(publishing, loop).publish(section, timeoutMs, reply);
+            } else {
+                ofUser.publish(section, timeoutMs, reply);
+            }
+        });
     }
 
     void history(HistoryRequest request, StreamObserver<HistoryResponse> caller) {

@@ -33,18 +33,10 @@ public final class ClusterView {
     private final Supplier<MemberRecord> facts;
     private final List<String> warnings;
 
-    /** @param facts this node's own facts, newest */
-    public ClusterView(
-            NodeId self,
-            ClusterConfig cluster,
-            String clusterId,
-            Replication replication,
-            RouterNode router,
-            Supplier<MemberRecord> facts) {
-        this(self, cluster, clusterId, replication, router, facts, List.of());
-    }
-
-    /** A view whose status also reports this node's risky settings. */
+    /**
+     * @param facts this node's own facts, newest
+     * @param warnings this node's risky settings
+     */
     public ClusterView(
             NodeId self,
             ClusterConfig cluster,
@@ -67,10 +59,6 @@ public final class ClusterView {
         return self;
     }
 
-    public List<String> warnings() {
-        return warnings;
-    }
-
     /** The answer to Status. */
     public StatusResponse status(boolean everyShard) {
         Snapshot snapshot = snapshot();
@@ -85,6 +73,7 @@ public final class ClusterView {
         return status.setClusterId(clusterId)
                 .setClusterName(cluster.name())
                 .setAnsweredBy(self.value())
+                .addAllWarnings(warnings)
                 .addAllNodes(report.nodes())
                 .addAllNamespaces(report.namespaces(everyShard))
                 .setControl(report.control(voters))

@@ -81,7 +81,7 @@ final class ConfigText {
                 issuers:
                   - {secret: hunter2, profile: centrifugo, allow: ["subscribe=chat:*"], accepts: connection}
                   - {secretFile: /etc/secret, requiredClaims: [sub, EXP], clientPort: false}
-                  - {jwks: /etc/other.json, audience: skein, issuer: other}
+                  - {jwks: /etc/other.json, audience: skein, issuer: other, holders: services}
                   - {publicKey: /etc/public.pem, audience: skein}
                   - {jwksUrl: "https://login.example/keys", jwksTrust: /etc/ca.pem, jwksRefresh: 1m, audience: skein}
                 apiKeys:
@@ -94,6 +94,7 @@ final class ConfigText {
                 transport: tls
                 tls: {certificate: /etc/web.pem, key: /etc/web.key, reload: 2m}
                 origins: ["https://*.example.com"]
+                hosts: [chat.example]
                 hooks:
                   - {event: connect, endpoint: "https://app.example/connect", allow: "subscribe=chat:*",
                      emulatedHeaders: [X-App],

@@ -243,6 +243,28 @@ class SkeinConfigTest {
     }
 
     @Test
+    void aFileWithoutADocumentIsCalledEmpty() {
+        for (String text : List.of("", "# a comment\n", "---\n")) {
+            assertEquals(
+                    List.of("a.yaml: the file is empty (expected: the mappings cluster and node)"),
+                    assertThrows(ConfigException.class, () -> SkeinConfig.parse(text, "a.yaml"))
+                            .problems());
+        }
+    }
+
+    @Test
+    void anAutomaticHomeRegionStartsInTheFirstRegion() {
+        String auto = ConfigText.with("homeRegion: us", "homeRegion: auto");
+        assertEquals(
+                SkeinConfig.parse(ConfigText.with("homeRegion: us", "autoHome: true"), "a.yaml")
+                        .cluster(),
+                SkeinConfig.parse(auto, "a.yaml").cluster());
+        assertThrows(
+                ConfigException.class,
+                () -> SkeinConfig.parse(auto.replace("auto", "auto, autoHome: false"), "a.yaml"));
+    }
+
+    @Test
     void aTextInPlaceOfAMappingIsNamed() {
         assertTrue(problemsOf("hello").contains("file: hello (expected: a mapping)"));
     }

@@ -7,6 +7,7 @@ import dev.skein.proto.replication.v1.StoredKey;
 import dev.skein.server.access.jwt.TokenTimes;
 import dev.skein.server.access.jwt.VerificationKey;
 import dev.skein.server.access.keys.Issuer;
+import dev.skein.server.config.IssuerConfig.Holders;
 import java.util.List;
 
 /**
@@ -18,11 +19,18 @@ import java.util.List;
  * @param capabilities what it allows
  * @param quota what all who hold it may have together on this node
  * @param expiresMs wall-clock milliseconds; {@link Long#MAX_VALUE}: never
+ * @param heldBy decides where the rules for users apply
  */
-public record Grant(Source source, String holder, Capabilities capabilities, Quota quota, long expiresMs) {
+public record Grant(
+        Source source, String holder, Capabilities capabilities, Quota quota, long expiresMs, Holders heldBy) {
 
     /** The holder of guests and of tokens without a user. */
     private static final String GUEST = "guest";
+
+    /** The grant of an API key, or of a client that only the gateway admits. */
+    public Grant(Source source, String holder, Capabilities capabilities, Quota quota, long expiresMs) {
+        this(source, holder, capabilities, quota, expiresMs, Holders.UNSPECIFIED);
+    }
 
     /** Where a grant comes from. */
     public sealed interface Source {}
@@ -93,6 +101,6 @@ public record Grant(Source source, String holder, Capabilities capabilities, Quo
 
     /** The same until then. */
     public Grant endingAt(long wallMillis) {
-        return new Grant(source, holder, capabilities, quota, wallMillis);
+        return new Grant(source, holder, capabilities, quota, wallMillis, heldBy);
     }
 }

@@ -8,6 +8,7 @@ import dev.skein.proto.admin.v1.Capability;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.Quota;
 import dev.skein.replication.control.AccessRules;
+import dev.skein.server.access.jwt.JoseJson;
 import dev.skein.server.access.jwt.ParsedToken;
 import dev.skein.server.access.jwt.RefusalCause;
 import dev.skein.server.access.jwt.RefusedCredential;
@@ -17,9 +18,15 @@ import dev.skein.server.access.keys.Issuer;
 import dev.skein.server.config.CapabilityRules;
 import dev.skein.server.config.ClaimRules;
 import dev.skein.server.config.IssuerConfig.Accepts;
+import dev.skein.server.config.IssuerConfig.Holders;
 import java.nio.charset.StandardCharsets;
+import java.text.ParseException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the claims of a token whose signature is valid, by the rules of its issuer. */
@@ -57,7 +64,7 @@ final class TokenClaims {
             if (endMs <= nowMs) {
                 throw TokenTimes.expired("token expire_at", endMs, nowMs);
             }
-            return new Grant(source, source.holder(), capabilities, Quota.getDefaultInstance(), endMs);
+            return new Grant(source, source.holder(), capabilities, Quota.getDefaultInstance(), endMs, heldBy());
         } catch (IllegalArgumentException wrong) {
             throw new RefusedCredential(RefusalCause.CLAIMS, "token " + wrong.getMessage());
         }
@@ -74,11 +81,47 @@ final class TokenClaims {
                     text("channel", true),
                     text("client", false),
                     end(times),
-                    ChannelClaims.of(claims));
+                    ChannelClaims.of(claims),
+                    channelPermissions());
             times.checkValidAt(nowMs);
             return grant;
         } catch (IllegalArgumentException wrong) {
             throw new RefusedCredential(RefusalCause.CLAIMS, "token " + wrong.getMessage());
+        }
+    }
+
+    private Holders heldBy() {
+        Holders declared = issuer.config().holders();
+        return declared == Holders.UNSPECIFIED && claims.get("caps") == null ? Holders.USERS : declared;
+    }
+
+    /** The profile centrifugo ignores what it does not understand here, as it does with unknown claims. */
+    private Set<Permission> channelPermissions() {
+        Object allow = Objects.requireNonNullElse(decoded("allow"), List.of());
+        Set<Permission> granted = new HashSet<>();
+        for (Object word : allow instanceof List<?> words ? words : List.of(allow)) {
+            Optional<Permission> known = CapabilityRules.permission(String.valueOf(word))
+                    .filter(each -> each != Permission.PERMISSION_DELETE && !CapabilityRules.isClusterWide(each));
+            Checks.check(
+                    known.isPresent() || rules.isCentrifugo(),
+                    "allow",
+                    Printable.excerpt(String.valueOf(word)),
+                    "a list of history, publish and presence");
+            known.ifPresent(granted::add);
+        }
+        return Set.copyOf(granted);
+    }
+
+    /** Some providers can add only strings to a token, so a structured claim may come as its JSON text. */
+    private @Nullable Object decoded(String name) {
+        if (!(claims.get(name) instanceof String text)) {
+            return claims.get(name);
+        }
+        try {
+            Map<String, Object> parsed = JoseJson.object("{\"list\":" + text + "}");
+            return parsed.size() == 1 && parsed.get("list") instanceof List<?> list ? list : text;
+        } catch (ParseException notJson) {
+            return text;
         }
     }
 
@@ -160,7 +203,7 @@ final class TokenClaims {
 
     /** Checked by the same rules as those of a key. */
     private Capabilities capabilities(String user, Capabilities anonymous) {
-        Object caps = claims.get("caps");
+        Object caps = decoded("caps");
         List<Capability> defaults = issuer.config().allow();
         if (caps == null && (rules.isCentrifugo() || !defaults.isEmpty())) {
             return user.isEmpty() ? anonymous : Capabilities.of(defaults);
@@ -172,7 +215,7 @@ final class TokenClaims {
                 "a list of 1 to " + Limits.CAPABILITIES_MAX + " of {\"channels\": ..., \"permissions\": [...]}"
                         + (caps == null ? ", or defaults in " + issuer.config().name() + ".allow" : ""));
         ApiKey.Builder key = ApiKey.newBuilder();
-        for (Object each : (List<?>) caps) {
+        for (Object each : (List<?>) Objects.requireNonNull(caps)) {
             key.addCapabilities(capability(each));
         }
         String problem = CapabilityRules.problem(key.build());

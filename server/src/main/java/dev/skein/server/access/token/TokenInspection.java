@@ -40,7 +40,7 @@ public record TokenInspection(
      * @param issuer the issuer's path in the configuration
      * @param user empty for an anonymous user
      * @param channel the channel of a subscription token
-     * @param allow the capabilities of a connection token, as rules
+     * @param allow the capabilities of the token, as rules
      * @param expiresMs when the connection or subscription ends; {@link Long#MAX_VALUE}: never
      * @param clientPort whether the client port accepts it too, and not only the gateway
      */
@@ -102,7 +102,15 @@ public record TokenInspection(
             }
             String issuer = grant.token().issuer().config().name();
             return new Accepted(
-                    issuer, grant.token().subject(), Optional.of(channel), List.of(), grant.expiresMs(), false);
+                    issuer,
+                    grant.token().subject(),
+                    Optional.of(channel),
+                    grant.allow().stream()
+                            .map(each -> CapabilityRules.word(each) + "=" + channel)
+                            .sorted()
+                            .toList(),
+                    grant.expiresMs(),
+                    false);
         }
         Grant grant = verifier.verify(token);
         Grant.Token source = (Grant.Token) grant.source();

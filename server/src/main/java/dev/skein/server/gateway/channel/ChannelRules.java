@@ -6,10 +6,11 @@ import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.EdgeClients;
 import dev.skein.proto.admin.v1.EdgeGrant;
 import dev.skein.proto.admin.v1.EdgeOptions;
-import dev.skein.proto.admin.v1.EdgePayload;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.SubscribeRequest;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.UserRules;
 import dev.skein.server.access.token.ChannelClaims;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.config.HookConfig.Event;
@@ -17,20 +18,16 @@ import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.locate.ShardMap;
-import dev.skein.server.messaging.publish.JsonText;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a channel's namespace lets clients of the edge do there, now. What their credentials say is asked besides; both have to allow it.
+ * The decisions of {@code server.access} on a channel in the gateway's protocol, and what a subscription gets there.
  *
  * @param channel as the client wrote it
  * @param options of its namespace
  */
 public record ChannelRules(String channel, EdgeOptions options) {
-
-    private static final char USERS_BEGIN = '#';
 
     /**
      * What a subscription gets.
@@ -57,115 +54,48 @@ public record ChannelRules(String channel, EdgeOptions options) {
     // ---- who may
 
     /**
-     * Whether a client may subscribe by its own wish, without a token for the channel; null, or why not.
+     * Why a client may not use a permission here, or null.
      *
-     * @param caller null: access isn't controlled, and tokens say nothing
+     * @param caller null: access isn't controlled, and only the namespace's options apply
      */
-    public @Nullable Error subscribe(@Nullable Caller caller) {
-        return caller != null && isPrivate()
-                ? denied("subscribe", "only clients with a subscription token")
-                : subscribe(caller == null ? "" : caller.user());
-    }
-
-    private boolean isPrivate() {
-        return PrivateChannels.isPrivate(channel);
-    }
-
-    /** @param user empty: nobody in particular */
-    @Nullable
-    Error subscribe(String user) {
-        return isOfUsers()
-                ? ofUsers("subscribe", user)
-                : allowed(options.getSubscribe(), user, () -> false, "subscribe");
-    }
-
-    /** The hook that must approve a client's own subscribe. As in Centrifugo, a user-limited channel has none. */
-    public @Nullable Hook subscribeHook(Hooks hooks) {
-        return isOfUsers() ? null : hooks.ofChannel(Event.SUBSCRIBE, channel);
-    }
-
-    /** Whether its name lists who it is for. */
-    private boolean isOfUsers() {
-        return options.getUserLimited() && channel.indexOf(USERS_BEGIN) >= 0;
-    }
-
-    private @Nullable Error ofUsers(String what, String user) {
-        String users = channel.substring(channel.indexOf(USERS_BEGIN) + 1);
-        boolean named = !user.isEmpty() && List.of(users.split(",")).contains(user);
-        return named ? null : denied(what, "only the users listed in the channel name");
-    }
-
-    /**
-     * Whether a client may publish that; null, or why not.
-     *
-     * @param user empty: nobody in particular
-     * @param subscribed whether it follows the channel
-     */
-    public @Nullable Error publish(String user, BooleanSupplier subscribed, ByteString data) {
-        Error denied = inside("publish", options.getPublish(), user, subscribed);
-        return denied == null && !mayBe(data)
-                ? Refusal.BAD_REQUEST.error(Checks.text(
-                        "data",
-                        data.size() + " bytes",
-                        options.getPayload() == EdgePayload.EDGE_PAYLOAD_JSON ? "JSON" : "a JSON object"))
-                : denied;
-    }
-
-    private boolean mayBe(ByteString data) {
-        return switch (options.getPayload()) {
-            case EDGE_PAYLOAD_JSON -> JsonText.problem(data.toByteArray(), false) == null;
-            case EDGE_PAYLOAD_JSON_OBJECT -> JsonText.problem(data.toByteArray(), true) == null;
-            default -> true;
-        };
-    }
-
-    /** Whether a client may know who is there, where presence is on; null, or why not. */
-    public @Nullable Error presence(String user, BooleanSupplier subscribed) {
-        return inside("see presence", options.getPresence(), user, subscribed);
-    }
-
-    /** Whether a client may read what was published; null, or why not. */
-    public @Nullable Error history(String user, BooleanSupplier subscribed) {
-        return hasHistory()
-                ? inside("read history", options.getHistory(), user, subscribed)
-                : Refusal.NOT_AVAILABLE.error(
-                        Checks.text("channel", channel, "one of a namespace whose edge.history isn't OFF"));
-    }
-
-    /** Whoever may not subscribe to a channel by its own wish may do nothing else there either, unless somebody let it in. */
-    private @Nullable Error inside(String what, EdgeClients clients, String user, BooleanSupplier subscribed) {
-        if (isPrivate() && !user.isEmpty() && !subscribed.getAsBoolean()) {
-            return denied(what, "only clients subscribed with a token");
+    public @Nullable Error refusal(@Nullable Caller caller, Permission permission, BooleanSupplier subscribed) {
+        if (permission == Permission.PERMISSION_HISTORY && !hasHistory()) {
+            return Refusal.NOT_AVAILABLE.error(
+                    Checks.text("channel", channel, "one of a namespace whose edge.history isn't OFF"));
         }
-        Error denied = isOfUsers() && !subscribed.getAsBoolean() ? ofUsers(what, user) : null;
-        return denied != null ? denied : allowed(clients, user, subscribed, what);
+        var denied = caller == null ? forUsers().denial(permission, null, subscribed) : caller.may(permission, channel);
+        return denied == null ? null : Refusal.of(denied);
     }
 
-    private @Nullable Error allowed(EdgeClients clients, String user, BooleanSupplier subscribed, String what) {
-        boolean allowed =
-                switch (clients) {
-                    case EDGE_CLIENTS_UNSPECIFIED, EDGE_CLIENTS_ANYONE -> true;
-                    case EDGE_CLIENTS_USERS -> !user.isEmpty();
-                    case EDGE_CLIENTS_SUBSCRIBERS -> subscribed.getAsBoolean();
-                    case EDGE_CLIENTS_SUBSCRIBED_USERS -> !user.isEmpty() && subscribed.getAsBoolean();
-                    // Also what a later version may have written: it means less than everybody.
-                    default -> false;
-                };
-        return allowed ? null : denied(what, word(clients));
+    /** Why a client may not subscribe without a token for the channel, or null. */
+    public @Nullable Error subscribe(@Nullable Caller caller) {
+        return refusal(caller, Permission.PERMISSION_SUBSCRIBE, () -> false);
     }
 
-    private Error denied(String what, String whom) {
-        return Refusal.PERMISSION_DENIED.error(Checks.text(
-                "channel", channel, "one whose namespace lets this client " + what + "; it allows " + whom));
+    /** Why a client may not publish this, or null. The permission of a caller is checked with its quota, not here. */
+    public @Nullable Error publish(@Nullable Caller caller, BooleanSupplier subscribed, ByteString data) {
+        Error denied = caller == null ? refusal(null, Permission.PERMISSION_PUBLISH, subscribed) : null;
+        if (denied != null) {
+            return denied;
+        }
+        var problem = isUser(caller) ? forUsers().payloadProblem(data) : null;
+        return problem == null ? null : Refusal.of(problem);
     }
 
-    private static String word(EdgeClients clients) {
-        return switch (clients) {
-            case EDGE_CLIENTS_USERS -> "USERS";
-            case EDGE_CLIENTS_SUBSCRIBERS -> "SUBSCRIBERS";
-            case EDGE_CLIENTS_SUBSCRIBED_USERS -> "SUBSCRIBED_USERS";
-            default -> "NOBODY";
-        };
+    /** The hook that must approve a client's own subscribe. */
+    public @Nullable Hook subscribeHook(Hooks hooks, @Nullable Caller caller) {
+        return isUser(caller) && forUsers().takesHook(Permission.PERMISSION_SUBSCRIBE)
+                ? hooks.ofChannel(Event.SUBSCRIBE, channel)
+                : null;
+    }
+
+    /** Whether the rules and hooks for users apply to a client. */
+    public static boolean isUser(@Nullable Caller caller) {
+        return caller == null || caller.rights().isUser();
+    }
+
+    private UserRules forUsers() {
+        return new UserRules(channel, options);
     }
 
     // ---- what a subscription gets
@@ -176,7 +106,7 @@ public record ChannelRules(String channel, EdgeOptions options) {
 
     /** Whether somebody who asks may go on where it was. */
     public boolean recovers() {
-        return hasHistory() && options.getRecovery() != EdgeGrant.EDGE_GRANT_NEVER;
+        return forUsers().recovers();
     }
 
     /** Whether somebody who asks is told where it is. */
@@ -187,10 +117,10 @@ public record ChannelRules(String channel, EdgeOptions options) {
     /** What somebody gets who asks for that; an issuer's word stands above the namespace's. */
     public Granted grant(SubscribeRequest request, ChannelClaims claims) {
         boolean recoverable = is(claims.recovery(), options.getRecovery())
-                || (request.getRecoverable() || request.getRecover()) && recovers();
+                || ((request.getRecoverable() || request.getRecover()) && recovers());
         boolean positioned = recoverable
                 || is(claims.positioning(), options.getPositioning())
-                || request.getPositioned() && positions();
+                || (request.getPositioned() && positions());
         return new Granted(
                 positioned,
                 recoverable,

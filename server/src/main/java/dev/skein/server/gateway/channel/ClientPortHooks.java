@@ -133,7 +133,9 @@ public final class ClientPortHooks implements ChannelHooks {
             ByteString data = result.getData().isEmpty() ? message.getPayload() : result.getData();
             String messageId =
                     result.getIdempotencyKey().isEmpty() ? message.getMessageId() : result.getIdempotencyKey();
-            MessageBody body = Publications.body(data, publisher, result.getSkipHistory() ? "" : messageId);
+            MessageBody body = Publications.body(data, publisher, result.getSkipHistory() ? "" : messageId).toBuilder()
+                    .setKey(result.getKey())
+                    .build();
             return new ChannelHooks.Approval(Publications.withTags(body, result.getTagsMap()), result.getSkipHistory());
         }
 

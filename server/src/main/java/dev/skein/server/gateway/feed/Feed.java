@@ -99,6 +99,9 @@ public final class Feed implements Outlet, Live {
      */
     void open(@Nullable Caller admitted, Optional<FeedPosition> after) {
         caller = admitted;
+        if (caller != null) {
+            caller.rights().atGateway(followed -> false);
+        }
         Error denied = caller == null ? null : caller.may(Permission.PERMISSION_SUBSCRIBE, channel);
         if (denied != null) {
             refuse(denied);
@@ -106,7 +109,7 @@ public final class Feed implements Outlet, Live {
         }
         ChannelRules rules = ChannelRules.of(parts.shards(), channel);
         dev.skein.proto.edge.v1.Error unruly = rules.subscribe(caller);
-        Hook hook = rules.subscribeHook(parts.hooks());
+        Hook hook = rules.subscribeHook(parts.hooks(), caller);
         if (unruly != null) {
             refuse(Errors.of(Reason.REASON_PERMISSION_DENIED, unruly.getMessage()));
         } else if (!rules.recovers() && sink.needsRecovery()) {

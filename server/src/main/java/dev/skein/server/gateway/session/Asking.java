@@ -66,7 +66,9 @@ final class Asking {
         } else if (request.getData().isEmpty()) {
             session.refuse(commandId, Refusal.BAD_REQUEST.error("data: empty (expected: a payload)"));
         } else if (begin(commandId, request.getData().size())) {
-            Hook hook = parts.hooks().ofChannel(Event.PUBLISH, request.getChannel());
+            Hook hook = ChannelRules.isUser(session.credential().caller())
+                    ? parts.hooks().ofChannel(Event.PUBLISH, request.getChannel())
+                    : null;
             if (hook == null) {
                 lines.computeIfAbsent(request.getChannel(), this::line).add(commandId, request, null);
             } else {
@@ -102,7 +104,7 @@ final class Asking {
     private dev.skein.proto.edge.v1.@Nullable Error refusalBeforeHook(PublishRequest request) {
         String channel = request.getChannel();
         dev.skein.proto.edge.v1.Error unruly =
-                rules(channel).publish(session.credential().user(), follows(channel), request.getData());
+                rules(channel).publish(session.credential().caller(), follows(channel), request.getData());
         if (unruly != null) {
             return unruly;
         }
@@ -170,7 +172,7 @@ final class Asking {
     void history(int commandId, HistoryRequest request) {
         String channel = request.getChannel();
         dev.skein.proto.edge.v1.Error unruly =
-                rules(channel).history(session.credential().user(), follows(channel));
+                rules(channel).refusal(session.credential().caller(), Permission.PERMISSION_HISTORY, follows(channel));
         Caller caller = session.credential().caller();
         Error denied = unruly != null || caller == null ? null : caller.mayRead(channel);
         if (unruly != null) {

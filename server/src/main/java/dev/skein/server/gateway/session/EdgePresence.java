@@ -5,6 +5,7 @@ import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.edge.v1.ClientInfo;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PresenceEnter;
 import dev.skein.replication.presence.PresenceEvent;
 import dev.skein.server.access.Caller;
@@ -67,7 +68,8 @@ final class EdgePresence {
         Being being = new Being(place, !Boolean.FALSE.equals(claims.member()));
         channels.put(channel, being);
         Boolean watches = claims.watches();
-        if (watches == null ? tells(place.options(), wantsEvents) && maySee(channel) : watches) {
+        if (watches == null ? tells(place.options(), wantsEvents) && unruly(channel) == null : watches) {
+            being.needsPermission = watches == null;
             being.watch = parts.presence().watch(place, loop, events -> push(channel, being, events));
         }
         if (being.member) {
@@ -92,7 +94,19 @@ final class EdgePresence {
     }
 
     private static boolean tells(Presence presence, boolean wanted) {
-        return presence.getForceJoinLeave() || wanted && presence.getJoinLeave();
+        return presence.getForceJoinLeave() || (wanted && presence.getJoinLeave());
+    }
+
+    /** Stops a channel's joins and leaves if a newer token does not grant presence there. */
+    void recheck(String channel) {
+        Being being = channels.get(channel);
+        Caller caller = session.credential().caller();
+        if (being != null && being.needsPermission && caller != null) {
+            Error denied = caller.rights().mayContinue(Permission.PERMISSION_PRESENCE, channel);
+            if (denied != null && denied.getReason() == Reason.REASON_PERMISSION_DENIED) {
+                being.end();
+            }
+        }
     }
 
     /** A subscription is over. */
@@ -113,7 +127,7 @@ final class EdgePresence {
     }
 
     private void push(String channel, Being being, List<PresenceEvent> events) {
-        if (channels.get(channel) != being) {
+        if (channels.get(channel) != being || being.watch == null) {
             return;
         }
         MemberPushes encoded = session.sessions().memberPushes(session.codec());
@@ -164,19 +178,13 @@ final class EdgePresence {
 
     // ---- both
 
-    private boolean maySee(String channel) {
-        Caller caller = session.credential().caller();
-        return unruly(channel) == null
-                && (caller == null || caller.may(Permission.PERMISSION_PRESENCE, channel) == null);
-    }
-
     /** Where presence is off nobody is refused here: there is nothing to see, and whoever asks hears that. */
     private dev.skein.proto.edge.v1.@Nullable Error unruly(String channel) {
         Place place = parts.presence().find(PrivateChannels.normalize(channel)).orElse(null);
         return place == null
                 ? null
                 : ChannelRules.of(parts.shards(), channel)
-                        .presence(session.credential().user(), () -> session.channels()
+                        .refusal(session.credential().caller(), Permission.PERMISSION_PRESENCE, () -> session.channels()
                                 .follows(channel));
     }
 
@@ -192,6 +200,8 @@ final class EdgePresence {
         private final Place place;
         private final boolean member;
         private @Nullable Runnable watch;
+        /** False if an issuer has ordered the watch. */
+        private boolean needsPermission;
 
         Being(Place place, boolean member) {
             this.place = place;
@@ -201,6 +211,7 @@ final class EdgePresence {
         void end() {
             if (watch != null) {
                 watch.run();
+                watch = null;
             }
         }
     }

@@ -124,6 +124,15 @@ final class EdgeSubscription {
         return phase == Phase.LIVE && fullName().equals(fullName);
     }
 
+    /** Whether its token is valid now and grants the permission. */
+    boolean grants(Permission permission) {
+        ChannelGrant grant = terms.grant();
+        return grant != null
+                && grant.allow().contains(permission)
+                && grant.expiresMs() > parts.time().wallMillis()
+                && !parts.access().orElseThrow().isRevoked(grant);
+    }
+
     /** Whether the client didn't ask for it. */
     boolean isByServer() {
         return terms.byServer();
@@ -179,7 +188,9 @@ final class EdgeSubscription {
             refuse(refused);
             return;
         }
-        Hook hook = needsApproval ? rules.subscribeHook(parts.hooks()) : null;
+        Hook hook = needsApproval
+                ? rules.subscribeHook(parts.hooks(), session.credential().caller())
+                : null;
         if (hook == null) {
             begin(rules);
         } else {
@@ -196,7 +207,7 @@ final class EdgeSubscription {
             start(Start.newBuilder().setLatest(true));
         } else if (!recovering
                 || request.getOffset() < 0
-                || epoch.isEmpty() && !request.getEpoch().isEmpty()) {
+                || (epoch.isEmpty() && !request.getEpoch().isEmpty())) {
             beginAnew();
         } else if (epoch.isEmpty()) {
             start(Start.newBuilder().setSerial(request.getOffset() + 1));
@@ -222,8 +233,7 @@ final class EdgeSubscription {
         if (hasOwnTerms()) {
             return null;
         }
-        Error denied = denial();
-        return denied == null ? rules.subscribe(session.credential().caller()) : Refusal.of(denied);
+        return rules.subscribe(session.credential().caller());
     }
 
     /** Whether it doesn't depend on the session's credential. */
@@ -234,7 +244,7 @@ final class EdgeSubscription {
     /** What the session's credential has against it; null: nothing. */
     private @Nullable Error denial() {
         Caller caller = session.credential().caller();
-        return caller == null ? null : caller.may(Permission.PERMISSION_SUBSCRIBE, channel());
+        return caller == null ? null : caller.rights().mayContinue(Permission.PERMISSION_SUBSCRIBE, channel());
     }
 
     /** Whether the session's credential allows it no longer. */

@@ -170,14 +170,16 @@ final class PublishLine {
         if (caller == null) {
             return null;
         }
-        return approved ? caller.may(Permission.PERMISSION_PUBLISH, channel) : caller.mayPublish(section);
+        return approved
+                ? caller.rights().mayContinue(Permission.PERMISSION_PUBLISH, channel)
+                : caller.mayPublish(section);
     }
 
     private dev.skein.proto.edge.v1.@Nullable Error unruly(List<Waiting> together) {
         ChannelRules rules = ChannelRules.of(parts.shards(), channel);
         for (Waiting each : together) {
             dev.skein.proto.edge.v1.Error unruly = rules.publish(
-                    session.credential().user(),
+                    session.credential().caller(),
                     () -> each.approval != null || session.channels().follows(channel),
                     each.request.getData());
             if (unruly != null) {
@@ -193,7 +195,13 @@ final class PublishLine {
             String messageId = each.isEphemeral() ? "" : each.messageId;
             MessageBody body = Publications.body(each.request.getData(), session.info(channel), messageId);
             messages.addMessages(
-                    each.approval == null ? body : Publications.withTags(body, each.approval.getTagsMap()));
+                    each.approval == null
+                            ? body
+                            : Publications.withTags(
+                                    body.toBuilder()
+                                            .setKey(each.approval.getKey())
+                                            .build(),
+                                    each.approval.getTagsMap()));
         }
         Section section = Section.newBuilder()
                 .addChannels(messages)

@@ -1,6 +1,5 @@
 package dev.skein.server.gateway.session;
 
-import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.edge.v1.ConnectRequest;
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.SubscribeRequest;
@@ -82,7 +81,6 @@ final class ServerSubscriptions {
         Caller caller = session.credential().caller();
         return connect.getSubsMap().keySet().stream()
                 .filter(channel -> !ofToken.contains(channel) && !channel.isEmpty())
-                .filter(channel -> caller == null || caller.may(Permission.PERMISSION_SUBSCRIBE, channel) == null)
                 .filter(channel -> ChannelRules.of(shards, channel).subscribe(caller) == null)
                 .toList();
     }

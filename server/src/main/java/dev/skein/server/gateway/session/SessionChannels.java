@@ -1,10 +1,12 @@
 package dev.skein.server.gateway.session;
 
 import dev.skein.core.ChannelName;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.edge.v1.SubscribeRequest;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.TailMessage;
+import dev.skein.server.access.ChannelRights;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.messaging.fanout.Outlet;
@@ -17,7 +19,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The channels that a session follows. Owned by the session's loop. */
-final class SessionChannels implements Outlet {
+final class SessionChannels implements Outlet, ChannelRights.Subscriptions {
 
     private final EdgeParts parts;
     private final EdgeSession session;
@@ -48,7 +50,8 @@ final class SessionChannels implements Outlet {
     }
 
     /** Whether the client is in a channel, under whichever of its names. */
-    boolean follows(String channel) {
+    @Override
+    public boolean follows(String channel) {
         String full;
         try {
             full = ChannelName.parse(PrivateChannels.normalize(channel)).full();
@@ -56,6 +59,11 @@ final class SessionChannels implements Outlet {
             return false;
         }
         return channels.values().stream().anyMatch(each -> each.isLive(full));
+    }
+
+    @Override
+    public boolean grants(Permission permission, String channel) {
+        return channels.values().stream().anyMatch(each -> each.grants(permission) && each.isLive(channel));
     }
 
     /** A subscription, not open yet, of a channel that has none. */
@@ -70,6 +78,7 @@ final class SessionChannels implements Outlet {
     void renew(EdgeSubscription subscription, Terms newer) {
         mayEnd |= newer.mayEnd();
         subscription.renew(newer);
+        session.presence().recheck(subscription.channel());
     }
 
     /** The client wants no more of it. */
@@ -122,6 +131,7 @@ final class SessionChannels implements Outlet {
         List.copyOf(channels.values()).stream()
                 .filter(EdgeSubscription::isDenied)
                 .forEach(EdgeSubscription::endByServer);
+        channels.keySet().forEach(session.presence()::recheck);
     }
 
     /** Ends all without a word. */

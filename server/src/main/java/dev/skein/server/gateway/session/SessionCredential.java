@@ -99,6 +99,7 @@ final class SessionCredential {
             session.close(Farewell.CONNECTION_LIMIT);
             return false;
         }
+        granted.rights().atGateway(session.channels());
         caller = granted;
         return true;
     }

@@ -9,10 +9,13 @@ import dev.skein.proto.admin.v1.EdgeClients;
 import dev.skein.proto.admin.v1.EdgeGrant;
 import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.EdgePayload;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.SubscribeRequest;
+import dev.skein.server.access.UserRules;
 import dev.skein.server.access.token.ChannelClaims;
 import dev.skein.server.gateway.channel.ChannelRules.Granted;
+import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.locate.ShardMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -21,8 +24,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What each option of a namespace comes to. Codes are the protocol's; 0 is no refusal. */
 class ChannelRulesTest {
-
-    private static final ByteString DATA = ByteString.copyFromUtf8("1");
 
     @ParameterizedTest
     @CsvSource({
@@ -43,9 +44,9 @@ class ChannelRulesTest {
         for (int i = 0; i < expected.length; i++) {
             String name = i % 2 == 0 ? "" : "ann";
             boolean subscribed = i >= 2;
-            assertEquals(expected[i], code(rules.publish(name, () -> subscribed, DATA)), "publish " + i);
-            assertEquals(expected[i], code(rules.presence(name, () -> subscribed)), "presence " + i);
-            assertEquals(expected[i], code(rules.history(name, () -> subscribed)), "history " + i);
+            assertEquals(expected[i], code(rules, Permission.PERMISSION_PUBLISH, name, subscribed), "publish " + i);
+            assertEquals(expected[i], code(rules, Permission.PERMISSION_PRESENCE, name, subscribed), "presence " + i);
+            assertEquals(expected[i], code(rules, Permission.PERMISSION_HISTORY, name, subscribed), "history " + i);
         }
     }
 
@@ -53,14 +54,14 @@ class ChannelRulesTest {
     @CsvSource({"UNSPECIFIED, 0, 0", "ANYONE, 0, 0", "USERS, 103, 0", "NOBODY, 103, 103"})
     void whoMaySubscribe(EdgeWord who, int anybody, int user) {
         ChannelRules rules = rules(EdgeOptions.newBuilder().setSubscribe(who.clients()));
-        assertEquals(anybody, code(rules.subscribe("")));
-        assertEquals(user, code(rules.subscribe("ann")));
+        assertEquals(anybody, code(rules, Permission.PERMISSION_SUBSCRIBE, "", false));
+        assertEquals(user, code(rules, Permission.PERMISSION_SUBSCRIBE, "ann", false));
     }
 
     @Test
     void historyThatIsOffIsNotAvailableToAnybody() {
         ChannelRules rules = rules(EdgeOptions.newBuilder().setHistory(EdgeClients.EDGE_CLIENTS_OFF));
-        assertEquals(108, code(rules.history("ann", () -> true)));
+        assertEquals(108, code(rules.refusal(null, Permission.PERMISSION_HISTORY, () -> true)));
         assertFalse(rules.recovers());
         assertEquals(new Granted(true, false, false, false), rules.grant(recovering(), ChannelClaims.NONE));
     }
@@ -68,8 +69,8 @@ class ChannelRulesTest {
     @Test
     void whatALaterVersionMeansIsTakenForLess() {
         ChannelRules rules = rules(EdgeOptions.newBuilder().setPublishValue(99).setSubscribeValue(99));
-        assertEquals(103, code(rules.publish("ann", () -> true, DATA)));
-        assertEquals(103, code(rules.subscribe("ann")));
+        assertEquals(103, code(rules, Permission.PERMISSION_PUBLISH, "ann", true));
+        assertEquals(103, code(rules, Permission.PERMISSION_SUBSCRIBE, "ann", false));
     }
 
     @ParameterizedTest
@@ -88,8 +89,14 @@ class ChannelRulesTest {
     void aListOfUsersInAName(String list, String user, int expected) {
         ChannelRules limited = new ChannelRules(
                 "chat:" + list, EdgeOptions.newBuilder().setUserLimited(true).build());
-        assertEquals(expected, code(limited.subscribe(user)));
-        assertEquals(0, code(new ChannelRules("chat:" + list, EdgeOptions.getDefaultInstance()).subscribe(user)));
+        assertEquals(expected, code(limited, Permission.PERMISSION_SUBSCRIBE, user, false));
+        assertEquals(
+                0,
+                code(
+                        new ChannelRules("chat:" + list, EdgeOptions.getDefaultInstance()),
+                        Permission.PERMISSION_SUBSCRIBE,
+                        user,
+                        false));
     }
 
     @Test
@@ -98,13 +105,16 @@ class ChannelRulesTest {
         ChannelRules inbox = new ChannelRules(
                 "chat:inbox#ann", EdgeOptions.newBuilder().setUserLimited(true).build());
         for (ChannelRules rules : new ChannelRules[] {club, inbox}) {
-            assertEquals(103, code(rules.history("mallory", () -> false)), rules::channel);
-            assertEquals(103, code(rules.presence("mallory", () -> false)), rules::channel);
-            assertEquals(103, code(rules.publish("mallory", () -> false, DATA)), rules::channel);
-            assertEquals(0, code(rules.history("bob", () -> true)), "somebody let him in");
+            assertEquals(103, code(rules, Permission.PERMISSION_HISTORY, "mallory", false), rules::channel);
+            assertEquals(103, code(rules, Permission.PERMISSION_PRESENCE, "mallory", false), rules::channel);
+            assertEquals(103, code(rules, Permission.PERMISSION_PUBLISH, "mallory", false), rules::channel);
+            assertEquals(0, code(rules, Permission.PERMISSION_HISTORY, "bob", true), "somebody let him in");
         }
-        assertEquals(0, code(inbox.history("ann", () -> false)));
-        assertEquals(0, code(club.history("", () -> false)), "nobody is anybody where access isn't controlled");
+        assertEquals(0, code(inbox, Permission.PERMISSION_HISTORY, "ann", false));
+        assertEquals(
+                0,
+                code(club, Permission.PERMISSION_HISTORY, null, false),
+                "nobody is anybody where access isn't controlled");
     }
 
     @Test
@@ -113,8 +123,8 @@ class ChannelRulesTest {
                 .setSubscribe(EdgeClients.EDGE_CLIENTS_NOBODY)
                 .setUserLimited(true)
                 .build();
-        assertEquals(0, code(new ChannelRules("chat:d#ann", options).subscribe("ann")));
-        assertEquals(103, code(new ChannelRules("chat:d", options).subscribe("ann")));
+        assertEquals(0, code(new ChannelRules("chat:d#ann", options), Permission.PERMISSION_SUBSCRIBE, "ann", false));
+        assertEquals(103, code(new ChannelRules("chat:d", options), Permission.PERMISSION_SUBSCRIBE, "ann", false));
     }
 
     @ParameterizedTest
@@ -131,8 +141,8 @@ class ChannelRulesTest {
             })
     void whatMayBePublished(String payload, String data, int expected) {
         ChannelRules rules = rules(EdgeOptions.newBuilder().setPayload(EdgePayload.valueOf("EDGE_PAYLOAD_" + payload)));
-        assertEquals(expected, code(rules.publish("", () -> false, ByteString.copyFromUtf8(data))));
-        assertEquals(expected, code(rules.publish("", () -> false, ByteString.copyFromUtf8(" \n" + data))));
+        assertEquals(expected, code(rules.publish(null, () -> false, ByteString.copyFromUtf8(data))));
+        assertEquals(expected, code(rules.publish(null, () -> false, ByteString.copyFromUtf8(" \n" + data))));
     }
 
     @ParameterizedTest
@@ -196,7 +206,7 @@ class ChannelRulesTest {
         ShardMap empty = new ShardMap();
         for (String channel : new String[] {"nowhere:x", "Bad Name:x", ""}) {
             ChannelRules rules = ChannelRules.of(empty, channel);
-            assertEquals(0, code(rules.subscribe("")));
+            assertEquals(0, code(rules, Permission.PERMISSION_SUBSCRIBE, "", false));
             assertTrue(rules.recovers());
         }
     }
@@ -240,5 +250,10 @@ class ChannelRulesTest {
 
     private static int code(@Nullable Error refused) {
         return refused == null ? 0 : refused.getCode();
+    }
+
+    private static int code(ChannelRules rules, Permission permission, @Nullable String user, boolean subscribed) {
+        var denied = new UserRules(rules.channel(), rules.options()).denial(permission, user, () -> subscribed);
+        return denied == null ? 0 : Refusal.of(denied).getCode();
     }
 }

@@ -1,0 +1,292 @@
+package dev.skein.server.access;
+
+import static dev.skein.proto.admin.v1.Permission.PERMISSION_PRESENCE;
+import static dev.skein.proto.admin.v1.Permission.PERMISSION_PUBLISH;
+import static dev.skein.proto.admin.v1.Permission.PERMISSION_SUBSCRIBE;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.ChannelName;
+import dev.skein.core.ChannelPattern;
+import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.EdgeOptions;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.client.v1.ChannelMessages;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.Section;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.access.token.Capabilities;
+import dev.skein.server.access.token.PrivateChannels;
+import dev.skein.server.config.CapabilityRules;
+import dev.skein.server.config.IssuerConfig.Holders;
+import dev.skein.server.loop.Loop;
+import dev.skein.wire.Errors;
+import dev.skein.wire.SectionView;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what one {@link Caller} may do on channels, for every front end. The credential must be valid, a capability
+ * or a subscription token must grant the permission, and for a user the {@link UserRules} must allow it. Where a hook
+ * has a say, a user is denied unless the front end has declared that it asks hooks.
+ *
+ * <p>A method whose name starts with {@code may} returns null, or why not. Owned by the caller's loop.
+ */
+public final class ChannelRights {
+    /** Channels whose capabilities are cached; when it is full, all are forgotten. */
+    private static final int CHANNELS_KNOWN_MAX = 256;
+
+    /** What a client of the gateway is subscribed to. Channels are named in full. */
+    public interface Subscriptions {
+        boolean follows(String channel);
+
+        /** Whether the valid token of a live subscription grants the permission. */
+        default boolean grants(Permission permission, String channel) {
+            return false;
+        }
+    }
+
+    private record Known(ChannelName name, int permissions) {}
+
+    private final Caller caller;
+    private final AccessControl access;
+    private final Usage connection;
+    private final boolean clientPort;
+    private final Map<String, Known> known = new HashMap<>();
+    private @Nullable Subscriptions gateway;
+    private boolean asksHooks;
+
+    ChannelRights(Caller caller, AccessControl access, Usage connection, boolean clientPort) {
+        this.caller = caller;
+        this.access = access;
+        this.connection = connection;
+        this.clientPort = clientPort;
+    }
+
+    /** Declares the caller a client of the gateway, which asks hooks itself. */
+    public void atGateway(Subscriptions subscriptions) {
+        gateway = subscriptions;
+        asksHooks = true;
+    }
+
+    /** Declares that the front end asks the returned client wherever {@link #needsHook} says so. */
+    public ChannelHooks.Client askHooks(Loop loop) {
+        asksHooks = true;
+        return access.hooks().orElseThrow().open(caller, loop);
+    }
+
+    /** Whether private channels, namespace options and hooks apply. */
+    public boolean isUser() {
+        Holders heldBy = caller.grant().heldBy();
+        return heldBy == Holders.USERS || (heldBy == Holders.UNSPECIFIED && gateway != null);
+    }
+
+    /** Whether a hook must approve an action that is otherwise allowed. */
+    public boolean needsHook(Permission permission, String written) {
+        return isUser()
+                && access.hooks()
+                        .filter(hooks -> hooks.cover(permission, written))
+                        .isPresent()
+                && rules(written).takesHook(permission);
+    }
+
+    /** Counts a user's gRPC subscription for all calls of its connection, until the result is run. */
+    public Runnable subscribed(String written) {
+        Usage.Subscriber subscriber =
+                new Usage.Subscriber(caller.holder(), lookUp(written).name());
+        connection.subscribers().add(subscriber);
+        return () -> connection.subscribers().remove(subscriber);
+    }
+
+    /** Checks only the capabilities, for an action that has passed the rules before. Changed options do not end it. */
+    public @Nullable Error mayContinue(Permission permission, String written) {
+        Error problem = caller.problem();
+        return problem == null ? missingPermission(permission, written) : problem;
+    }
+
+    /** Checks a subscription, which may start {@code inPast} only where the namespace lets users recover. */
+    public @Nullable Error maySubscribe(String written, boolean inPast) {
+        Error denied = caller.may(PERMISSION_SUBSCRIBE, written);
+        return denied == null && inPast && isUser() ? recoveryDenial(rules(written)) : denied;
+    }
+
+    /** Checks a pattern subscription. Deliver to a user only what {@link #visibleIn} accepts. */
+    public @Nullable Error maySubscribe(ChannelPattern pattern, boolean inPast) {
+        Error denied = mayFollowAll(pattern);
+        if (denied != null || !isUser()) {
+            return denied;
+        }
+        if (!pattern.isPrefix()) {
+            return maySubscribe(pattern.prefix(), inPast);
+        }
+        if (access.hooks().filter(hooks -> hooks.coverAny(pattern)).isPresent()) {
+            return UserRules.denied(
+                    PERMISSION_SUBSCRIBE, pattern.toString(), "a pattern without a subscribe hook, or single channels");
+        }
+        // A prefix is not a complete list of users, so with userLimited each channel is judged on delivery.
+        UserRules rules = new UserRules(
+                pattern.toString(), access.namespace(pattern.namespace()).getEdge());
+        denied = rules.options().getUserLimited()
+                ? null
+                : rules.denial(PERMISSION_SUBSCRIBE, caller.user(), () -> false);
+        return denied == null && inPast ? recoveryDenial(rules) : denied;
+    }
+
+    /** The channels of a pattern that a user may subscribe to, by the namespace's present options. */
+    public Predicate<String> visibleIn(ChannelPattern pattern) {
+        EdgeOptions options = access.namespace(pattern.namespace()).getEdge();
+        String user = caller.user();
+        return channel -> new UserRules(channel, options).denial(PERMISSION_SUBSCRIBE, user, () -> false) == null;
+    }
+
+    /** Checks a worker of a consumer group, which takes messages away from the other workers. */
+    public @Nullable Error mayConsume(ChannelPattern channels) {
+        return isUser()
+                ? Errors.of(
+                        Reason.REASON_PERMISSION_DENIED,
+                        Checks.text(
+                                "credential of " + caller.holder(),
+                                "a user's token",
+                                "an API key, or a token of an issuer with holders: services"))
+                : mayFollowAll(channels);
+    }
+
+    /** At the gateway a user becomes a member by subscribing, so entering presence needs that right too. */
+    @Nullable
+    Error mayEnter(String written, boolean withData) {
+        Error denied = mayContinue(PERMISSION_PRESENCE, written);
+        if (denied != null || !isUser()) {
+            return denied;
+        }
+        return withData && needsHook(PERMISSION_SUBSCRIBE, written)
+                ? UserRules.denied(PERMISSION_PRESENCE, written, "no member data, because it has a subscribe hook")
+                : denial(PERMISSION_SUBSCRIBE, written);
+    }
+
+    /** The decision on a section, for a valid credential. */
+    @Nullable
+    Error denial(SectionView section) {
+        boolean checksPayloads = false;
+        for (int part = 0; part < section.parts(); part++) {
+            String channel = section.channel(part);
+            Error denied = denial(PERMISSION_PUBLISH, channel);
+            if (denied != null) {
+                return denied;
+            }
+            // The gateway has checked each payload before it built the section.
+            checksPayloads |= gateway == null && isUser() && rules(channel).restrictsPayload();
+        }
+        return checksPayloads ? payloadProblem(section) : null;
+    }
+
+    /** The decision on one channel, for a valid credential. */
+    @Nullable
+    Error denial(Permission permission, String written) {
+        Error missing = missingPermission(permission, written);
+        if (missing != null || !isUser()) {
+            return missing;
+        }
+        ChannelName name = lookUp(written).name();
+        NamespaceSpec namespace = access.namespace(name.namespace());
+        if (permission == PERMISSION_PRESENCE && !namespace.getPresence().getEnabled()) {
+            // The client is told that presence is off.
+            return null;
+        }
+        Error denied =
+                new UserRules(written, namespace.getEdge()).denial(permission, caller.user(), () -> follows(name));
+        return denied == null && !asksHooks && needsHook(permission, written)
+                ? UserRules.denied(permission, written, "one without a hook, because this call cannot ask it")
+                : denied;
+    }
+
+    /** The credential was replaced. */
+    void forget() {
+        known.clear();
+    }
+
+    private @Nullable Error missingPermission(Permission permission, String written) {
+        Known channel;
+        try {
+            channel = lookUp(written);
+        } catch (IllegalArgumentException invalid) {
+            return Errors.of(Reason.REASON_INVALID_CHANNEL, String.valueOf(invalid.getMessage()));
+        }
+        boolean granted = (channel.permissions() & Capabilities.bit(permission)) != 0
+                || (gateway != null
+                        && permission != PERMISSION_SUBSCRIBE
+                        && gateway.grants(permission, channel.name().full()));
+        return granted
+                ? null
+                : UserRules.denied(
+                        permission,
+                        written,
+                        "one on which " + caller.holder() + " has the permission " + CapabilityRules.word(permission));
+    }
+
+    private @Nullable Error mayFollowAll(ChannelPattern channels) {
+        Error problem = caller.problem();
+        if (problem != null || caller.grant().capabilities().hasOnAll(PERMISSION_SUBSCRIBE, channels)) {
+            return problem;
+        }
+        return UserRules.denied(
+                PERMISSION_SUBSCRIBE,
+                channels.toString(),
+                "a pattern on all of which " + caller.holder() + " has the permission subscribe");
+    }
+
+    private @Nullable Error payloadProblem(SectionView section) {
+        try {
+            for (ChannelMessages part : Section.parseFrom(section.bytes()).getChannelsList()) {
+                UserRules rules = rules(part.getChannel());
+                for (MessageBody message : part.getMessagesList()) {
+                    Error problem = rules.payloadProblem(message.getPayload());
+                    if (problem != null) {
+                        return problem;
+                    }
+                }
+            }
+            return null;
+        } catch (InvalidProtocolBufferException malformed) {
+            return Errors.of(
+                    Reason.REASON_INVALID_ARGUMENT, Checks.text("section", "malformed", "a serialised Section"));
+        }
+    }
+
+    private static @Nullable Error recoveryDenial(UserRules rules) {
+        return rules.recovers()
+                ? null
+                : UserRules.denied(
+                        PERMISSION_SUBSCRIBE,
+                        rules.channel(),
+                        "a start at the latest message, because the namespace does not let users recover");
+    }
+
+    private boolean follows(ChannelName channel) {
+        return gateway == null
+                ? connection.subscribers().contains(new Usage.Subscriber(caller.holder(), channel))
+                : gateway.follows(channel.full());
+    }
+
+    private UserRules rules(String written) {
+        return new UserRules(
+                written, access.namespace(lookUp(written).name().namespace()).getEdge());
+    }
+
+    private Known lookUp(String written) {
+        Known channel = known.get(written);
+        if (channel == null) {
+            ChannelName name = ChannelName.parse(clientPort ? written : PrivateChannels.normalize(written));
+            // In a private channel, a guest has only what a subscription token grants.
+            boolean closed = caller.grant().isAnonymous() && PrivateChannels.isPrivate(written);
+            channel = new Known(name, closed ? 0 : caller.grant().capabilities().on(name.full()));
+            if (known.size() >= CHANNELS_KNOWN_MAX) {
+                known.clear();
+            }
+            known.put(written, channel);
+        }
+        return channel;
+    }
+}
