@@ -1,0 +1,356 @@
+package dev.skein.server;
+
+import static dev.skein.core.testing.Eventually.eventually;
+import static dev.skein.server.AccessCluster.caps;
+import static dev.skein.server.AccessCluster.token;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.core.testing.Eventually;
+import dev.skein.server.AccessRow.Port;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tries every row of {@code access/matrix.txt} with every kind of credential, on every kind of channel, at a storage
+ * node and a gateway-only node. The expectations restate docs/security.md, and use nothing of the server's.
+ */
+@Timeout(240)
+class AccessMatrixIT {
+    private static final String CLIENT = "subscribe publish history presence";
+    private static final String ORDINARY = CLIENT + " delete";
+    private static final String EVERYTHING = ORDINARY + " admin delete_namespace backup restore recover audit";
+    private static final String OPERATOR =
+            "'caps':[{'channels':'*','permissions':['" + EVERYTHING.replace(" ", "','") + "']}]";
+
+    /** Routes that stay open. Exports and dumps, which end by themselves, have their own test. */
+    private static final Pattern LASTING = Pattern.compile(
+            ".*/(Session|Attend|SubscribePattern|Consume|WatchRoutes|ServerReflectionInfo)|Messaging/Subscribe"
+                    + "|/connection/(?!init).*|/events|/console/(state|api/tail)");
+
+    private static final List<Holder> holders = new ArrayList<>();
+    private static final Map<String, String> epochs = new HashMap<>();
+    private static final ExecutorService probing = Executors.newFixedThreadPool(12);
+    private static AccessCluster cluster;
+
+    /**
+     * A kind of channel, and what users may do there. Beside the permissions, the actions are: {@code enter} presence,
+     * {@code consume} a group, {@code describe} the namespace, and subscribing ({@code pattern}) or publishing
+     * ({@code inject}) through a route that asks no hook.
+     */
+    private enum Target {
+        PUBLIC("chat:room", ORDINARY + " enter pattern inject"),
+        PRIVATE("chat:$club", ""),
+        LISTS_USER("chat:dm#USER,bob", ORDINARY + " enter pattern inject"),
+        LISTS_OTHERS("chat:dm#ann,bob", ""),
+        CLOSED_BY_OPTIONS("closed:room", "delete"),
+        HOOK_APPROVES("hooked:yes", ORDINARY + " enter"),
+        HOOK_REFUSES("hooked:no", "history presence delete"),
+        OTHER_NAMESPACE("other:room", ORDINARY + " enter pattern inject");
+
+        final String channel;
+        final String forUsers;
+
+        Target(String channel, String forUsers) {
+            this.channel = channel;
+            this.forUsers = forUsers + " describe";
+        }
+    }
+
+    /**
+     * A kind of credential.
+     *
+     * @param ports for each {@link Port}: {@code -} refused, {@code u} the rules for users apply, {@code c} only capabilities do
+     * @param permissions on the ordinary namespaces, or with {@code *} on all
+     */
+    private record Holder(String name, String ports, String permissions, String credential) {
+        char at(Port port) {
+            return ports.charAt(List.of(Port.values()).indexOf(port));
+        }
+
+        boolean may(AccessRow row, Target target) {
+            return row.needs().contains("open")
+                    || (at(row.port()) != '-'
+                            && row.needs().stream().allMatch(need -> meets(need, row.port(), target)));
+        }
+
+        private boolean meets(String need, Port port, Target target) {
+            String required =
+                    switch (need) {
+                        case "subscribe", "publish", "history", "presence", "delete" -> need;
+                        case "pattern", "consume" -> "subscribe";
+                        case "inject" -> "publish";
+                        case "enter" -> "presence";
+                        case "describe" -> "";
+                        default -> null;
+                    };
+            if (required == null) {
+                return need.equals("login") || Stream.of(need.split("/")).anyMatch(word -> lists(permissions, word));
+            }
+            boolean named = credential.startsWith("Bearer") || credential.startsWith("user=");
+            Target seen = target == Target.LISTS_USER && !named ? Target.LISTS_OTHERS : target;
+            return (required.isEmpty() || lists(permissions, required))
+                    && (target != Target.OTHER_NAMESPACE || lists(permissions, "*"))
+                    && (at(port) == 'c' || lists(seen.forUsers, need));
+        }
+
+        /** One channel is enough where the kind of channel cannot matter. */
+        List<Target> targets(AccessRow row) {
+            return row.concernsChannel() && may(row, Target.PUBLIC) && !name.startsWith("only-")
+                    ? List.of(Target.values())
+                    : List.of(Target.PUBLIC);
+        }
+
+        private static boolean lists(String words, String word) {
+            return List.of(words.split(" ")).contains(word);
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cluster = new AccessCluster(directory, AccessMatrixIT::decide);
+        for (String namespace : List.of("chat", "closed", "hooked", "other")) {
+            cluster.asRoot("Groups/CreateGroup", "spec {name: '%1$s' channels: '%1$s:idle'}".formatted(namespace));
+            try (AccessProbe page = cluster.storage.http(
+                    "/console/api/messages", AccessCluster.ROOT, "{'channel':'" + namespace + ":ready'}")) {
+                epochs.put(namespace, page.await("\"epoch\":\"(.+?)\"").group(1));
+            }
+        }
+        holders.addAll(revocable(""));
+        holders.add(new Holder("guest", "-uu---", CLIENT, ""));
+        holders.add(new Holder("root-key", "c-uccc", EVERYTHING + " *", AccessCluster.ROOT));
+        holders.add(new Holder("configured-key", "--uccc", ORDINARY, "apikey configured"));
+        holders.add(new Holder("unknown-key", "------", "", "apikey unknown"));
+        holders.add(new Holder("unknown-issuer", "------", "", token("unknown", "eve", OPERATOR)));
+        holders.add(new Holder("subscription-token", "------", "", token("users", "eve", "'channel':'chat:room'")));
+        for (String permission : EVERYTHING.split(" ", -1)) {
+            holders.add(new Holder("only-" + permission, "c-uccc", permission + " *", cluster.key(permission)));
+        }
+    }
+
+    private static List<Holder> revocable(String suffix) {
+        return List.of(
+                ofToken("user" + suffix, "uuu-uu", ORDINARY, "users"),
+                ofToken("user-with-caps" + suffix, "uuu-uu", EVERYTHING + " *", "users", OPERATOR),
+                ofToken("service" + suffix, "ccc-cc", ORDINARY, "services"),
+                ofToken("unspecified" + suffix, "uuu-uu", ORDINARY, "unspecified"),
+                ofToken("unspecified-with-caps" + suffix, "cuu-cc", ORDINARY, "unspecified", caps()),
+                ofToken("browser" + suffix, "-uu--u", ORDINARY, "browsers"),
+                new Holder("cookie" + suffix, "-uu---", CLIENT, "user=cookie" + suffix),
+                new Holder("key", "c-uccc", ORDINARY, cluster.key()));
+    }
+
+    private static Holder ofToken(String user, String ports, String permissions, String issuer, String... claims) {
+        return new Holder(user, ports, permissions, token(issuer, user, claims));
+    }
+
+    private static String decide(HookServer.Asked asked) {
+        if (asked.event().equals("connect")) {
+            return asked.cookie().startsWith("user=")
+                    ? "{'result':{'user':'" + asked.cookie().substring(5) + "'}}"
+                    : "{}";
+        }
+        return asked.text("/channel").equals("hooked:no") ? "{'error':{'code':103,'message':'no'}}" : "{'result':{}}";
+    }
+
+    @AfterAll
+    static void stop() {
+        probing.shutdownNow();
+        cluster.close();
+    }
+
+    @Test
+    void everyRpcAndRouteHasARow() throws IOException {
+        Set<String> served = new TreeSet<>(cluster.methods.keySet());
+        served.addAll(literals("gateway", "", "\"(/[a-z][\\w/.-]*)\""));
+        served.addAll(literals("gateway/api/EdgeApi.java", "/api/", "(?:method\\(|refused\\(|BATCH =)\\s*\"(\\w+)\""));
+        served.addAll(
+                literals("console/api/ConsoleApi.java", "/console/api/", "(?:\n +|entry\\(|TAIL = )\"(\\w+)\"[,;]"));
+        served.remove("/console/api/");
+
+        assertEquals(
+                served,
+                new TreeSet<>(AccessRow.all().stream().map(AccessRow::route).toList()));
+    }
+
+    /** HTTP has no reflection, so routes are found in the source. */
+    private static List<String> literals(String source, String prefix, String regex) throws IOException {
+        List<String> found = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java/dev/skein/server", source))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Pattern.compile(regex)
+                        .matcher(Files.readString(file))
+                        .results()
+                        .forEach(match -> found.add(prefix + match.group(1)));
+            }
+        }
+        return found;
+    }
+
+    @Test
+    void rightsAtTheGrpcPort() throws IOException {
+        checkRights(Port.GRPC);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "GRPC")
+    void rightsAtTheGateway(Port port) throws IOException {
+        checkRights(port);
+    }
+
+    private static void checkRights(Port port) throws IOException {
+        List<String> wrong = new ArrayList<>();
+        for (AccessRow row : AccessRow.all()) {
+            if (row.port() == port) {
+                Stream.of(cluster.storage, cluster.gateway)
+                        .flatMap(node -> holders.stream()
+                                .map(holder ->
+                                        CompletableFuture.supplyAsync(() -> differences(row, node, holder), probing)))
+                        .toList()
+                        .forEach(found -> wrong.addAll(found.join()));
+            }
+        }
+        assertTrue(wrong.isEmpty(), () -> wrong.size() + " differences:\n" + String.join("\n", wrong));
+    }
+
+    private static List<String> differences(AccessRow row, AccessCluster.Node node, Holder holder) {
+        List<String> wrong = new ArrayList<>();
+        for (Target target : holder.targets(row)) {
+            String cell = row + " by " + holder.name() + " on " + target + " at " + node.server.id();
+            try (AccessProbe probe = open(row, node, holder, target)) {
+                boolean allowed = row.succeeds(probe);
+                if (allowed != holder.may(row, target)) {
+                    wrong.add(cell + (allowed ? ": allowed" : ": denied"));
+                }
+            } catch (AssertionError neither) {
+                wrong.add(cell + ": " + neither.getMessage());
+            }
+        }
+        return wrong;
+    }
+
+    private static AccessProbe open(AccessRow row, AccessCluster.Node node, Holder holder, Target target) {
+        String epoch = epochs.get(target.channel.substring(0, target.channel.indexOf(':')));
+        return row.start(node, holder.credential(), target.channel.replace("USER", holder.name()), epoch);
+    }
+
+    @Test
+    void everyStreamingRpcIsRevokedByATest() {
+        assertEquals(
+                List.of("Admin/DumpReplica", "Backup/Export", "Health/Watch"),
+                cluster.methods.keySet().stream()
+                        .filter(name -> !cluster.methods.get(name).getType().serverSendsOneMessage()
+                                && !LASTING.matcher(name).matches())
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRevocationEndsEveryStreamAndRefusesEveryCall(boolean atGateway) throws IOException {
+        AccessCluster.Node node = atGateway ? cluster.gateway : cluster.storage;
+        List<Holder> revoked = revocable("-revoked-" + atGateway);
+        List<AccessRow> rows = AccessRow.all();
+        for (Holder holder : revoked) {
+            Map<AccessProbe, AccessRow> streams = new LinkedHashMap<>();
+            rows.stream()
+                    .filter(row -> LASTING.matcher(row.route()).matches() && holder.may(row, Target.PUBLIC))
+                    .forEach(row -> streams.put(open(row, node, holder, Target.PUBLIC), row));
+            streams.forEach(
+                    (stream, row) -> assertTrue(row.succeeds(stream) && !stream.has(AccessProbe.END), row::toString));
+
+            revoke(holder);
+
+            streams.forEach((stream, row) -> {
+                try (stream) {
+                    String end = row.port() == Port.GRPC ? "<end>UNAUTHENTICATED" : "<end>|permission denied";
+                    assertDoesNotThrow(() -> stream.await(end), row + " by " + holder.name());
+                }
+            });
+            // The connect hook decides again on each new connection.
+            if (!holder.credential().startsWith("user=")) {
+                Holder refused = new Holder(holder.name(), "------", "", holder.credential());
+                rows.forEach(row -> assertEquals(List.of(), differences(row, node, refused)));
+            }
+        }
+    }
+
+    @Test
+    void aRevocationEndsALongPoll() {
+        for (AccessCluster.Node node : List.of(cluster.storage, cluster.gateway)) {
+            Holder user = ofToken("polling-" + node.server.id(), "", "", "users");
+            String channel = "hooked:" + user.name();
+            try (AccessProbe first = node.http("/poll?channel=" + channel, user.credential(), "");
+                    AccessProbe poll = node.http(
+                            "/poll?channel=" + channel + "&after="
+                                    + first.await("\"position\":\"(.+?)\"").group(1),
+                            user.credential(),
+                            "")) {
+                eventually(
+                        "the poll is admitted",
+                        () -> cluster.backend.asked("subscribe", channel).size() == 2);
+                revoke(user);
+                assertFalse(poll.gets("HTTP/1.1 200"));
+            }
+        }
+    }
+
+    @Test
+    void aRevocationEndsAnExportAndADump() {
+        String epoch = cluster.asRoot(
+                        "Admin/CreateNamespace",
+                        "spec {name: 'bulk' shards: 1 home_region: 'us' survival_goal: SURVIVAL_GOAL_ZONE}")
+                .await(" epoch: (\\d+)")
+                .group(1);
+        String messages = ("messages {payload: '" + "x".repeat(200) + "'}").repeat(1_000);
+        for (int i = 0; i < 4; i++) {
+            Eventually.eventuallyPasses(() -> cluster.asRoot(
+                    "Messaging/Publish",
+                    "publish {section {channels {channel: 'bulk:" + "c".repeat(200) + "' " + messages + "}}}"));
+        }
+        for (AccessCluster.Node node : List.of(cluster.storage, cluster.gateway)) {
+            Map.of("Admin/DumpReplica", "", "Backup/Export", "chunk_bytes: 65536 namespace_epoch: " + epoch)
+                    .forEach((method, request) -> {
+                        Holder key = new Holder("key", "", "", cluster.key("admin backup"));
+                        try (AccessProbe stream = node.rpc(method, key.credential(), "namespace: 'bulk' " + request)) {
+                            stream.await("<message>");
+                            revoke(key);
+                            assertTrue(
+                                    stream.skipToEnd().contains("UNAUTHENTICATED"), method + " at " + node.server.id());
+                        }
+                    });
+        }
+    }
+
+    private static void revoke(Holder holder) {
+        if (holder.credential().startsWith("apikey")) {
+            cluster.asRoot(
+                    "Admin/RevokeKey",
+                    "id: '" + AccessCluster.bare(holder.credential()).replaceFirst("\\..*", "'"));
+        } else {
+            cluster.asRoot("Admin/RevokeTokens", "revocation {subject: '" + holder.name() + "'}");
+        }
+    }
+}

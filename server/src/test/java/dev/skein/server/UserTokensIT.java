@@ -1,0 +1,288 @@
+package dev.skein.server;
+
+import static dev.skein.server.AccessCluster.ROOT;
+import static dev.skein.server.AccessCluster.publishing;
+import static dev.skein.server.AccessCluster.token;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The rules for users that take more than one request to show. {@link AccessMatrixIT} has the others. */
+@Timeout(120)
+class UserTokensIT {
+    private static final String HELLO = "hello {version: 1 name_leaders: true}";
+    private static final String ANN = token("users", "ann");
+
+    private static AccessCluster cluster;
+    private static AccessCluster.Node node;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cluster = new AccessCluster(directory, UserTokensIT::decide);
+        node = cluster.gateway;
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static String decide(HookServer.Asked asked) {
+        if (asked.text("/channel").equals("hooked:brief")) {
+            return cluster.backend.asked("subscribe", "hooked:brief").size() == 1
+                    ? "{'result':{'expire_at':" + (Instant.now().getEpochSecond() + 4) + "}}"
+                    : "{'error':{'code':403,'message':'no longer'}}";
+        }
+        if (asked.text("/channel").equals("hooked:silent")) {
+            return "";
+        }
+        return switch (asked.text("/data")) {
+            case "darn" -> "{'result':{'data':'censored','key':'k','tags':{'moderated':'yes'}}}";
+            case "spam" -> "{'error':{'code':1000,'message':'no spam'}}";
+            case "later" -> "{'error':{'code':1001,'message':'busy','temporary':true}}";
+            case "abuse" -> "{'disconnect':{'code':4502,'reason':'abuse'}}";
+            case "typing" -> "{'result':{'skip_history':true}}";
+            default -> "{'result':{}}";
+        };
+    }
+
+    @Test
+    void aPatternDeliversOnlyWhatTheUserMaySubscribeToAlsoWithAnotherClientsResumeToken() {
+        String resume;
+        try (AccessProbe backend = node.rpc("Patterns/SubscribePattern", ROOT, "pattern: 'chat:*'")) {
+            resume = backend.await("resume_token: \"(\\\\.|[^\"\\\\])*\"").group();
+        }
+        cluster.publish("chat:$club", "hidden");
+        cluster.publish("chat:dm#bob,eve", "hidden");
+        cluster.publish("chat:dm#ann,bob", "own");
+        cluster.publish("chat:room", "public");
+
+        for (String start : List.of("earliest: true", resume)) {
+            try (AccessProbe ann = node.rpc("Patterns/SubscribePattern", ANN, "pattern: 'chat:*' " + start)) {
+                ann.await("own.*public");
+                assertFalse(ann.has("hidden|club|bob,eve"), ann::toString);
+            }
+        }
+        denied("Patterns/SubscribePattern", "pattern: 'hooked:y*'");
+        denied("Patterns/SubscribePattern", "pattern: 'closed:*'");
+    }
+
+    @Test
+    void aNamespaceWithoutRecoveryRefusesEveryStartInThePast() {
+        for (String start : List.of("serial: 1", "last: 1", "since_ms: 0", "position {}", "resume_token: 'x'")) {
+            denied("Messaging/Subscribe", "channel: 'members:past' start {" + start + "}");
+        }
+        for (String start : List.of("earliest: true", "since_ms: 0", "resume_token: 'x'")) {
+            denied("Patterns/SubscribePattern", "pattern: 'members:*' " + start);
+        }
+    }
+
+    @Test
+    void aSubscriptionCountsForItsUserAndConnectionWhileItLasts() {
+        String history = "channel: 'members:room'";
+        denied("Messaging/History", history);
+        try (AccessProbe session = node.rpc("Messaging/Session", ANN, HELLO, "subscribe {" + history + "}")) {
+            session.await("subscribed");
+            node.rpc("Messaging/History", ANN, history).await("<end>OK");
+            node.rpc("Messaging/History", token("users", "bob"), history).await("PERMISSION_DENIED");
+            node.rpc("Messaging/Publish", ANN, publishing("members:room", "not JSON"))
+                    .await("INVALID_ARGUMENT");
+            session.send(publishing("members:room", "1")).await("runs");
+            assertFalse(session.has("leader:"), "a user is not invited to publish at another node");
+
+            session.send("unsubscribe {}").await("subscription_closed");
+            denied("Messaging/History", history);
+        }
+    }
+
+    @Test
+    void thePublishHookRewritesAndRefusesInOrder() {
+        try (AccessProbe session = node.rpc("Messaging/Session", ANN, HELLO)) {
+            int id = 0;
+            for (String word : List.of("first", "spam", "darn", "typing", "later", "final")) {
+                session.send(publishing("hooked:talk", '"' + word + '"')
+                        .replace("{section", "{request_id: " + ++id + " section"));
+            }
+            session.await("PERMISSION_DENIED.*no spam.*OVERLOADED.*request_id: 6 runs");
+            session.await("request_id: 4 runs");
+            session.send(publishing("hooked:talk", "\"abuse\"")).await("<end>PERMISSION_DENIED");
+        }
+        AccessProbe history = cluster.asRoot("Messaging/History", "channel: 'hooked:talk'");
+        history.await("first.*moderated.*censored.*key: \"k\".*final");
+        assertFalse(history.has("spam|darn|typing|later|abuse"), history::toString);
+        HookServer.Asked asked = cluster.backend.asked("publish", "hooked:talk").get(0);
+        assertEquals("ann grpc", asked.text("/user") + " " + asked.text("/transport"));
+    }
+
+    @Test
+    void aRetryThroughTheHookAtAnotherNodeIsADuplicate() {
+        String publish = publishing("hooked:retry", "\"darn\"")
+                .replace("{channels", "{producer: '0123456789abcdef' first_sequence: 1 channels");
+        node.rpc("Messaging/Publish", ANN, publish).await("<end>OK");
+        cluster.storage.rpc("Messaging/Publish", ANN, publish).await("duplicate: true");
+    }
+
+    @Test
+    void nothingPassesThatTheHookCannotSee() {
+        for (String field : List.of("key: 'k'", "ttl_ms: 5000", "headers {key: 'moderated'}")) {
+            node.rpc("Messaging/Publish", ANN, publishing("hooked:a", "1").replace("payload", field + " payload"))
+                    .await("INVALID_ARGUMENT");
+        }
+        node.rpc(
+                        "Messaging/Publish",
+                        ANN,
+                        publishing("chat:a", "1").replace("payload", "headers {key: 'skein-edge-info'} payload"))
+                .await("INVALID_ARGUMENT");
+        denied("Presence/Attend", "hello {secret: '0123456789abcdef'}", "enter {channel: 'hooked:a' data: '1'}");
+    }
+
+    @Test
+    void demandAndUnsubscribeMayOvertakeTheHook() {
+        try (AccessProbe session = node.rpc(
+                "Messaging/Session",
+                ANN,
+                HELLO,
+                "subscribe {channel: 'hooked:silent'}",
+                "unsubscribe {}",
+                "subscribe {channel: 'hooked:ready' start {serial: 1}}",
+                "demand {messages: 1}")) {
+            session.await("subscription_closed.*payload");
+        }
+    }
+
+    @Test
+    void theHookIsAskedAgainWhenItsApprovalExpires() {
+        node.rpc("Messaging/Subscribe", ANN, "channel: 'hooked:brief'")
+                .await("subscribed.*<end>PERMISSION_DENIED.*no longer");
+    }
+
+    @Test
+    void aServicesStreamCannotContinueWithAUsersToken() {
+        node.rpc("Messaging/Session", token("services", "ann"), HELLO, "refresh {authorization: '" + ANN + "'}")
+                .await("<end>UNAUTHENTICATED");
+    }
+
+    @Test
+    void aSubscriptionTokenGrantsWhatItNamesOnItsChannelUntilItIsRevoked() {
+        try (EdgeClient ann = new EdgeClient(node.server.edgeAddress().orElseThrow())) {
+            ann.ask("connect", "{\"token\":\"" + AccessCluster.bare(ANN) + "\"}");
+            subscribe(ann, "other:$all", "'allow':['history','publish','presence']");
+            subscribe(ann, "other:$read", "'allow':['history']");
+            subscribe(ann, "other:$none", "'info':1");
+
+            assertEquals(List.of("history", "publish", "presence"), allowed(ann, "other:$all"));
+            assertEquals(List.of("history"), allowed(ann, "other:$read"));
+            assertEquals(List.of(), allowed(ann, "other:$none"));
+            assertEquals(List.of(), allowed(ann, "other:room"));
+            assertTrue(subscribe(ann, "other:$bad", "'allow':['admin']")
+                    .at("/error/message")
+                    .asText()
+                    .contains("allow: admin"));
+
+            ann.ask("unsubscribe", "{\"channel\":\"other:$read\"}");
+            assertEquals(List.of(), allowed(ann, "other:$read"));
+            cluster.asRoot("Admin/RevokeTokens", "revocation {token_id: 'other:$all'}");
+            assertEquals("other:$all", ann.push("unsubscribe").path("channel").asText());
+            assertEquals(List.of(), allowed(ann, "other:$all"));
+        }
+    }
+
+    @Test
+    void aNewerTokenWithoutPresenceEndsJoinEvents() {
+        try (EdgeClient ann = new EdgeClient(node.server.edgeAddress().orElseThrow())) {
+            ann.ask("connect", "{\"token\":\"" + AccessCluster.bare(ANN) + "\"}");
+            subscribe(ann, "other:lost", "'allow':['presence']");
+            subscribe(ann, "other:kept", "'allow':['presence']");
+            ann.push(push -> push.has("join") && push.path("channel").asText().equals("other:kept"));
+            String narrower = AccessCluster.bare(token("users", "ann", "'channel':'other:lost'"));
+            ann.ask("sub_refresh", "{\"channel\":\"other:lost\",\"token\":\"" + narrower + "\"}");
+
+            try (AccessProbe other = node.rpc(
+                    "Presence/Attend", ROOT, "hello {secret: '0123456789abcdef'}", "enter {channel: 'other:lost'}")) {
+                other.await("answer");
+                other.send("enter {channel: 'other:kept'}");
+                assertEquals(
+                        "other:kept",
+                        ann.push(push -> push.at("/join/info/user").asText().equals("root"))
+                                .path("channel")
+                                .asText());
+            }
+        }
+    }
+
+    @Test
+    void aKeyThatRevokesItselfGetsItsResponse() {
+        String key = cluster.key("admin");
+        node.rpc("Admin/RevokeKey", key, "id: '" + AccessCluster.bare(key).replaceFirst("\\..*", "'"))
+                .await("existed: true<end>OK");
+    }
+
+    @Test
+    void capsMayBeJsonTextAndNameAnyChannel() {
+        String caps = "[{'channels':'other:grün a/*','permissions':['subscribe']}]".replace("'", "\\'");
+        cluster.publish("other:grün a/1", "found");
+        try (AccessProbe pattern = node.rpc(
+                "Patterns/SubscribePattern",
+                token("users", "ann", "'caps':'" + caps + "'"),
+                "pattern: 'other:grün a/*' earliest: true")) {
+            pattern.await("found");
+        }
+    }
+
+    @Test
+    void theStatusWarnsOnlyOfTheIssuerWithoutHolders() {
+        AccessProbe status = cluster.asRoot("Admin/Status", "");
+        status.await("warnings: \"node.access.issuers\\[2].holders");
+        assertFalse(status.has("issuers\\[[013]]"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "localhost:1, /console, 200",
+        "[::1]:1, /console, 200",
+        "Chat.App.Example.:443, /console, 200",
+        "other.example, /ready, 200",
+        "other.example, /console, 403",
+        "other.example, /events?channel=chat:a, 403",
+        "127.0.0.1.other.example, /poll?channel=chat:a, 403",
+        "a.app.example.other.example, /console/state, 403"
+    })
+    void theGatewayRespondsOnlyUnderItsHostNames(String host, String target, String status) {
+        try (AccessProbe request =
+                new AccessProbe.Http(cluster.storage.httpPort(), target, List.of("Host: " + host), "")) {
+            assertEquals(status, request.await("HTTP/1.1 (\\d{3})").group(1));
+        }
+    }
+
+    private static JsonNode subscribe(EdgeClient client, String channel, String claim) {
+        String token =
+                AccessCluster.bare(token("users", "ann", "'channel':'%1$s','jti':'%1$s'".formatted(channel), claim));
+        return client.ask("subscribe", "{\"channel\":\"" + channel + "\",\"token\":\"" + token + "\"}");
+    }
+
+    private static List<String> allowed(EdgeClient client, String channel) {
+        return Stream.of("history", "publish", "presence")
+                .filter(command -> client.ask(command, "{\"channel\":\"" + channel + "\",\"data\":1}")
+                        .has(command))
+                .toList();
+    }
+
+    private static void denied(String method, String... requests) {
+        try (AccessProbe call = node.rpc(method, ANN, requests)) {
+            call.await("PERMISSION_DENIED");
+        }
+    }
+}
