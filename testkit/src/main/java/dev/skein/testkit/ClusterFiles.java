@@ -114,8 +114,11 @@ final class ClusterFiles {
         return apiKey.isEmpty()
                 ? part
                 : part
-                        + "  access: {rootKey: %s, tokens: {secretFile: %s, audience: skein}}\n"
-                                .formatted(quoted("root.key"), quoted("token.secret"));
+                        + "  access: {rootKey: %s, tokens: {secretFile: %s, audience: skein, holders: %s}}\n"
+                                .formatted(
+                                        quoted("root.key"),
+                                        quoted("token.secret"),
+                                        settings.userTokens() ? "users" : "unspecified");
     }
 
     private String quoted(String file) {

@@ -14,7 +14,8 @@ record ClusterSettings(
         List<NamespaceSpec> namespaces,
         Optional<String> tokenSecret,
         List<String> webhookAllow,
-        Map<String, URI> hooks) {
+        Map<String, URI> hooks,
+        boolean userTokens) {
 
     /** Of a namespace that names no number. Each shard is a Raft group, and costs time at the start. */
     static final int SHARDS = 2;
@@ -22,7 +23,7 @@ record ClusterSettings(
     private static final int SECRET_LENGTH_MIN = 32;
 
     static ClusterSettings of(String... regions) {
-        return new ClusterSettings(List.of(regions), List.of(), Optional.empty(), List.of(), Map.of());
+        return new ClusterSettings(List.of(regions), List.of(), Optional.empty(), List.of(), Map.of(), false);
     }
 
     ClusterSettings withNamespace(NamespaceSpec spec) {
@@ -37,7 +38,8 @@ record ClusterSettings(
                 Stream.concat(namespaces.stream(), Stream.of(sized)).toList(),
                 tokenSecret,
                 webhookAllow,
-                hooks);
+                hooks,
+                userTokens);
     }
 
     ClusterSettings withTokenSecret(String secret) {
@@ -45,18 +47,22 @@ record ClusterSettings(
             throw new IllegalArgumentException(
                     "tokenSecret: " + secret.length() + " characters (expected: at least " + SECRET_LENGTH_MIN + ")");
         }
-        return new ClusterSettings(regions, namespaces, Optional.of(secret), webhookAllow, hooks);
+        return new ClusterSettings(regions, namespaces, Optional.of(secret), webhookAllow, hooks, userTokens);
     }
 
     ClusterSettings withWebhookAllow(String prefix) {
         List<String> allow =
                 Stream.concat(webhookAllow.stream(), Stream.of(prefix)).toList();
-        return new ClusterSettings(regions, namespaces, tokenSecret, allow, hooks);
+        return new ClusterSettings(regions, namespaces, tokenSecret, allow, hooks, userTokens);
     }
 
     ClusterSettings withHook(String event, URI endpoint) {
         Map<String, URI> all = new TreeMap<>(hooks);
         all.put(event, endpoint);
-        return new ClusterSettings(regions, namespaces, tokenSecret, webhookAllow, all);
+        return new ClusterSettings(regions, namespaces, tokenSecret, webhookAllow, all, userTokens);
+    }
+
+    ClusterSettings withUserTokens() {
+        return new ClusterSettings(regions, namespaces, tokenSecret, webhookAllow, hooks, true);
     }
 }

@@ -84,6 +84,14 @@ public final class SkeinExtension
     }
 
     /**
+     * As {@link #withTokenSecret}, for tokens that users hold: private channels, namespace options and hooks apply to
+     * them at every port, and they cannot consume groups.
+     */
+    public SkeinExtension withUserTokenSecret(String secret) {
+        return new SkeinExtension(settings.withTokenSecret(secret).withUserTokens());
+    }
+
+    /**
      * A copy whose nodes may also send webhooks to these URLs. By default, they may send none.
      *
      * @param prefix an entry of {@code node.webhooks.allow}, such as {@code http://127.0.0.1:*}

@@ -28,6 +28,9 @@ public final class ChatMain implements Callable<Integer> {
     @Option(names = "--token-secret", description = "The secret of skein dev --token-secret; 32 characters or more.")
     private String tokenSecret = "example-secret-for-development-only";
 
+    @Option(names = "--api-key", description = "The backend's API key. If empty, the token secret, as in skein dev.")
+    private String apiKey = "";
+
     @Option(names = "--archive", description = "The file that all messages are appended to.")
     private Path archive = Path.of("chat-archive.jsonl");
 
@@ -52,7 +55,7 @@ public final class ChatMain implements Callable<Integer> {
     private void serve(Tokens tokens) throws IOException {
         try (SkeinClient skein = SkeinClient.builder()
                         .endpoints(endpoints)
-                        .credentials(() -> Credential.token(tokens.forBackend()))
+                        .credentials(() -> Credential.apiKey(apiKey.isEmpty() ? tokenSecret : apiKey))
                         .build();
                 ChatServer chat = new ChatServer(skein, tokens, gateway, port);
                 Archiver archiver = new Archiver(skein, archive)) {

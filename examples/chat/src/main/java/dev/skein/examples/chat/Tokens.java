@@ -28,14 +28,9 @@ final class Tokens {
         }
     }
 
-    /** What a user publishes through the gateway passes {@link Moderation}. */
+    /** What a user publishes passes {@link Moderation}. */
     String forUser(String name) {
         return sign(name, List.of(capability(ChatServer.ROOM, "subscribe", "publish", "history", "presence")));
-    }
-
-    /** The backend creates the namespace and the group, and archives the rooms. */
-    String forBackend() {
-        return sign("chat-backend", List.of(capability(Archiver.CHANNELS, "subscribe"), capability("*", "admin")));
     }
 
     private static Map<String, Object> capability(String channels, String... permissions) {

@@ -43,7 +43,7 @@ class ChatIT {
 
     @RegisterExtension
     static final SkeinExtension skein =
-            SkeinExtension.singleNode().withTokenSecret(SECRET).withHook("publish", page.resolve("hooks/publish"));
+            SkeinExtension.singleNode().withUserTokenSecret(SECRET).withHook("publish", page.resolve("hooks/publish"));
 
     private static Path archive;
     private static Process backend;
@@ -64,6 +64,7 @@ class ChatIT {
                         "--archive=" + archive,
                         "--endpoints=" + String.join(",", skein.endpoints()),
                         "--gateway=" + skein.gateway(),
+                        "--api-key=" + skein.apiKey(),
                         "--token-secret=" + SECRET)
                 .redirectErrorStream(true)
                 .start();
