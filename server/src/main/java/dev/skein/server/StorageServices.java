@@ -21,6 +21,8 @@ import dev.skein.server.erasure.ErasureService;
 import dev.skein.server.groups.GroupsService;
 import dev.skein.server.home.HomeLoop;
 import dev.skein.server.home.SurveyService;
+import dev.skein.server.letters.LetterSurvey;
+import dev.skein.server.letters.ResidencyGuard;
 import dev.skein.server.locate.Neighbours;
 import dev.skein.server.locate.RouterNeighbours;
 import dev.skein.server.plan.PlanningService;
@@ -148,7 +150,8 @@ final class StorageServices implements RoleServices {
                 drain,
                 new KeyMint(new SecureRandom(), context.time()),
                 shared.house().dumps(),
-                new NamespaceSize(context.self().region(), node, shared.peers()));
+                new NamespaceSize(context.self().region(), node, shared.peers()),
+                new ResidencyGuard(new LetterSurvey(node, shared.peers()))::check);
         return ServerInterceptors.intercept(service, Forwarded.interceptor());
     }
 }

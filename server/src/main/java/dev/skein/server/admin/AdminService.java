@@ -62,6 +62,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 
 /** The Admin service: any node answers. */
 public final class AdminService extends AdminGrpc.AdminImplBase {
@@ -79,11 +80,13 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private final Executor dumps;
     private final KeyMint mint;
     private final NamespaceSize size;
+    private final Function<AlterNamespaceRequest, CompletableFuture<Void>> residencyCheck;
 
     /**
      * @param regions the regions that the cluster was founded with
      * @param mint makes API keys
      * @param dumps runs dumps and snapshots, which wait; refuses more than it can hold
+     * @param residencyCheck fails if a change would leave dead letters outside the regions of their originals
      */
     public AdminService(
             List<String> regions,
@@ -94,7 +97,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             RemoteDrain drain,
             KeyMint mint,
             Executor dumps,
-            NamespaceSize size) {
+            NamespaceSize size,
+            Function<AlterNamespaceRequest, CompletableFuture<Void>> residencyCheck) {
+        this.residencyCheck = residencyCheck;
         this.size = size;
         this.regions = List.copyOf(regions);
         this.replication = replication;
@@ -120,7 +125,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     public void alterNamespace(AlterNamespaceRequest request, StreamObserver<Namespace> caller) {
         Reply.async(caller, () -> {
             AlterNamespaceRequest change = NamespaceChecks.accepted(request, regions());
-            return propose(ControlCommand.newBuilder().setAlterNamespace(change))
+            return residencyCheck
+                    .apply(change)
+                    .thenCompose(safe -> propose(ControlCommand.newBuilder().setAlterNamespace(change)))
                     .thenApply(done -> namespace(request.getName()));
         });
     }
