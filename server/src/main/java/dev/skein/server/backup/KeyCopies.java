@@ -44,10 +44,6 @@ final class KeyCopies {
         this.time = time;
     }
 
-    ExportKeysResponse export() {
-        return export(ExportKeysRequest.getDefaultInstance());
-    }
-
     ExportKeysResponse export(ExportKeysRequest request) {
         requireRightTo(List.of());
         ControlState state = replication.control();

@@ -1,0 +1,241 @@
+package dev.skein.server;
+
+import static dev.skein.core.testing.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Iterators;
+import dev.skein.core.testing.FreePorts;
+import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.CreateKeyRequest;
+import dev.skein.proto.admin.v1.CreateKeyResponse;
+import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.admin.v1.RevokeKeyRequest;
+import dev.skein.proto.admin.v1.RevokeTokensRequest;
+import dev.skein.proto.admin.v1.StatusRequest;
+import dev.skein.proto.admin.v1.TokenRevocation;
+import dev.skein.proto.backup.v1.BackupGrpc;
+import dev.skein.proto.backup.v1.ExportKeysRequest;
+import dev.skein.proto.backup.v1.ImportKeysRequest;
+import dev.skein.proto.client.v1.ResolveRequest;
+import dev.skein.proto.client.v1.RoutingGrpc;
+import dev.skein.proto.node.v1.ControlFrame;
+import dev.skein.proto.node.v1.GatewaysGrpc;
+import dev.skein.proto.node.v1.WatchControlRequest;
+import dev.skein.server.access.Tokens;
+import dev.skein.server.config.SkeinConfig;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A table that exceeds a gRPC message, on three storage nodes and a gateway that accepts tokens of any lifetime. */
+class RevocationIT {
+
+    private static final Tokens ISSUER = new Tokens();
+    private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
+    private static final int BATCH = 4_096;
+    private static final int IMPORTED = 10 * BATCH;
+
+    @TempDir
+    private Path directory;
+
+    private final List<SkeinServer> servers = new ArrayList<>();
+    private final Map<SkeinServer, ManagedChannel> channels = new HashMap<>();
+
+    @AfterEach
+    void stop() {
+        channels.values().forEach(ManagedChannel::shutdownNow);
+        TestNodes.stopAll(servers);
+        servers.clear();
+    }
+
+    @Test
+    void revocationsHoldAtANewGatewayAcrossARestoreAndOnANodeThatRestartsWithoutAQuorum() throws IOException {
+        TestNodes nodes =
+                new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap").withNodeOptions(access(""));
+        servers.addAll(nodes.startAll());
+        SkeinServer us = servers.get(0);
+        var admin = AdminGrpc.newBlockingStub(as(us, "apikey " + ROOT));
+        eventually(
+                "the namespace exists",
+                () -> admin.status(StatusRequest.getDefaultInstance()).getNamespacesCount() == 1);
+        servers.remove(2).closeAtOnce();
+        importTokenIds(us);
+        servers.add(SkeinServer.start(nodes.config("ap")));
+        eventually("ap catches up", () -> isRefused(servers.get(2), token(id(IMPORTED - 1))));
+        assertEquals(IMPORTED, exported(servers.get(2)));
+
+        SkeinServer gateway = startGateway(us);
+        assertRefused(gateway, token(id(IMPORTED - 1)));
+        assertEquals(IMPORTED, exported(gateway));
+        assertThrows(StatusRuntimeException.class, () -> backup(us).exportKeys(ExportKeysRequest.getDefaultInstance()));
+        eventually("the gateway's issuer holds the revocations", () -> heldUntilMs(us, admin) > 0);
+
+        String key = revokeAndRestoreAKey(us, admin);
+        assertRefused(us, key);
+        resolve(gateway, token("logout"));
+        admin.revokeTokens(RevokeTokensRequest.newBuilder()
+                .setRevocation(TokenRevocation.newBuilder().setTokenId("logout"))
+                .build());
+        eventually("the gateway refuses the token", () -> isRefused(gateway, token("logout")));
+
+        // Without ap, a commit proves that us has stored all earlier entries.
+        servers.remove(2).closeAtOnce();
+        admin.revokeKey(RevokeKeyRequest.newBuilder().setId("none").build());
+        stop();
+        SkeinServer alone = SkeinServer.start(nodes.config("us"));
+        servers.add(alone);
+        eventually("the node refuses the token", () -> isRefused(alone, token("logout")));
+        assertRefused(alone, token(id(0)));
+        assertRefused(alone, key);
+        assertFalse(isRefused(alone, token("valid")));
+    }
+
+    private void importTokenIds(SkeinServer node) {
+        for (int from = 0; from < IMPORTED; from += BATCH) {
+            ImportKeysRequest.Builder request = ImportKeysRequest.newBuilder();
+            for (int i = from; i < from + BATCH; i++) {
+                request.getKeysBuilder().addRevocationsBuilder().setTokenId(id(i));
+            }
+            backup(node).importKeys(request.build());
+        }
+    }
+
+    private int exported(SkeinServer node) {
+        int revocations = 0;
+        ExportKeysRequest.Builder request = ExportKeysRequest.newBuilder().setPaged(true);
+        do {
+            var page = backup(node).exportKeys(request.build());
+            revocations += page.getKeys().getRevocationsCount();
+            request.setPage(page.getNextPage());
+        } while (request.getPage() != 0);
+        return revocations;
+    }
+
+    private String revokeAndRestoreAKey(SkeinServer node, AdminGrpc.AdminBlockingStub admin) {
+        CreateKeyRequest.Builder wanted = CreateKeyRequest.newBuilder();
+        wanted.getKeyBuilder().addCapabilitiesBuilder().setChannels("*").addPermissions(Permission.PERMISSION_PUBLISH);
+        CreateKeyResponse created = admin.createKey(wanted.build());
+        var saved = backup(node)
+                .exportKeys(ExportKeysRequest.newBuilder().setPaged(true).build())
+                .getKeys();
+        admin.revokeKey(
+                RevokeKeyRequest.newBuilder().setId(created.getKey().getId()).build());
+
+        var restored = backup(node)
+                .importKeys(ImportKeysRequest.newBuilder()
+                        .setKeys(saved.toBuilder().clearRevocations())
+                        .build());
+
+        assertEquals(0, restored.getKeysAdded());
+        return "apikey " + created.getKey().getId() + "." + created.getSecret();
+    }
+
+    private static long heldUntilMs(SkeinServer node, AdminGrpc.AdminBlockingStub admin) {
+        ManagedChannel peer = NettyChannelBuilder.forTarget("dns:///" + node.peerAddress())
+                .usePlaintext()
+                .build();
+        try {
+            var frames = GatewaysGrpc.newBlockingStub(peer)
+                    .watchControl(WatchControlRequest.newBuilder()
+                            .setClusterId(admin.status(StatusRequest.getDefaultInstance())
+                                    .getClusterId())
+                            .setRegion("us")
+                            .setAccessControl(true)
+                            .build());
+            return Iterators.find(frames, ControlFrame::hasUpdate)
+                    .getUpdate()
+                    .getState()
+                    .getRevocations()
+                    .getHeldUntilMs();
+        } finally {
+            peer.shutdownNow();
+        }
+    }
+
+    private SkeinServer startGateway(SkeinServer seed) throws IOException {
+        List<Integer> ports = FreePorts.take(2);
+        String file =
+                """
+                cluster: {name: test, seeds: ["%s"]}
+                node:
+                  id: gw
+                  role: gateway
+                  region: us
+                  peer: "127.0.0.1:%d"
+                  client: "127.0.0.1:%d"
+                  transport: plaintext
+                """
+                        .formatted(seed.peerAddress(), ports.get(0), ports.get(1));
+        SkeinServer gateway = SkeinServer.start(SkeinConfig.parse(file + access(", requiredClaims: [sub]"), "gw.yaml"));
+        servers.add(gateway);
+        return gateway;
+    }
+
+    private String access(String tokenOptions) throws IOException {
+        Path files = Files.createTempDirectory(directory, "access");
+        return "  access: {rootKey: '%s', tokens: {jwks: '%s', audience: %s%s}}\n"
+                .formatted(
+                        Files.writeString(files.resolve("root"), ROOT),
+                        Files.writeString(files.resolve("jwks"), ISSUER.jwks()),
+                        Tokens.AUDIENCE,
+                        tokenOptions);
+    }
+
+    private static String id(int number) {
+        return "t".repeat(120) + number;
+    }
+
+    private static String token(String id) {
+        Map<String, String> claims = Tokens.claims(System.currentTimeMillis());
+        claims.put("jti", '"' + id + '"');
+        return "Bearer " + ISSUER.token("hs", claims);
+    }
+
+    private void assertRefused(SkeinServer node, String authorization) {
+        assertTrue(isRefused(node, authorization));
+    }
+
+    private boolean isRefused(SkeinServer node, String authorization) {
+        try {
+            resolve(node, authorization);
+            return false;
+        } catch (StatusRuntimeException refused) {
+            return refused.getMessage().contains("revoked");
+        }
+    }
+
+    private void resolve(SkeinServer node, String authorization) {
+        RoutingGrpc.newBlockingStub(as(node, authorization)).resolve(ResolveRequest.getDefaultInstance());
+    }
+
+    private BackupGrpc.BackupBlockingStub backup(SkeinServer node) {
+        return BackupGrpc.newBlockingStub(as(node, "apikey " + ROOT));
+    }
+
+    private Channel as(SkeinServer node, String authorization) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), authorization);
+        ManagedChannel channel =
+                channels.computeIfAbsent(node, first -> NettyChannelBuilder.forTarget("dns:///" + node.clientAddress())
+                        .usePlaintext()
+                        .build());
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+}
