@@ -144,6 +144,7 @@ class RevocationIT {
                         .build());
 
         assertEquals(0, restored.getKeysAdded());
+        assertEquals(List.of(created.getKey().getId()), restored.getKeysRevokedList());
         return "apikey " + created.getKey().getId() + "." + created.getSecret();
     }
 

@@ -77,9 +77,15 @@ final class KeyCopies {
         int records = keys.getKeysCount() + (batched ? 0 : keys.getRevocationsCount());
         Checks.check(
                 records <= RECORDS_PER_CALL_MAX, "keys and revocations", records, "at most " + RECORDS_PER_CALL_MAX);
-        List<ControlCommand.Builder> commands = creations(keys, state);
-        ImportKeysResponse response =
-                ImportKeysResponse.newBuilder().setKeysAdded(commands.size()).build();
+        List<String> revoked = keys.getKeysList().stream()
+                .map(key -> key.getKey().getId())
+                .filter(Revocations.of(state)::hasKey)
+                .toList();
+        List<ControlCommand.Builder> commands = creations(keys, state, revoked);
+        ImportKeysResponse response = ImportKeysResponse.newBuilder()
+                .setKeysAdded(commands.size())
+                .addAllKeysRevoked(revoked)
+                .build();
         // Without the token's expiry, even an old revocation may still concern a valid token.
         List<TokenRevocation> needed = keys.getRevocationsList().stream()
                 .filter(each -> each.getExpiresMs() == 0
@@ -94,14 +100,13 @@ final class KeyCopies {
                 .thenApply(done -> response);
     }
 
-    private static List<ControlCommand.Builder> creations(Keys keys, ControlState state) {
+    private static List<ControlCommand.Builder> creations(Keys keys, ControlState state, List<String> revoked) {
         Set<String> present =
                 state.getKeysList().stream().map(key -> key.getKey().getId()).collect(Collectors.toSet());
-        Revocations revoked = Revocations.of(state);
         List<ControlCommand.Builder> commands = new ArrayList<>();
         for (HashedKey key : keys.getKeysList()) {
             if (!present.contains(key.getKey().getId())
-                    && !revoked.hasKey(key.getKey().getId())) {
+                    && !revoked.contains(key.getKey().getId())) {
                 var stored = StoredKey.newBuilder()
                         .setKey(key.getKey())
                         .setSalt(key.getSalt())
