@@ -33,9 +33,7 @@ final class CreateBackupCommand implements Runnable {
             description = "Only these namespaces. Default: all.")
     private List<String> namespaces = new ArrayList<>();
 
-    @Option(
-            names = "--keys",
-            description = "Include API keys, with the hashes of their secrets, and token revocations.")
+    @Option(names = "--keys", description = "Include API keys, with the hashes of their secrets.")
     private boolean keys;
 
     @Option(names = "--allow-stale", description = "Also read shards without a quorum; recent changes may be missing.")

@@ -9,6 +9,7 @@ import dev.skein.client.admin.SurvivalGoal;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
 import dev.skein.core.Checks;
+import dev.skein.core.text.Durations;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.ZoneId;
@@ -51,16 +52,22 @@ final class RestoreBackupCommand implements Runnable {
     @Option(
             names = "--until",
             paramLabel = "TIME",
-            description = "Leave out later messages: 2026-01-31T10:00:00Z or '2h ago'. Removed ones stay removed.")
+            description = "Leave out later messages: 2026-01-31T10:00:00Z or '2h ago'. Deleted ones stay removed.")
     private @Nullable String until;
 
     @Option(
             names = "--undo-removals",
-            description = "With --until: bring back what was deleted, purged or superseded after TIME.")
+            description = "With --until: bring back what was deleted, purged or trimmed after TIME.")
     private boolean undoRemovals;
 
     @Option(names = "--shards", paramLabel = "N", description = "1 to 1024. Default: as in the backup.")
     private int shards;
+
+    @Option(
+            names = "--retention-age",
+            paramLabel = "DURATION",
+            description = "How long messages are kept, such as 90d; 0: unlimited. Default: as in the backup.")
+    private @Nullable String retentionAge;
 
     @Option(names = "--home-region", paramLabel = "REGION", description = "Default: as in the backup, if possible.")
     private @Nullable String homeRegion;
@@ -77,7 +84,7 @@ final class RestoreBackupCommand implements Runnable {
             description = "ZONE or REGION. Default: as in the backup, if possible.")
     private SurvivalGoal survivalGoal = SurvivalGoal.DEFAULT;
 
-    @Option(names = "--keys", description = "Also add the API keys and token revocations of the last increment.")
+    @Option(names = "--keys", description = "Also add the API keys of the last increment.")
     private boolean keys;
 
     @Mixin
@@ -110,6 +117,9 @@ final class RestoreBackupCommand implements Runnable {
         }
         if (until != null) {
             options = options.withUntil(Times.parse("--until", until, Clock.system(ZoneId.systemDefault())));
+        }
+        if (retentionAge != null) {
+            options = options.withRetentionAge(Durations.parseLimit("--retention-age", retentionAge));
         }
         if (regions != null) {
             options = options.withRegions(regions.equals("all") ? List.of() : List.of(regions.split(",", -1)));

@@ -38,6 +38,7 @@ record ReportFormat(RecoveryReport report, boolean dryRun) {
             lines.addAll(table.lines());
         }
         report.namespaces().forEach(namespace -> lines.add(text(namespace)));
+        report.notes().forEach(note -> lines.add("Note: " + note + "."));
         lines.add(summary());
         return lines;
     }
@@ -82,15 +83,24 @@ record ReportFormat(RecoveryReport report, boolean dryRun) {
 
     private Map<String, Object> json() {
         return Json.of(
-                "dryRun", dryRun,
-                "lostNodes", report.lostNodes(),
-                "survivingNodes", report.survivingNodes(),
-                "control", report.control().map(ReportFormat::json).orElse(Map.of()),
-                "shards", report.shards().stream().map(ReportFormat::json).toList(),
-                "shardsLeft", report.shardsLeft(),
-                "shardsIntact", report.shardsIntact(),
+                "dryRun",
+                dryRun,
+                "lostNodes",
+                report.lostNodes(),
+                "survivingNodes",
+                report.survivingNodes(),
+                "control",
+                report.control().map(ReportFormat::json).orElse(Map.of()),
+                "shards",
+                report.shards().stream().map(ReportFormat::json).toList(),
+                "notes",
+                report.notes(),
+                "shardsLeft",
+                report.shardsLeft(),
+                "shardsIntact",
+                report.shardsIntact(),
                 "namespaces",
-                        report.namespaces().stream().map(ReportFormat::json).toList());
+                report.namespaces().stream().map(ReportFormat::json).toList());
     }
 
     private static Map<String, Object> json(Group group) {

@@ -4,6 +4,7 @@ import dev.skein.client.admin.SurvivalGoal;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,7 @@ public final class RestoreOptions {
     private @Nullable Instant until;
     private boolean undoRemovals;
     private int shards;
+    private @Nullable Duration retentionAge;
     private @Nullable String homeRegion;
     private @Nullable List<String> regions;
     private SurvivalGoal survivalGoal = SurvivalGoal.DEFAULT;
@@ -47,7 +49,7 @@ public final class RestoreOptions {
         return with(copy -> copy.newName = name);
     }
 
-    /** Leaves out messages published after this time. Messages that were removed later stay removed. */
+    /** Leaves out messages published after this time. Keys get their values of then; deletions stay in effect. */
     public RestoreOptions withUntil(Instant time) {
         boolean valid = !time.isBefore(Instant.EPOCH) && time.isBefore(Instant.ofEpochMilli(Long.MAX_VALUE));
         Checks.check(valid, "until", time, "a time after 1970");
@@ -66,6 +68,14 @@ public final class RestoreOptions {
     public RestoreOptions withShards(int count) {
         Checks.check(count >= 0 && count <= Limits.SHARDS_MAX, "shards", count, "1 to " + Limits.SHARDS_MAX);
         return with(copy -> copy.shards = count);
+    }
+
+    /** Another retention age, or zero for none. Messages keep their times, so an old backup may need a longer one. */
+    public RestoreOptions withRetentionAge(Duration age) {
+        boolean valid =
+                age.compareTo(Duration.ofMillis(1)) >= 0 && age.compareTo(Duration.ofMillis(Long.MAX_VALUE)) <= 0;
+        Checks.check(valid || age.isZero(), "retention age", age, "0, or 1 to 2^63-1 ms");
+        return with(copy -> copy.retentionAge = age);
     }
 
     /** Another home region. By default it is that of the backup if the cluster has it, or else the first region. */
@@ -89,7 +99,7 @@ public final class RestoreOptions {
         return with(copy -> copy.survivalGoal = goal);
     }
 
-    /** Whether to add the API keys and token revocations of the last increment. */
+    /** Whether to add the API keys of the last increment. Its revocations are added in any case. */
     public RestoreOptions withKeys(boolean included) {
         return with(copy -> copy.keys = included);
     }
@@ -120,6 +130,10 @@ public final class RestoreOptions {
 
     public boolean undoRemovals() {
         return undoRemovals;
+    }
+
+    public Optional<Duration> retentionAge() {
+        return Optional.ofNullable(retentionAge);
     }
 
     public int shards() {
@@ -157,6 +171,7 @@ public final class RestoreOptions {
         copy.until = until;
         copy.undoRemovals = undoRemovals;
         copy.shards = shards;
+        copy.retentionAge = retentionAge;
         copy.homeRegion = homeRegion;
         copy.regions = regions;
         copy.survivalGoal = survivalGoal;

@@ -1,6 +1,7 @@
 package dev.skein.client.recovery;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,6 +35,24 @@ public record RecoveryReport(
     /** Whether there is no lost node, and every group has a quorum. */
     public boolean changesNothing() {
         return lostNodes.isEmpty() && control.isEmpty() && shards.isEmpty();
+    }
+
+    /** What the lost writes can mean besides lost messages, and what the operator should do about it. */
+    public List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        if (control.isPresent()) {
+            notes.add(
+                    "lost writes of the control group may include revocations, so revoked keys and tokens may work again; repeat the latest changes to keys, namespaces and consumer groups");
+        }
+        if (shards.stream().anyMatch(shard -> !shard.replicas().isEmpty())) {
+            notes.add(
+                    "lost writes of a shard may include deletions and acknowledgements; repeat the latest deletions, and expect consumer groups to repeat messages");
+        }
+        if (shards.stream().anyMatch(shard -> shard.replicas().isEmpty())) {
+            notes.add(
+                    "a shard without a survivor also loses its message ids and the backlog of its consumer groups; a backup restored until a time before the loss has its messages");
+        }
+        return List.copyOf(notes);
     }
 
     /**

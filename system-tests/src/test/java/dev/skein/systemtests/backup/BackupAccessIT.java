@@ -21,6 +21,7 @@ import dev.skein.client.admin.Quota;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.Backups;
 import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.local.process.Ports;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
@@ -52,6 +53,11 @@ class BackupAccessIT {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
+        node = startNode(directory);
+        root = connect(ROOT);
+    }
+
+    private static SkeinServer startNode(Path directory) throws IOException {
         List<Integer> ports = Ports.free(2);
         String config =
                 """
@@ -68,8 +74,7 @@ class BackupAccessIT {
                                 ports.get(1),
                                 directory.resolve("data"),
                                 Files.writeString(directory.resolve("root"), ROOT));
-        node = SkeinServer.start(SkeinConfig.parse(config, "test.yaml"));
-        root = connect(ROOT);
+        return SkeinServer.start(SkeinConfig.parse(config, "test.yaml"));
     }
 
     @AfterAll
@@ -97,30 +102,44 @@ class BackupAccessIT {
         assertFails(
                 Reason.PERMISSION_DENIED,
                 connect(key(RESTORE, ADMIN).text()).backups().restore(backup, copy.withKeys(true)));
-        await(restorer.restore(backup, copy));
+        await(root.admin().revokeSubject("eve"));
+        await(root.backups().create(backup, DEFAULT));
+        assertEquals(
+                List.of("token revocations are not restored: that needs the permission admin"),
+                await(restorer.restore(backup, copy)).notes());
     }
 
     @Test
-    void keysAreRestoredOnRequestAndOnlyFromTheLastIncrement() {
-        CreatedKey key = key(PUBLISH);
+    void revocationsAreAlwaysRestoredAndKeysOnRequestFromTheLastIncrement(@TempDir Path data, @TempDir Path second)
+            throws IOException {
+        CreatedKey kept = key(PUBLISH);
+        CreatedKey revoked = key(PUBLISH);
         await(root.backups().create(backup, DEFAULT.withKeys(true)));
-        await(root.admin().revokeKey(key.key().id()));
-
-        assertEquals(
-                0,
-                await(root.backups().restore(backup, RestoreOptions.defaults().withNewName("plain")))
-                        .keysAdded());
+        await(root.admin().revokeKey(revoked.key().id()));
+        await(root.backups().create(second, DEFAULT));
+        BackupDirectory.open(second).lastIncrement().readKeys(page -> assertEquals(0, page.getKeysCount()));
         RestoreOptions withKeys = RestoreOptions.defaults().withKeys(true);
-        assertEquals(
-                1,
-                await(root.backups().restore(backup, withKeys.withNewName("keyed")))
-                        .keysAdded());
-        assertEquals(
-                1,
-                connect(key.text())
-                        .blocking()
-                        .publish("keyed:a", OutgoingMessage.of("x"))
-                        .serial());
+        SkeinServer other = startNode(data);
+        try {
+            Backups backups = connect(other, ROOT).backups();
+            await(backups.restore(second, RestoreOptions.defaults().withNewName("revocations")));
+            assertEquals(
+                    0,
+                    await(backups.restore(backup, RestoreOptions.defaults().withNewName("plain")))
+                            .keysAdded());
+            assertEquals(
+                    List.of("API key " + revoked.key().id() + " is left out, because it was revoked"),
+                    await(backups.restore(backup, withKeys.withNewName("keyed")))
+                            .notes());
+            assertEquals(
+                    1,
+                    connect(other, kept.text())
+                            .blocking()
+                            .publish("keyed:a", OutgoingMessage.of("x"))
+                            .serial());
+        } finally {
+            other.closeAtOnce();
+        }
 
         await(root.backups().create(backup, DEFAULT));
         assertFails(Reason.NOT_FOUND, root.backups().restore(backup, withKeys.withNewName("later")));
@@ -132,6 +151,10 @@ class BackupAccessIT {
     }
 
     private static SkeinClient connect(String key) {
+        return connect(node, key);
+    }
+
+    private static SkeinClient connect(SkeinServer node, String key) {
         SkeinClient client = SkeinClient.builder()
                 .endpoints(node.clientAddress())
                 .credential(Credential.apiKey(key))

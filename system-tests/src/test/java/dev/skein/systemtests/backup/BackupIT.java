@@ -247,6 +247,67 @@ class BackupIT {
     }
 
     @Test
+    void untilGivesKeysTheirValuesOfThenAndNamesWhatItCannot() {
+        await(source.admin()
+                .createNamespace(NamespaceSpec.named("kv")
+                        .withShards(2)
+                        .withRetention(Retention.unlimited().withLatestPerKey())));
+        put("kv:doc", "a", "a1");
+        put("kv:doc", "b", "b1");
+        put("kv:doc", "c", "c1");
+        put("kv:purged", "a", "private");
+        create("kv");
+        put("kv:missed", "a", "never copied");
+        Instant until = put("kv:doc", "b", "b2").time();
+        eventually(() -> assertTrue(Instant.now().isAfter(until.plusMillis(1))));
+        Stream.of("kv:doc", "kv:purged", "kv:missed").forEach(channel -> put(channel, "a", "bad"));
+        await(source.deletions().delete(Deletion.purge("kv:purged")));
+        create("kv");
+        put("kv:doc", "b", "bad");
+        create("kv");
+
+        RestoreReport report = restore(RESTORE.withUntil(until).withShards(1));
+
+        assertEquals("a1 SUPERSEDED c1 b2", texts(target, "kv:doc"));
+        assertEquals(3, report.namespaces().get(0).messages());
+        assertNote(report, "older value or none (1 in kv:missed)");
+        assertNote(report, "undo removals to get them (1 in kv:purged)");
+        target.blocking().publish("kv:doc", OutgoingMessage.of("a2").withKey("a"));
+        assertEquals("SUPERSEDED SUPERSEDED c1 b2 a2", texts(target, "kv:doc"));
+    }
+
+    @Test
+    void messagesBeyondTheRetentionAgeAreReportedAndAnotherAgeKeepsThem() {
+        Retention week = new Retention(Duration.ofDays(7), 0, 9);
+        await(source.admin()
+                .createNamespace(NamespaceSpec.named("aged").withShards(1).withRetention(week)));
+        publish(source, "aged:a", "one", "two");
+        create("aged");
+
+        assertNote(restore(RESTORE.withRetentionAge(Duration.ofMillis(1))), "another retention age (2 in aged:a)");
+        String printed = skein(small, 0, "backup restore " + backup + " --as kept --retention-age 0");
+
+        assertFalse(printed.contains("retention"), printed);
+        assertEquals(
+                new Retention(Duration.ZERO, 0, 9),
+                namespace(target, "kept").orElseThrow().spec().retention());
+        assertEquals("one two", texts(target, "kept:a"));
+    }
+
+    @Test
+    void channelsWhoseNamesAreNotAsciiAreRestored() {
+        await(source.admin().createNamespace(NamespaceSpec.named("world").withShards(1)));
+        List<String> channels = List.of("world:a", "world:z", "world:ä", "world:Ａ", "world:😀");
+        channels.forEach(channel -> publish(source, channel, "hello"));
+        create("world");
+
+        assertFalse(BackupVerifier.verify(backup).unfinished());
+        restore(RESTORE);
+
+        channels.forEach(channel -> assertEquals("hello", texts(target, channel), channel));
+    }
+
+    @Test
     void aDeletedNamespaceComesBackOnlyByNameAndAReusedNameStartsOver() {
         createNamespace("reused");
         publish(source, "reused:a", "old", "older");
@@ -448,6 +509,14 @@ class BackupIT {
         List<Receipt> receipts = client.blocking()
                 .publish(channel, Stream.of(texts).map(OutgoingMessage::of).toList(), PublishOptions.defaults());
         return receipts.get(receipts.size() - 1);
+    }
+
+    private static Receipt put(String channel, String key, String text) {
+        return source.blocking().publish(channel, OutgoingMessage.of(text).withKey(key));
+    }
+
+    private static void assertNote(RestoreReport report, String text) {
+        assertTrue(report.notes().stream().anyMatch(note -> note.contains(text)), report::toString);
     }
 
     private static OutgoingMessage message(int number) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
 import dev.skein.client.SkeinClient;
@@ -22,15 +23,19 @@ import dev.skein.client.groups.GroupStatus;
 import dev.skein.client.groups.Webhook;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.recovery.RecoveryRequest;
+import dev.skein.core.RestoreLimits;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -107,6 +112,82 @@ class GroupRecoveryIT {
         assertEquals(List.of("a2", "b2", "c1"), drain("behind"));
         assertEquals(List.of("b2"), drain("current"));
         assertTrue(describe("hook").group().paused());
+        deleteNamespace("copy");
+    }
+
+    @Test
+    void aStuckMessageMakesNoOtherRepeatUnderAnotherNameAndShardCount() {
+        await(client.admin().createNamespace(NamespaceSpec.named("mail").withShards(2)));
+        create(GroupSpec.of("ordered", "mail:*"));
+        create(GroupSpec.of("unordered", "mail:*").unordered());
+        create(GroupSpec.of("single", "mail:a"));
+        publish("mail:a", "before");
+        publish("mail:a", "stuck");
+        publish("mail:a", "behind");
+        Instant until = IntStream.range(0, 8)
+                .mapToObj(i -> publish("mail:" + i, "done"))
+                .toList()
+                .get(7)
+                .time();
+        eventually(() -> assertTrue(Instant.now().isAfter(until.plusMillis(1))));
+        publish("mail:a", "too late");
+        Map.of("ordered", 3, "unordered", 1, "single", 3).forEach(GroupRecoveryIT::consumeAllButStuck);
+        backUp("mail");
+        deleteNamespace("mail");
+
+        await(client.backups()
+                .restore(
+                        backup,
+                        RestoreOptions.defaults()
+                                .withNewName("post")
+                                .withShards(3)
+                                .withUntil(until)));
+        publish("post:a", "new");
+
+        assertEquals(List.of("behind", "new", "stuck"), drain("ordered"));
+        assertEquals(List.of("behind", "new", "stuck"), drain("single"));
+        assertEquals(List.of("new", "stuck"), drain("unordered"));
+        deleteNamespace("post");
+    }
+
+    @Test
+    void aGroupGetsItsPurgedBacklogWhenThePurgeIsUndone() {
+        await(client.admin().createNamespace(NamespaceSpec.named("jobs").withShards(1)));
+        create(GroupSpec.of("undone", "jobs:*"));
+        publish("jobs:a", "stuck");
+        publish("jobs:b", "done");
+        consumeAllButStuck("undone", 1);
+        Instant until = backUp("jobs");
+        await(client.deletions().delete(Deletion.purge("jobs:a")));
+        backUp("jobs");
+        deleteNamespace("jobs");
+
+        await(client.backups()
+                .restore(backup, RestoreOptions.defaults().withUntil(until).withUndoRemovals(true)));
+
+        assertEquals(List.of("stuck"), drain("undone"));
+        deleteNamespace("jobs");
+    }
+
+    @Test
+    void aBacklogInTooManyChannelsIsReportedAndDeliveredWhole() {
+        await(client.admin().createNamespace(NamespaceSpec.named("wide").withShards(2)));
+        create(GroupSpec.of("wide", "wide:*"));
+        publish("wide:first", "done");
+        drain("wide");
+        int channels = RestoreLimits.PENDING_CHANNELS_MAX + 10;
+        IntStream.range(0, channels)
+                .mapToObj(i -> client.publish("wide:" + i, OutgoingMessage.of("" + i)))
+                .toList()
+                .forEach(CompletableFuture::join);
+        backUp("wide");
+        deleteNamespace("wide");
+
+        String notes = restoreAs("narrow").notes().toString();
+
+        assertTrue(notes.contains("channels of a shard have a backlog"), notes);
+        assertEquals(channels, drain("wide").size());
+        deleteNamespace("narrow");
     }
 
     @Test
@@ -129,6 +210,28 @@ class GroupRecoveryIT {
         assertEquals(List.of("a2", "b1"), drain("push"));
         await(client.groups().reset("push", GroupStart.earliest()));
         assertEquals(List.of("a1", "a2", "b1"), drain("push"));
+    }
+
+    /** Returns a time after the backup, and before whatever follows. */
+    private Instant backUp(String namespace) {
+        await(client.backups().create(backup, BackupOptions.defaults().withNamespace(namespace)));
+        Instant done = Instant.now();
+        eventually(() -> assertTrue(Instant.now().isAfter(done.plusMillis(1))));
+        return done;
+    }
+
+    private static void consumeAllButStuck(String group, int left) {
+        Worker worker = client.consume(group, 1, delivery -> {
+            if (delivery.message().text().equals("stuck")) {
+                delivery.reject(Duration.ofDays(1)).join();
+            }
+        });
+        try (worker) {
+            eventually(() -> {
+                GroupStatus.Lag lag = describe(group).lag();
+                assertTrue(lag.messages() == left && lag.retrying() == 1 && !lag.estimated(), lag::toString);
+            });
+        }
     }
 
     private RestoreReport restoreAs(String name) {
@@ -158,7 +261,7 @@ class GroupRecoveryIT {
     private static List<String> drain(String group) {
         Queue<String> texts = new ConcurrentLinkedQueue<>();
         Worker worker = client.consume(
-                group, 1, delivery -> texts.add(delivery.message().text()));
+                group, 16, delivery -> texts.add(delivery.message().text()));
         try (worker) {
             eventually(() -> {
                 GroupStatus.Lag lag = describe(group).lag();

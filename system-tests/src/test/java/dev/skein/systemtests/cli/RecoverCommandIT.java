@@ -53,6 +53,7 @@ class RecoverCommandIT {
             nodes.remove(0).closeAtOnce();
 
             assertPrints("shards to recover: 2", 0, "recover --dry-run");
+            assertPrints("revoked keys and tokens may work again", 0, "recover --dry-run");
             assertPrints("n0,n1 do not respond", 2, "recover --yes");
             assertPrints("n1 does not respond", 1, "recover --lost n0 --yes");
             assertPrints("lost node: n7", 1, "recover --lost n7 --yes");

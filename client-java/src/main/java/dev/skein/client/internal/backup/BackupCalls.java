@@ -85,10 +85,10 @@ final class BackupCalls {
         }
     }
 
-    Keys exportKeys() {
-        var request = ExportKeysRequest.getDefaultInstance();
-        return await(this.<ExportKeysResponse>send(calls, (stub, answer) -> stub.exportKeys(request, answer)))
-                .getKeys();
+    ExportKeysResponse exportKeys(int page) {
+        var request =
+                ExportKeysRequest.newBuilder().setPaged(true).setPage(page).build();
+        return await(send(calls, (stub, answer) -> stub.exportKeys(request, answer)));
     }
 
     BeginRestoreResponse beginRestore(BeginRestoreRequest request) {
@@ -109,10 +109,9 @@ final class BackupCalls {
                 this.<FinishRestoreResponse>send(transfers, (stub, answer) -> stub.finishRestore(request, answer)));
     }
 
-    int importKeys(Keys keys) {
+    ImportKeysResponse importKeys(Keys keys) {
         var request = ImportKeysRequest.newBuilder().setKeys(keys).build();
-        return await(this.<ImportKeysResponse>send(transfers, (stub, answer) -> stub.importKeys(request, answer)))
-                .getKeysAdded();
+        return await(send(transfers, (stub, answer) -> stub.importKeys(request, answer)));
     }
 
     /** An attempt gets the whole timeout: a large request on a slow link would never fit the usual few seconds. */

@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Creates one increment: copies a few shards at a time, then commits. */
 final class BackupRun {
@@ -54,8 +55,10 @@ final class BackupRun {
     BackupReport run() {
         BeginBackupResponse cluster = calls.beginBackup(options.namespaces());
         List<Namespace> namespaces = select(cluster.getNamespacesList());
-        Optional<Keys> keys = options.keys() ? Optional.of(calls.exportKeys()) : Optional.empty();
+        Optional<Stream<Keys>> keys = new CredentialCopy(calls, options.keys()).export();
         try (IncrementWriter increment = IncrementWriter.open(directory, cluster.getClusterId())) {
+            Manifest.Builder manifest = Manifest.newBuilder().setTimeMs(cluster.getTimeMs());
+            keys.map(increment::writeKeys).ifPresent(options.keys() ? manifest::setKeys : manifest::setRevocations);
             Iterator<ShardRecord> copied = runAll(copies(increment, namespaces)).iterator();
             List<NamespaceRecord> records = new ArrayList<>();
             for (Namespace namespace : namespaces) {
@@ -70,9 +73,8 @@ final class BackupRun {
                 }
                 records.add(record.build());
             }
-            Manifest.Builder manifest = Manifest.newBuilder().setTimeMs(cluster.getTimeMs());
             cluster.getNamespacesList().forEach(each -> manifest.putExisting(name(each), each.getEpoch()));
-            return increment.commit(manifest, records, keys).report();
+            return increment.commit(manifest, records).report();
         }
     }
 

@@ -34,12 +34,13 @@ final class NamespaceImport {
     }
 
     /** Returns the number of messages that the namespace has been given. */
-    long run(long untilMillis) {
+    long run(long untilMillis, RestoreLosses losses) {
         try {
             for (RestorePlan.Shard shard : plan.shards()) {
-                sources.add(new SourceShard(shard, untilMillis, plan.expiredMillis(), this::report));
+                sources.add(new SourceShard(shard, untilMillis, plan.expiredMillis(), losses, this::report));
+                losses.findNeverCopied(shard);
             }
-            mergeRuns();
+            mergeRuns(losses);
             targets.finish(copyChannels());
             report(0);
             return messages;
@@ -49,7 +50,7 @@ final class NamespaceImport {
         }
     }
 
-    private void mergeRuns() {
+    private void mergeRuns(RestoreLosses losses) {
         PriorityQueue<Integer> next = new PriorityQueue<>(
                 Comparator.<Integer>comparingLong(shard -> sources.get(shard).nextTimeMillis())
                         .thenComparingInt(shard -> shard));
@@ -60,6 +61,7 @@ final class NamespaceImport {
             Integer shard = next.remove();
             MessageRun run = sources.get(shard).takeRun();
             targets.add(run);
+            losses.checkAge(run);
             messages += run.getBodiesCount();
             if (sources.get(shard).hasRun()) {
                 next.add(shard);

@@ -1,10 +1,10 @@
 package dev.skein.client.internal.backup;
 
 import com.google.protobuf.ByteString;
+import dev.skein.client.backup.BackupException;
 import dev.skein.client.internal.backup.format.FileErrors;
-import dev.skein.client.internal.backup.format.ShardFile;
-import dev.skein.client.internal.backup.format.ShardFileReader;
 import dev.skein.core.Checks;
+import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.replication.v1.ChannelState;
 import java.io.BufferedOutputStream;
@@ -16,20 +16,26 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which messages of a source shard are gone, according to the channels of one shard file. It grows with the number of
  * channels and gaps, so it lives in memory-mapped temporary files and not on the heap.
  *
- * <p>A row is a range of serials: the offset and length of the channel's name, the first serial and the last. Rows are
- * sorted by name and first serial, and each channel has a row from serial 0.
+ * <p>A row is a range of serials: the offset and length of the channel's name, the first serial, the last, and the
+ * cause. Rows are sorted by the name's unsigned bytes and first serial, and each channel has a row from serial 0.
  */
 final class RemovalTable {
 
-    private static final int ROW_BYTES = 24;
+    private static final int ROW_BYTES = 28;
     private static final int NAME_LENGTH = 4;
     private static final int FIRST = 8;
     private static final int LAST = 16;
+    private static final int CAUSE = 24;
 
     private final ByteBuffer names;
     private final ByteBuffer rows;
@@ -39,25 +45,47 @@ final class RemovalTable {
         this.rows = rows;
     }
 
-    static RemovalTable of(ShardFile file) {
+    /** Channel records in the order of their names. */
+    @FunctionalInterface
+    interface Source {
+        void forEach(Consumer<ChannelState> target);
+    }
+
+    static RemovalTable of(Source channels) {
         try (FileChannel names = temporaryFile();
-                FileChannel rows = temporaryFile();
-                ShardFileReader channels = file.channels()) {
-            write(channels, stream(names), stream(rows));
+                FileChannel rows = temporaryFile()) {
+            Writer writer = new Writer(stream(names), stream(rows));
+            channels.forEach(writer::add);
+            writer.names.flush();
+            writer.rows.flush();
             return new RemovalTable(map(names), map(rows));
         } catch (IOException failed) {
-            throw FileErrors.unwritable(Path.of(System.getProperty("java.io.tmpdir")), failed);
+            throw unwritable(failed);
         }
     }
 
-    /** A channel without rows has been forgotten, so all its messages are gone. */
-    boolean isGone(byte[] channel, long serial) {
+    /** Why a message is gone, according to the last table that says so; null if none does. */
+    static @Nullable GapCause lastCause(List<RemovalTable> tables, byte[] channel, long serial) {
+        GapCause cause = null;
+        for (int i = tables.size() - 1; i >= 0 && cause == null; i--) {
+            cause = tables.get(i).cause(channel, serial);
+        }
+        return cause;
+    }
+
+    boolean hasSuperseded() {
+        return IntStream.range(0, rows.limit() / ROW_BYTES)
+                .anyMatch(row -> rows.getInt(row * ROW_BYTES + CAUSE) == GapCause.GAP_CAUSE_SUPERSEDED_VALUE);
+    }
+
+    /** A channel without rows has been forgotten with all its messages. */
+    private @Nullable GapCause cause(byte[] channel, long serial) {
         ByteBuffer name = ByteBuffer.wrap(channel);
         int low = 0;
         int high = rows.limit() / ROW_BYTES;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            int order = name(middle).compareTo(name);
+            int order = compare(name(middle), name);
             if (order < 0 || (order == 0 && rows.getLong(middle * ROW_BYTES + FIRST) <= serial)) {
                 low = middle + 1;
             } else {
@@ -65,41 +93,29 @@ final class RemovalTable {
             }
         }
         int row = low - 1;
-        return row < 0 || !name(row).equals(name) || serial <= rows.getLong(row * ROW_BYTES + LAST);
+        if (row < 0 || !name(row).equals(name)) {
+            return GapCause.GAP_CAUSE_RETENTION;
+        }
+        return serial <= rows.getLong(row * ROW_BYTES + LAST)
+                ? Objects.requireNonNullElse(
+                        GapCause.forNumber(rows.getInt(row * ROW_BYTES + CAUSE)), GapCause.UNRECOGNIZED)
+                : null;
+    }
+
+    /** {@link ByteBuffer#compareTo} compares signed bytes, which misplaces names that are not ASCII. */
+    private static int compare(ByteBuffer left, ByteBuffer right) {
+        int at = left.mismatch(right);
+        return at < 0 || at == left.limit() || at == right.limit()
+                ? left.limit() - right.limit()
+                : Byte.compareUnsigned(left.get(at), right.get(at));
     }
 
     private ByteBuffer name(int row) {
         return names.slice(rows.getInt(row * ROW_BYTES), rows.getInt(row * ROW_BYTES + NAME_LENGTH));
     }
 
-    private static void write(ShardFileReader channels, DataOutputStream names, DataOutputStream rows)
-            throws IOException {
-        String current = "";
-        int offset = 0;
-        while (channels.hasNext()) {
-            for (ChannelState channel : channels.next().getChannelsList()) {
-                ByteString name = channel.getChannelBytes();
-                if (!channel.getChannel().equals(current)) {
-                    current = channel.getChannel();
-                    offset = names.size();
-                    name.writeTo(names);
-                    writeRow(rows, offset, name.size(), 0, channel.getFirstSerial() - 1);
-                }
-                for (HistoryGap gap : channel.getGapsList()) {
-                    writeRow(rows, offset, name.size(), gap.getFirstSerial(), gap.getLastSerial());
-                }
-            }
-        }
-        names.flush();
-        rows.flush();
-    }
-
-    private static void writeRow(DataOutputStream rows, int name, int length, long first, long last)
-            throws IOException {
-        rows.writeInt(name);
-        rows.writeInt(length);
-        rows.writeLong(first);
-        rows.writeLong(last);
+    private static BackupException unwritable(IOException failed) {
+        return FileErrors.unwritable(Path.of(System.getProperty("java.io.tmpdir")), failed);
     }
 
     private static FileChannel temporaryFile() throws IOException {
@@ -117,5 +133,39 @@ final class RemovalTable {
             throw new IOException(Checks.text("bytes of a shard's channels and gaps", file.size(), "at most 2 GiB"));
         }
         return file.map(FileChannel.MapMode.READ_ONLY, 0, file.size());
+    }
+
+    private static final class Writer {
+        final DataOutputStream names;
+        final DataOutputStream rows;
+        private ByteString name = ByteString.EMPTY;
+
+        Writer(DataOutputStream names, DataOutputStream rows) {
+            this.names = names;
+            this.rows = rows;
+        }
+
+        void add(ChannelState channel) {
+            try {
+                if (!channel.getChannelBytes().equals(name)) {
+                    name = channel.getChannelBytes();
+                    name.writeTo(names);
+                    addRow(0, channel.getFirstSerial() - 1, GapCause.GAP_CAUSE_RETENTION_VALUE);
+                }
+                for (HistoryGap gap : channel.getGapsList()) {
+                    addRow(gap.getFirstSerial(), gap.getLastSerial(), gap.getCauseValue());
+                }
+            } catch (IOException failed) {
+                throw unwritable(failed);
+            }
+        }
+
+        private void addRow(long first, long last, int cause) throws IOException {
+            rows.writeInt(names.size() - name.size());
+            rows.writeInt(name.size());
+            rows.writeLong(first);
+            rows.writeLong(last);
+            rows.writeInt(cause);
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.skein.client.internal.backup;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
+import dev.skein.client.backup.BackupException;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.client.internal.backup.format.ShardFile;
@@ -31,9 +32,15 @@ import java.util.stream.Stream;
  * @param groups its consumer groups at that time
  * @param deleted whether the cluster no longer had this namespace at the last increment
  * @param expiredMillis messages whose time to live had passed at this time are left out
+ * @param notes what these files cannot restore
  */
 record RestorePlan(
-        NamespaceSpec spec, List<ConsumerGroup> groups, List<Shard> shards, boolean deleted, long expiredMillis) {
+        NamespaceSpec spec,
+        List<ConsumerGroup> groups,
+        List<Shard> shards,
+        boolean deleted,
+        long expiredMillis,
+        List<String> notes) {
 
     /**
      * The files of one source shard.
@@ -41,8 +48,31 @@ record RestorePlan(
      * @param files a full copy and the files that continue it
      * @param settled the last of them that lies wholly within the restored time
      * @param removals the one whose channels say which messages of it and of earlier files are gone
+     * @param recovery leads from the last of the files to the newest file of the shard, whose removals also apply
      */
-    record Shard(List<ShardFile> files, Optional<ShardFile> settled, Optional<ShardFile> removals) {
+    record Shard(
+            List<ShardFile> files,
+            Optional<ShardFile> settled,
+            Optional<ShardFile> removals,
+            Optional<EpochChange> recovery) {
+
+        /** How many of the files lie wholly within the restored time. */
+        int settledFiles() {
+            return settled.map(files::indexOf).orElse(-1) + 1;
+        }
+
+        /** The removals that apply, oldest first. */
+        List<RemovalTable.Source> removalSources() {
+            List<RemovalTable.Source> sources = new ArrayList<>();
+            removals.ifPresent(file -> sources.add(file::forEachChannel));
+            recovery.ifPresent(change -> sources.add(change::forEachRemoval));
+            return sources;
+        }
+
+        /** Whether some of them were recorded after the restored time. */
+        boolean hasLaterRemovals() {
+            return recovery.isPresent() || !removals.equals(settled);
+        }
 
         ShardFile last() {
             return files.get(files.size() - 1);
@@ -110,39 +140,93 @@ record RestorePlan(
         List<Version> generation = new ArrayList<>(history);
         generation.removeIf(each -> each.record.getEpoch() != version.record.getEpoch());
         Collections.reverse(generation);
+        String name = version.record.getSpec().getName();
+        long until = untilMillis(options);
+        List<String> notes = new ArrayList<>();
+        if (generation.get(0).timeMillis > until
+                && history.stream().anyMatch(each -> each.timeMillis < generation.get(0).timeMillis)) {
+            notes.add(name
+                    + " was deleted and created again; the earlier namespace is restored only if removals are undone");
+        }
         List<Shard> shards = new ArrayList<>();
         for (int shard = 0; shard < version.files.size(); shard++) {
             List<ShardFile> files = new ArrayList<>();
             for (Version each : generation) {
                 files.add(each.files.get(shard));
             }
-            long until = untilMillis(options);
-            shards.add(options.undoRemovals() ? asOf(files, until) : latest(files, until));
+            String label = name + "/" + shard;
+            Consumer<String> note = text -> notes.add(label + " " + text);
+            shards.add(options.undoRemovals() ? asOf(files, until, note) : latest(files, until, note));
         }
         return new RestorePlan(
                 version.record.getSpec(),
                 version.record.getGroupsList(),
                 shards,
                 !exists(last, version.record),
-                version.timeMillis);
+                version.timeMillis,
+                notes);
     }
 
-    /** The newest history, with every removal that the backup knows. */
-    private static Shard latest(List<ShardFile> all, long until) {
-        List<ShardFile> files = chain(all, all.size() - 1);
+    /** The history that the shard had at the time, with every removal that the backup knows. */
+    private static Shard latest(List<ShardFile> all, long until, Consumer<String> note) {
+        int newest = all.size() - 1;
+        int last = newest;
+        for (int i = newest; i > 0; i--) {
+            if (all.get(i).isFull() && precedesLoss(new EpochChange(all.get(i - 1), all.get(i)), until, note)) {
+                last = i - 1;
+            }
+        }
+        List<ShardFile> files = chain(all, last);
         int settled = lastSettled(files, until);
         return new Shard(
                 files,
                 settled < 0 ? Optional.empty() : Optional.of(files.get(settled)),
-                Optional.of(files.get(files.size() - 1)));
+                Optional.of(all.get(last)),
+                last == newest ? Optional.empty() : Optional.of(new EpochChange(all.get(last), all.get(newest))));
+    }
+
+    /** Whether a recovery lost messages after the restored time. If it lost none, the later files have them all. */
+    private static boolean precedesLoss(EpochChange change, long until, Consumer<String> note) {
+        boolean precedes = !change.hasContinuedAt(until);
+        long lost;
+        try {
+            lost = change.lostSerials();
+        } catch (BackupException damaged) {
+            if (precedes) {
+                throw damaged;
+            }
+            note.accept("may have lost messages in a forced recovery: " + damaged.getMessage());
+            return false;
+        }
+        if (lost > 0) {
+            note.accept(
+                    precedes
+                            ? beforeRecovery(change.before())
+                                    + "; later deletions apply only to messages that the recovery kept"
+                            : "lost up to " + lost
+                                    + " backed-up messages in a forced recovery; to get them, restore until "
+                                    + timeOf(change.before()));
+        }
+        return precedes && lost > 0;
+    }
+
+    private static String beforeRecovery(ShardFile last) {
+        return "is restored from its backup before a forced recovery, which ends at " + timeOf(last);
+    }
+
+    private static Instant timeOf(ShardFile file) {
+        return Instant.ofEpochMilli(file.record().getTimeMs());
     }
 
     /** The history as the last file before the time knew it, and the messages of the file that continues that one. */
-    private static Shard asOf(List<ShardFile> all, long until) {
+    private static Shard asOf(List<ShardFile> all, long until, Consumer<String> note) {
         int settled = lastSettled(all, until);
         boolean continued = settled + 1 < all.size() && !all.get(settled + 1).isFull();
         Optional<ShardFile> file = settled < 0 ? Optional.empty() : Optional.of(all.get(settled));
-        return new Shard(chain(all, settled < 0 || continued ? settled + 1 : settled), file, file);
+        if (!continued && settled + 1 < all.size()) {
+            file.map(RestorePlan::beforeRecovery).ifPresent(note);
+        }
+        return new Shard(chain(all, settled < 0 || continued ? settled + 1 : settled), file, file, Optional.empty());
     }
 
     private static int lastSettled(List<ShardFile> files, long until) {

@@ -7,6 +7,7 @@ import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
 import dev.skein.client.internal.backup.format.BackupDirectory;
 import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -15,10 +16,10 @@ import dev.skein.proto.backup.v1.BeginRestoreRequest;
 import dev.skein.proto.backup.v1.BeginRestoreResponse;
 import dev.skein.proto.backup.v1.Catalog;
 import dev.skein.proto.backup.v1.FinishRestoreResponse;
-import dev.skein.proto.backup.v1.Keys;
 import dev.skein.proto.backup.v1.ShardRecord;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +30,6 @@ import java.util.UUID;
  * before the first becomes visible.
  */
 final class RestoreRun {
-
-    /** Each key takes a round of the control group. */
-    private static final int KEYS_PER_CALL = 16;
 
     private final BackupCalls calls;
     private final Path directory;
@@ -58,7 +56,8 @@ final class RestoreRun {
             String text = Checks.text("namespaces", names, "exactly one, to restore under a new name");
             throw new SkeinException(Reason.INVALID_ARGUMENT, text, RetryAdvice.NEVER, Map.of());
         }
-        Keys keys = options.keys() ? keys(backup) : Keys.getDefaultInstance();
+        CredentialCopy credentials = new CredentialCopy(calls, options.keys());
+        credentials.check(backup);
         List<BeginRestoreRequest> requests =
                 plans.stream().map(plan -> request(backup, plan)).toList();
         checkNames(requests);
@@ -67,7 +66,11 @@ final class RestoreRun {
             meter.add(0, 0, 0);
         });
 
-        int keysAdded = importKeys(keys);
+        plans.stream()
+                .flatMap(plan -> plan.shards().stream())
+                .flatMap(shard -> shard.recovery().stream())
+                .forEach(change -> change.after().checkBlocks());
+        int keysAdded = credentials.restore(backup.lastIncrement(), notes::add);
         long fileBytes = plans.stream()
                 .flatMap(RestorePlan::files)
                 .mapToLong(file -> file.record().getBeforeChannels().getBytes())
@@ -83,19 +86,12 @@ final class RestoreRun {
         return new RestoreReport(restored, keysAdded, notes);
     }
 
-    /** Those of an earlier increment may have been revoked since. */
-    private static Keys keys(BackupDirectory backup) {
-        String text = "the last increment of " + backup.root() + " was created without API keys";
-        return backup.lastIncrement()
-                .readKeys()
-                .orElseThrow(() -> new SkeinException(Reason.NOT_FOUND, text, RetryAdvice.NEVER, Map.of()));
-    }
-
     private BeginRestoreRequest request(BackupDirectory backup, RestorePlan plan) {
         NamespaceSpec.Builder spec = plan.spec().toBuilder();
         options.newName().ifPresent(spec::setName);
         options.homeRegion().ifPresent(region -> spec.setHomeRegion(region).clearAutoHome());
         options.regions().ifPresent(regions -> spec.clearRegions().addAllRegions(regions));
+        options.retentionAge().ifPresent(age -> spec.getRetentionBuilder().setAgeMs(age.toMillis()));
         if (options.shards() != 0) {
             spec.setShards(options.shards());
         }
@@ -116,16 +112,17 @@ final class RestoreRun {
                 .build();
     }
 
-    /** Covers all that decides which records are sent. A release that numbers them differently must change the 1. */
+    /** Covers all that decides which records are sent. A release that numbers them differently must change the 2. */
     private String restoreId(Catalog catalog, RestorePlan plan, int shards) {
         List<Object> inputs = List.of(
-                1,
+                2,
                 catalog.getBackupId(),
                 catalog.getIncrements(),
                 catalog.getManifest().getChecksum(),
                 plan.name(),
                 RestorePlan.untilMillis(options),
                 options.undoRemovals(),
+                options.retentionAge().map(Duration::toMillis).orElse(-1L),
                 shards);
         return UUID.nameUUIDFromBytes(inputs.toString().getBytes(StandardCharsets.UTF_8))
                 .toString();
@@ -150,12 +147,15 @@ final class RestoreRun {
     private RestoreReport.Namespace fill(RestorePlan plan, BeginRestoreRequest request, long fileBytes) {
         BeginRestoreResponse begun = calls.beginRestore(request);
         Namespace namespace = begun.getNamespace();
+        NamespaceSpec spec = namespace.getSpec();
+        RestoreLosses losses = new RestoreLosses(spec.getRetention().getAgeMs(), System.currentTimeMillis());
         long messages = namespace.getRestoring()
                 ? new NamespaceImport(
                                 plan, new TargetShards(calls, namespace, options.undoRemovals()), meter, fileBytes)
-                        .run(RestorePlan.untilMillis(options))
+                        .run(RestorePlan.untilMillis(options), losses)
                 : 0;
-        NamespaceSpec spec = namespace.getSpec();
+        notes.addAll(plan.notes());
+        notes.addAll(losses.notes());
         if (plan.deleted()) {
             notes.add(plan.name() + " was deleted after its last increment");
         }
@@ -171,8 +171,30 @@ final class RestoreRun {
         List<CreateGroupRequest> groups = plan.groups().stream()
                 .map(group -> RestoredGroups.request(group, shards, name))
                 .toList();
+        BeginRestoreResponse created = groups.isEmpty()
+                ? BeginRestoreResponse.getDefaultInstance()
+                : calls.beginRestore(request.toBuilder().addAllGroups(groups).build());
+        if (created.hasNamespace() && !created.getResumed()) {
+            throw new SkeinException(
+                    Reason.UNKNOWN_NAMESPACE, name + " was deleted during the restore", RetryAdvice.NEVER, Map.of());
+        }
+        List<RestoredGroups.Progress> progress = plan.groups().stream()
+                .map(group -> importProgress(plan, group, shards, created))
+                .toList();
         FinishRestoreResponse response = calls.finishRestore(name, request.getRestoreId(), groups);
-        groups.forEach(group -> notes.add(RestoredGroups.note(group, response)));
+        for (int i = 0; i < groups.size(); i++) {
+            notes.add(RestoredGroups.note(groups.get(i), response, progress.get(i)));
+            notes.addAll(RestoredGroups.losses(plan.groups().get(i), shards, name));
+        }
+    }
+
+    private RestoredGroups.Progress importProgress(
+            RestorePlan plan, ConsumerGroup group, List<ShardRecord> shards, BeginRestoreResponse created) {
+        long generation = created.getGenerationsOrDefault(group.getSpec().getName(), 0);
+        meter.add(0, 0, 0);
+        return generation != 0 && RestoredGroups.isListed(group, shards)
+                ? new ProgressImport(calls, created.getNamespace(), group, generation).run(plan)
+                : RestoredGroups.Progress.BY_TIME;
     }
 
     private void noteChanges(NamespaceSpec wanted, NamespaceSpec actual) {
@@ -189,24 +211,5 @@ final class RestoreRun {
     private static String goal(NamespaceSpec spec) {
         String goal = spec.getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_REGION ? "REGION" : "ZONE";
         return spec.getVoters() == 0 ? goal : goal + " with " + spec.getVoters() + " voters";
-    }
-
-    private int importKeys(Keys keys) {
-        int added = 0;
-        for (var some : portions(keys.getRevocationsList())) {
-            added += calls.importKeys(Keys.newBuilder().addAllRevocations(some).build());
-        }
-        for (var some : portions(keys.getKeysList())) {
-            added += calls.importKeys(Keys.newBuilder().addAllKeys(some).build());
-        }
-        return added;
-    }
-
-    private static <T> List<List<T>> portions(List<T> all) {
-        List<List<T>> portions = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += KEYS_PER_CALL) {
-            portions.add(all.subList(from, Math.min(all.size(), from + KEYS_PER_CALL)));
-        }
-        return portions;
     }
 }

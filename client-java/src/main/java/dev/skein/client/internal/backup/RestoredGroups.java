@@ -1,5 +1,8 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.core.ChannelPattern;
+import dev.skein.core.RestoreLimits;
+import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.GroupSpec;
@@ -9,14 +12,24 @@ import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ConsumerBacklog;
 import dev.skein.wire.ChannelHash;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * How a restore creates the consumer groups of a backup. Progress is a place in a shard's log, and a restore writes new
- * logs, possibly of other shards. Only times carry over. So a group starts at the time of the oldest message that it
- * was not done with: it misses nothing, and may get later messages again.
+ * How a restore creates the consumer groups of a backup. {@link ProgressImport} restores their progress by channel.
+ * If the backup or the cluster is too old for that, a group starts at the time of the oldest message that it was not
+ * done with: it misses nothing, and may get later messages again.
  */
 final class RestoredGroups {
+
+    /** How a group's progress was restored. */
+    enum Progress {
+        EXACT,
+        REWOUND,
+        TOO_MANY_CHANNELS,
+        BY_TIME
+    }
 
     private RestoredGroups() {}
 
@@ -31,7 +44,7 @@ final class RestoredGroups {
         spec.setChannels(rename(spec.getChannels(), group.getNamespace(), namespace));
         spec.setDeadLetterChannel(rename(spec.getDeadLetterChannel(), group.getNamespace(), namespace));
         long afterAll = shards.stream().mapToLong(ShardRecord::getTimeMs).max().orElse(0) + 1;
-        long since = shardsOf(group, shards).stream()
+        long since = shardsOf(group.getSpec().getChannels(), shards).stream()
                 .mapToLong(shard -> oldestMillis(group, shard))
                 .reduce(Math.max(afterAll, startMillis(group)), Math::min);
         GroupStart.Builder start = GroupStart.newBuilder();
@@ -43,7 +56,7 @@ final class RestoredGroups {
     }
 
     /** What the operator should know about a group. */
-    static String note(CreateGroupRequest request, FinishRestoreResponse response) {
+    static String note(CreateGroupRequest request, FinishRestoreResponse response, Progress progress) {
         String name = request.getSpec().getName();
         if (!response.getGroupsRestoredList().contains(name)) {
             return "consumer group " + name + " is left out: "
@@ -52,25 +65,66 @@ final class RestoredGroups {
         String start = request.getStart().getEarliest()
                 ? "the earliest message"
                 : Instant.ofEpochMilli(request.getStart().getSinceMs()).toString();
-        return "consumer group " + name + " continues from " + start
+        String how =
+                switch (progress) {
+                    case EXACT -> "where it was in each channel";
+                    case REWOUND ->
+                        "where it was in each channel, and may repeat messages in channels that got removed ones back";
+                    case TOO_MANY_CHANNELS ->
+                        "but may repeat acknowledged messages, because more than " + RestoreLimits.PENDING_CHANNELS_MAX
+                                + " channels of a shard have a backlog";
+                    case BY_TIME -> "from " + start + ", and may repeat acknowledged messages";
+                };
+        return "consumer group " + name + " continues " + how + "; attempts count from zero"
                 + (request.getSpec().hasWebhook() ? "; its webhook is paused, and needs its secret again" : "");
     }
 
+    /** What else a group's copy does not keep. */
+    static List<String> losses(ConsumerGroup group, List<ShardRecord> shards, String namespace) {
+        List<String> notes = new ArrayList<>();
+        long lost = shards.stream()
+                .flatMap(shard -> backlog(group, shard).stream())
+                .mapToLong(ConsumerBacklog::getUnreportedLosses)
+                .sum();
+        if (lost > 0) {
+            notes.add("consumer group " + group.getSpec().getName() + " had lost " + lost
+                    + " messages to retention; the restore gives its workers no gap for them");
+        }
+        String letters = group.getSpec().getDeadLetterChannel();
+        if (!namespace.equals(group.getNamespace())
+                && !letters.isEmpty()
+                && !letters.startsWith(group.getNamespace() + ":")) {
+            notes.add("earlier dead letters in " + Printable.excerpt(letters) + " belong to " + group.getNamespace()
+                    + ", so deleting from " + namespace + " does not remove them");
+        }
+        return notes;
+    }
+
+    /** Whether the files list all pending channels of the group. */
+    static boolean isListed(ConsumerGroup group, List<ShardRecord> shards) {
+        return shardsOf(group.getSpec().getChannels(), shards).stream()
+                .allMatch(shard ->
+                        backlog(group, shard).filter(ConsumerBacklog::getListed).isPresent());
+    }
+
     /** A group of one channel may exist in that channel's shard only. */
-    private static List<ShardRecord> shardsOf(ConsumerGroup group, List<ShardRecord> shards) {
-        String channels = group.getSpec().getChannels();
-        return channels.endsWith("*") ? shards : List.of(shards.get(ChannelHash.shardOf(channels, shards.size())));
+    static <T> List<T> shardsOf(String channels, List<T> shards) {
+        ChannelPattern pattern = ChannelPattern.parse(channels);
+        return pattern.isPrefix() ? shards : List.of(shards.get(ChannelHash.shardOf(pattern.prefix(), shards.size())));
     }
 
     /** A shard that had not started the group's generation yet has all its messages since that start to deliver. */
     private static long oldestMillis(ConsumerGroup group, ShardRecord shard) {
-        for (ConsumerBacklog backlog : shard.getConsumersList()) {
-            if (backlog.getGroup().equals(group.getSpec().getName())
-                    && backlog.getGeneration() == group.getGeneration()) {
-                return backlog.hasOldestMs() ? backlog.getOldestMs() : Long.MAX_VALUE;
-            }
-        }
-        return startMillis(group);
+        return backlog(group, shard)
+                .map(backlog -> backlog.hasOldestMs() ? backlog.getOldestMs() : Long.MAX_VALUE)
+                .orElse(startMillis(group));
+    }
+
+    private static Optional<ConsumerBacklog> backlog(ConsumerGroup group, ShardRecord shard) {
+        return shard.getConsumersList().stream()
+                .filter(backlog -> backlog.getGroup().equals(group.getSpec().getName())
+                        && backlog.getGeneration() == group.getGeneration())
+                .findFirst();
     }
 
     private static long startMillis(ConsumerGroup group) {
@@ -81,7 +135,7 @@ final class RestoredGroups {
         };
     }
 
-    private static String rename(String channels, String from, String to) {
+    static String rename(String channels, String from, String to) {
         return channels.startsWith(from + ":") ? to + channels.substring(from.length()) : channels;
     }
 }

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -29,24 +30,29 @@ final class SourceShard implements AutoCloseable {
     private final RestorePlan.Shard plan;
     private final long untilMillis;
     private final long expiredMillis;
+    private final RestoreLosses losses;
+    private final EarlierValues earlier;
     private final LongConsumer listener;
     private final Iterator<ShardFile> files;
     private final Deque<MessageRun> runs = new ArrayDeque<>();
 
-    /** Null if no removals apply to the file that is being read. */
-    private @Nullable RemovalTable removals;
+    /** Those that apply to the file that is being read. */
+    private List<RemovalTable> removals;
 
     private @Nullable ShardFile file;
     private @Nullable ShardFileReader reader;
 
     /** @param listener gets the size in the file of each chunk of runs that was read */
-    SourceShard(RestorePlan.Shard plan, long untilMillis, long expiredMillis, LongConsumer listener) {
+    SourceShard(
+            RestorePlan.Shard plan, long untilMillis, long expiredMillis, RestoreLosses losses, LongConsumer listener) {
         this.plan = plan;
         this.untilMillis = untilMillis;
         this.expiredMillis = expiredMillis;
         this.listener = listener;
         this.files = plan.files().iterator();
-        this.removals = plan.removals().map(RemovalTable::of).orElse(null);
+        this.removals = plan.removalSources().stream().map(RemovalTable::of).toList();
+        this.losses = losses;
+        this.earlier = new EarlierValues(plan, removals, untilMillis, losses.withheld);
     }
 
     /** Reads on until there is a run; false at the end. */
@@ -69,22 +75,28 @@ final class SourceShard implements AutoCloseable {
         return runs.remove();
     }
 
+    /** Passes on the channels, and returns the shard's summary. */
+    ShardSummary readChannels(Consumer<ChannelState> target) {
+        Consumer<ChannelState> exempting = channel -> earlier.exempt(channel, target);
+        ShardSummary summary = readFilesChannels(exempting);
+        plan.recovery().ifPresent(change -> change.forEachRemoval(exempting));
+        return summary;
+    }
+
     /**
-     * Passes on the channels, and returns the shard's summary.
-     *
-     * <p>The last file may know serials from after the restored time. Then the settled file gives each channel the
+     * The last file may know serials from after the restored time. Then the settled file gives each channel the
      * serials that are known to lie before that time, and the last file adds only epochs and removals.
      */
-    ShardSummary readChannels(Consumer<ChannelState> target) {
+    private ShardSummary readFilesChannels(Consumer<ChannelState> target) {
         ShardFile last = plan.last();
         if (plan.settled().isPresent()) {
-            ShardSummary summary = readChannels(plan.settled().get(), target);
+            ShardSummary summary = plan.settled().get().forEachChannel(target);
             if (plan.settled().get().equals(last)) {
                 return summary;
             }
         }
         boolean withRemovals = plan.removals().equals(Optional.of(last));
-        return readChannels(last, channel -> {
+        return last.forEachChannel(channel -> {
             ChannelState.Builder cut = channel.toBuilder().clearLastSerial();
             target.accept(
                     (withRemovals ? cut : cut.clearGaps().clearFirstSerial().clearTrimmedTimeMs()).build());
@@ -102,7 +114,7 @@ final class SourceShard implements AutoCloseable {
     private boolean openNextFile() {
         close();
         if (file != null && plan.removals().equals(Optional.of(file))) {
-            removals = null;
+            removals = List.of();
         }
         if (!files.hasNext()) {
             return false;
@@ -127,16 +139,21 @@ final class SourceShard implements AutoCloseable {
         byte[] channel = run.getChannel().getBytes(StandardCharsets.UTF_8);
         int start = 0;
         for (int i = 0; i < run.getBodiesCount(); i++) {
-            boolean gone = removals != null && removals.isGone(channel, run.getFirstSerial() + i);
-            if (gone || isExpired(run, i)) {
+            long serial = run.getFirstSerial() + i;
+            boolean gone = RemovalTable.lastCause(removals, channel, serial) != null
+                    && !earlier.contains(run.getChannel(), serial);
+            long ttlMillis = ttlMillis(run, i);
+            if (gone || ttlMillis <= expiredMillis - run.getTimeMs()) {
                 addSlice(run, start, i);
                 start = i + 1;
+            } else if (ttlMillis <= losses.nowMillis - run.getTimeMs()) {
+                losses.expired.add(run.getChannel(), 1);
             }
         }
         addSlice(run, start, run.getBodiesCount());
     }
 
-    private boolean isExpired(MessageRun run, int ordinal) {
+    private long ttlMillis(MessageRun run, int ordinal) {
         long ttlMillis = 0;
         try {
             CodedInputStream body = run.getBodies(ordinal).newCodedInput();
@@ -150,7 +167,7 @@ final class SourceShard implements AutoCloseable {
         } catch (IOException undecodable) {
             throw Objects.requireNonNull(file).damaged("a message of " + run.getChannel() + " cannot be decoded");
         }
-        return ttlMillis > 0 && ttlMillis <= expiredMillis - run.getTimeMs();
+        return ttlMillis > 0 ? ttlMillis : Long.MAX_VALUE;
     }
 
     private void addSlice(MessageRun run, int from, int to) {
@@ -164,17 +181,5 @@ final class SourceShard implements AutoCloseable {
                     .addAllBodies(run.getBodiesList().subList(from, to))
                     .build());
         }
-    }
-
-    private static ShardSummary readChannels(ShardFile from, Consumer<ChannelState> target) {
-        ShardSummary summary = ShardSummary.getDefaultInstance();
-        try (ShardFileReader channels = from.channels()) {
-            while (channels.hasNext()) {
-                ExportChunk chunk = channels.next();
-                chunk.getChannelsList().forEach(target);
-                summary = chunk.getEnd();
-            }
-        }
-        return summary;
     }
 }

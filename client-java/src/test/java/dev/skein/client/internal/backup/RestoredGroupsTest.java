@@ -67,7 +67,9 @@ final class RestoredGroupsTest {
         assertEquals(
                 "consumer group push is left out: the cluster has not created it",
                 RestoredGroups.note(
-                        request(List.of(shard(900, backlog()))), FinishRestoreResponse.getDefaultInstance()));
+                        request(List.of(shard(900, backlog()))),
+                        FinishRestoreResponse.getDefaultInstance(),
+                        RestoredGroups.Progress.BY_TIME));
     }
 
     private CreateGroupRequest request(List<ShardRecord> shards) {

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** A complete increment: its directory and the records of its manifest. */
@@ -62,12 +63,15 @@ public record Increment(Path directory, Manifest manifest, List<NamespaceRecord>
                 .toList();
     }
 
-    public Optional<Keys> readKeys() {
-        if (!manifest.hasKeys()) {
-            return Optional.empty();
-        }
-        try (BlockReader blocks = BlockReader.open(directory.resolve(KEYS), manifest.getKeys())) {
-            return Optional.of(blocks.read(Keys.parser()));
+    /** Reads the pages of API keys and revocations, if the increment has any. */
+    public void readKeys(Consumer<Keys> target) {
+        if (manifest.hasKeys() || manifest.hasRevocations()) {
+            FileDigest digest = manifest.hasKeys() ? manifest.getKeys() : manifest.getRevocations();
+            try (BlockReader blocks = BlockReader.open(directory.resolve(KEYS), digest)) {
+                while (blocks.hasNext()) {
+                    target.accept(blocks.read(Keys.parser()));
+                }
+            }
         }
     }
 

@@ -21,7 +21,6 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -80,13 +79,22 @@ public final class IncrementWriter implements AutoCloseable {
         return backup.nextDirectory().resolve(Increment.fileName(namespace, shard));
     }
 
+    /** Writes the file of API keys and revocations durably. */
+    public FileDigest writeKeys(Stream<Keys> pages) {
+        try (BlockWriter writer = BlockWriter.create(backup.nextDirectory().resolve(Increment.KEYS))) {
+            pages.forEachOrdered(writer::write);
+            writer.sync();
+            return writer.digest();
+        }
+    }
+
     /**
      * Completes the increment.
      *
-     * @param manifest without its number and digests
+     * @param manifest without its number and the digest of its predecessor
      * @param namespaces whose shard files are durable
      */
-    public Increment commit(Manifest.Builder manifest, List<NamespaceRecord> namespaces, Optional<Keys> keys) {
+    public Increment commit(Manifest.Builder manifest, List<NamespaceRecord> namespaces) {
         Path directory = backup.nextDirectory();
         Catalog before = backup.catalog();
         manifest.setIncrement(before.getIncrements() + 1);
@@ -94,9 +102,7 @@ public final class IncrementWriter implements AutoCloseable {
             manifest.setPrevious(before.getManifest());
         }
         try {
-            deleteAllBut(namespaces);
-            keys.ifPresent(
-                    all -> manifest.setKeys(BlockWriter.writeFile(directory.resolve(Increment.KEYS), List.of(all))));
+            deleteAllBut(namespaces, manifest.hasKeys() || manifest.hasRevocations());
             List<MessageLite> records = new ArrayList<>(List.of(manifest.build()));
             records.addAll(namespaces);
             FileDigest digest = BlockWriter.writeFile(directory.resolve(Increment.MANIFEST), records);
@@ -178,8 +184,11 @@ public final class IncrementWriter implements AutoCloseable {
     }
 
     /** An interrupted attempt may have covered other namespaces, or the keys. */
-    private void deleteAllBut(List<NamespaceRecord> namespaces) throws IOException {
+    private void deleteAllBut(List<NamespaceRecord> namespaces, boolean keys) throws IOException {
         Set<Path> kept = new HashSet<>();
+        if (keys) {
+            kept.add(backup.nextDirectory().resolve(Increment.KEYS));
+        }
         for (NamespaceRecord namespace : namespaces) {
             for (int shard = 0; shard < namespace.getShardsCount(); shard++) {
                 kept.add(shardFile(namespace.getSpec().getName(), shard));

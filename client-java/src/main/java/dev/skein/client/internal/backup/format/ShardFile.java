@@ -3,7 +3,11 @@ package dev.skein.client.internal.backup.format;
 import dev.skein.client.backup.BackupException;
 import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.backup.v1.ShardRecord;
+import dev.skein.proto.replication.v1.ChannelState;
+import dev.skein.proto.replication.v1.ExportChunk;
+import dev.skein.proto.replication.v1.ShardSummary;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /** A complete shard file, with what its manifest says of it. */
 public record ShardFile(Path path, ShardRecord record) {
@@ -41,6 +45,19 @@ public record ShardFile(Path path, ShardRecord record) {
     /** Opens the chunks with channels. The last chunk has the shard's summary. */
     public ShardFileReader channels() {
         return new ShardFileReader(this, true);
+    }
+
+    /** Reads the channel records in the order of their names, and returns the shard's summary. */
+    public ShardSummary forEachChannel(Consumer<ChannelState> target) {
+        ShardSummary summary = ShardSummary.getDefaultInstance();
+        try (ShardFileReader channels = channels()) {
+            while (channels.hasNext()) {
+                ExportChunk chunk = channels.next();
+                chunk.getChannelsList().forEach(target);
+                summary = chunk.getEnd();
+            }
+        }
+        return summary;
     }
 
     public BackupException damaged(String what) {

@@ -55,7 +55,7 @@ public final class Verification {
     }
 
     private void check(Increment increment) {
-        increment.readKeys();
+        increment.readKeys(page -> {});
         for (NamespaceRecord namespace : increment.namespaces()) {
             for (ShardFile file : increment.files(namespace)) {
                 checkContinuity(file);
@@ -105,16 +105,17 @@ public final class Verification {
     }
 
     private void checkChannels(ShardFile file) {
-        String previous = "";
+        ByteString previous = ByteString.EMPTY;
         boolean ended = false;
         try (ShardFileReader reader = file.channels()) {
             while (reader.hasNext()) {
                 ExportChunk chunk = reader.next();
                 for (ChannelState channel : chunk.getChannelsList()) {
-                    if (channel.getChannel().compareTo(previous) < 0) {
+                    if (ByteString.unsignedLexicographicalComparator().compare(channel.getChannelBytes(), previous)
+                            < 0) {
                         throw file.damaged("channel " + channel.getChannel() + " is out of order");
                     }
-                    previous = channel.getChannel();
+                    previous = channel.getChannelBytes();
                 }
                 ended = chunk.hasEnd();
                 report(reader, chunk);

@@ -29,7 +29,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -212,7 +211,11 @@ class BackupFilesTest {
                     .setSpec(NamespaceSpec.newBuilder().setName("chat").setShards(1))
                     .addShards(shard)
                     .build();
-            increment.commit(Manifest.newBuilder(), List.of(namespace), Optional.of(Keys.getDefaultInstance()));
+            increment.commit(
+                    Manifest.newBuilder()
+                            .setKeys(increment.writeKeys(
+                                    Stream.of(Keys.getDefaultInstance(), Keys.getDefaultInstance()))),
+                    List.of(namespace));
         }
     }
 

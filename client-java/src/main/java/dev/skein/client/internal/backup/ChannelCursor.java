@@ -1,0 +1,60 @@
+package dev.skein.client.internal.backup;
+
+import com.google.protobuf.ByteString;
+import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.client.internal.backup.format.ShardFileReader;
+import dev.skein.proto.replication.v1.ChannelState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/** Looks up channels of a shard file in ascending order, to join it with another file in one pass. */
+final class ChannelCursor implements AutoCloseable {
+
+    private final Optional<ShardFileReader> reader;
+    private final Deque<ChannelState> ahead = new ArrayDeque<>();
+    private ByteString name = ByteString.EMPTY;
+    private List<ChannelState> records = List.of();
+
+    /** @param file without one, no channel is found */
+    ChannelCursor(Optional<ShardFile> file) {
+        this.reader = file.map(ShardFile::channels);
+    }
+
+    /** All records of a channel whose name is not before the previous one; none if the file lacks it. */
+    List<ChannelState> find(ByteString channel) {
+        if (!channel.equals(name)) {
+            name = channel;
+            records = new ArrayList<>();
+            while (hasNext()
+                    && ByteString.unsignedLexicographicalComparator()
+                                    .compare(ahead.element().getChannelBytes(), channel)
+                            <= 0) {
+                ChannelState next = ahead.remove();
+                if (next.getChannelBytes().equals(channel)) {
+                    records.add(next);
+                }
+            }
+        }
+        return records;
+    }
+
+    /** 0 if the file lacks the channel. */
+    long lastSerial(ByteString channel) {
+        return find(channel).isEmpty() ? 0 : records.get(0).getLastSerial();
+    }
+
+    @Override
+    public void close() {
+        reader.ifPresent(ShardFileReader::close);
+    }
+
+    private boolean hasNext() {
+        while (ahead.isEmpty() && reader.isPresent() && reader.get().hasNext()) {
+            ahead.addAll(reader.get().next().getChannelsList());
+        }
+        return !ahead.isEmpty();
+    }
+}

@@ -1,0 +1,107 @@
+package dev.skein.client.internal.backup;
+
+import dev.skein.client.Reason;
+import dev.skein.client.RetryAdvice;
+import dev.skein.client.SkeinException;
+import dev.skein.client.internal.backup.format.BackupDirectory;
+import dev.skein.client.internal.backup.format.Increment;
+import dev.skein.proto.backup.v1.ExportKeysResponse;
+import dev.skein.proto.backup.v1.HashedKey;
+import dev.skein.proto.backup.v1.ImportKeysResponse;
+import dev.skein.proto.backup.v1.Keys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Copies API keys on request, and revocations whenever the caller may: without them, a revoked token could read the
+ * restored messages in a new cluster. One page is in memory at a time.
+ */
+final class CredentialCopy {
+
+    /** Each takes a round of the control group. */
+    private static final int RECORDS_PER_CALL = 16;
+
+    /** From feature level 7 on, so many revocations take one round. Earlier clusters never have more in all. */
+    private static final int REVOCATIONS_PER_CALL = 4_096;
+
+    private final BackupCalls calls;
+    private final boolean withKeys;
+
+    CredentialCopy(BackupCalls calls, boolean withKeys) {
+        this.calls = calls;
+        this.withKeys = withKeys;
+    }
+
+    /** Fetches the first page now, and the others as they are read. Empty if the caller may not read revocations. */
+    Optional<Stream<Keys>> export() {
+        try {
+            return Optional.of(Stream.iterate(Optional.of(calls.exportKeys(0)), Optional::isPresent, page -> page.map(
+                                    ExportKeysResponse::getNextPage)
+                            .filter(next -> next != 0)
+                            .map(calls::exportKeys))
+                    .map(page -> page.orElseThrow().getKeys())
+                    .map(keys -> withKeys ? keys : keys.toBuilder().clearKeys().build()));
+        } catch (SkeinException failed) {
+            tolerateDenial(failed);
+            return Optional.empty();
+        }
+    }
+
+    /** Checks the file before the cluster is changed. The keys of an earlier increment may have been revoked since. */
+    void check(BackupDirectory backup) {
+        Increment last = backup.lastIncrement();
+        if (withKeys && !last.manifest().hasKeys()) {
+            String text = "the last increment of " + backup.root() + " was created without API keys";
+            throw new SkeinException(Reason.NOT_FOUND, text, RetryAdvice.NEVER, Map.of());
+        }
+        last.readKeys(page -> {});
+    }
+
+    /** Returns how many keys the cluster did not have. */
+    int restore(Increment last, Consumer<String> note) {
+        if (!last.manifest().hasKeys() && !last.manifest().hasRevocations()) {
+            note.accept(
+                    "token revocations are not restored: the last increment was created by an earlier release, or without the permission admin");
+        }
+        List<HashedKey> keys = new ArrayList<>();
+        try {
+            last.readKeys(page -> {
+                keys.addAll(withKeys ? page.getKeysList() : List.of());
+                int size = page.getRevocationsCount() > REVOCATIONS_PER_CALL ? REVOCATIONS_PER_CALL : RECORDS_PER_CALL;
+                portions(page.getRevocationsList(), size)
+                        .forEach(some -> calls.importKeys(
+                                Keys.newBuilder().addAllRevocations(some).build()));
+            });
+        } catch (SkeinException failed) {
+            tolerateDenial(failed);
+            note.accept("token revocations are not restored: that needs the permission admin");
+        }
+        int added = 0;
+        for (List<HashedKey> some : portions(keys, RECORDS_PER_CALL)) {
+            ImportKeysResponse response =
+                    calls.importKeys(Keys.newBuilder().addAllKeys(some).build());
+            added += response.getKeysAdded();
+            response.getKeysRevokedList()
+                    .forEach(id -> note.accept("API key " + id + " is left out, because it was revoked"));
+        }
+        return added;
+    }
+
+    private static <T> List<List<T>> portions(List<T> all, int size) {
+        List<List<T>> portions = new ArrayList<>();
+        for (int from = 0; from < all.size(); from += size) {
+            portions.add(all.subList(from, Math.min(all.size(), from + size)));
+        }
+        return portions;
+    }
+
+    private void tolerateDenial(SkeinException failed) {
+        if (withKeys || failed.reason() != Reason.PERMISSION_DENIED) {
+            throw failed;
+        }
+    }
+}
