@@ -3,11 +3,11 @@ package dev.skein.replication.shard;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelLimits;
+import dev.skein.replication.shard.channel.LimitRules;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.RunCursor;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
-import dev.skein.replication.store.StoreReader;
 import dev.skein.replication.store.StoreView;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -91,13 +91,14 @@ public final class ChannelBacklog {
         }
         Due due = new Due(new ArrayList<>(), new ArrayList<>());
         try (StoreView view = shard.view()) {
+            LimitRules rules = new LimitRules(view, policy);
             for (Iterator<String> names = channels.iterator(); names.hasNext(); ) {
                 String name = names.next();
-                if (!addIfDue(view, ChannelHead.read(name, view.get(Keys.head(name))), nowMillis, due)) {
+                if (!addIfDue(rules, ChannelHead.read(name, view.get(Keys.head(name))), nowMillis, due)) {
                     names.remove();
                 }
             }
-            scan(view, nowMillis, due);
+            scan(rules, nowMillis, due);
         }
         return due;
     }
@@ -116,11 +117,11 @@ public final class ChannelBacklog {
         return limits.idleMillis() > 0 && nowMillis - scanEndedMillis >= pause;
     }
 
-    private void scan(StoreReader view, long nowMillis, Due due) {
+    private void scan(LimitRules rules, long nowMillis, Due due) {
         if (scanFrom == null) {
             return;
         }
-        try (Cursor heads = view.ascending(scanFrom, Keys.end(Keys.HEADS))) {
+        try (Cursor heads = rules.state().ascending(scanFrom, Keys.end(Keys.HEADS))) {
             for (int i = 0; i < HEADS_PER_STEP && channels.size() < CHANNELS_MAX; i++) {
                 if (!heads.next()) {
                     scanFrom = null;
@@ -129,22 +130,23 @@ public final class ChannelBacklog {
                 }
                 scanFrom = Keys.after(heads.key());
                 String name = Keys.headChannel(heads.key());
-                if (!channels.contains(name) && addIfDue(view, ChannelHead.read(name, heads.value()), nowMillis, due)) {
+                if (!channels.contains(name)
+                        && addIfDue(rules, ChannelHead.read(name, heads.value()), nowMillis, due)) {
                     channels.add(name);
                 }
             }
         }
     }
 
-    private boolean addIfDue(StoreReader view, ChannelHead head, long nowMillis, Due due) {
+    private boolean addIfDue(LimitRules rules, ChannelHead head, long nowMillis, Due due) {
         if (limits.isIdle(head, nowMillis)) {
             return due.forget().add(head.channel());
         }
         if (!limits.isExceeded(head) && head.firstReadable() == head.firstSerial) {
             return false;
         }
-        Run oldest = RunCursor.at(view, head, head.firstSerial);
-        boolean surplus = limits.isExceeded(head) && limits.isSurplus(head, oldest);
+        Run oldest = RunCursor.at(rules.state(), head, head.firstSerial);
+        boolean surplus = limits.isExceeded(head) && (rules.isCountDue(head) || rules.isSurplus(head, oldest));
         return (surplus || oldest.lastSerial() < head.firstReadable())
                 && due.trim().add(head.channel());
     }

@@ -63,7 +63,7 @@ final class DeletionWorld implements TimeSource {
         ShardPolicy.Builder chosen = ShardPolicy.newBuilder()
                 .setVersion(1)
                 .setDedupWindowMs(Long.MAX_VALUE)
-                .setFeatureLevel(FeatureLevel.DELETION);
+                .setFeatureLevel(seed % 3 == 0 ? FeatureLevel.DELETION : FeatureLevel.COMBINED);
         chosen.getRetentionBuilder()
                 .setLatestPerKey(random.nextBoolean())
                 .setAgeMs(!isLong && random.nextInt(3) == 0 ? AGE_MILLIS : 0)

@@ -34,10 +34,12 @@ public record ChannelLimits(long messagesMax, long bytesMax, long idleMillis) {
         return isOver(head.lastSerial - head.firstSerial + 1, messagesMax) || isOver(head.bytes, bytesMax);
     }
 
-    /** Whether enough stays without the channel's oldest run. */
-    public boolean isSurplus(ChannelHead head, Run oldest) {
-        long messagesLeft = head.lastSerial - oldest.lastSerial();
-        long bytesLeft = head.bytes - oldest.bytes();
+    /** Whether enough stays without the channel's oldest run, if all retained messages count. */
+    boolean isSurplus(ChannelHead head, Run oldest) {
+        return isReached(head.lastSerial - oldest.lastSerial(), head.bytes - oldest.bytes());
+    }
+
+    boolean isReached(long messagesLeft, long bytesLeft) {
         return (messagesMax > 0 && messagesLeft >= messagesMax) || (bytesMax > 0 && bytesLeft >= bytesMax);
     }
 

@@ -69,6 +69,10 @@ public final class ChannelTable {
         return head;
     }
 
+    void changed(ChannelHead head) {
+        heads.changed(head);
+    }
+
     /** The serial that the channel's next message follows. */
     public long lastSerial(String channel) {
         ChannelHead head = head(channel);

@@ -53,6 +53,7 @@ record GapTable(PendingWrites writes, Progress progress, GapCache cache) {
     private void merge(ChannelHead head, HistoryGap added, List<HistoryGap> touching) {
         long first = added.getFirstSerial();
         long last = added.getLastSerial();
+        new LimitRules(writes, progress.policy).discount(head, first, last);
         for (HistoryGap old : touching) {
             remove(head, old);
             if (old.getCause() == added.getCause()) {

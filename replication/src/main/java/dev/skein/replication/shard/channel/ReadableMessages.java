@@ -2,6 +2,7 @@ package dev.skein.replication.shard.channel;
 
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.store.StoreReader;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -30,6 +31,20 @@ public final class ReadableMessages {
 
         long messages() {
             return last - first + 1;
+        }
+
+        /** Splits it into parts whose messages expire together. */
+        List<Stretch> byExpiry() {
+            List<Stretch> parts = new ArrayList<>(1);
+            long from = first;
+            for (long serial = first + 1; run.expires() && serial <= last; serial++) {
+                if (run.expiresMillis(serial) != run.expiresMillis(from)) {
+                    parts.add(new Stretch(run, from, serial - 1));
+                    from = serial;
+                }
+            }
+            parts.add(new Stretch(run, from, last));
+            return parts;
         }
 
         long expired(long nowMillis) {

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.channel;
 
+import dev.skein.proto.client.v1.GapCause;
 import dev.skein.replication.shard.row.ErasureJournal;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
@@ -28,6 +29,10 @@ public final class Retention {
 
     private static final int RUNS_PER_CHANNEL_AND_ENTRY = 64;
     private static final int RUNS_SWEPT_PER_ENTRY = 256;
+    private static final int STRETCHES_COUNTED_PER_ENTRY = 256;
+
+    /** Trimmed serials for which expiry keeps the gaps, and with them the causes. No other retention may pass them. */
+    private static final int EXPLAINED_SERIALS_MAX = 16_384;
 
     /** Age in entries at which one is looked at first. */
     private static final int AGE_MIN = 64;
@@ -43,6 +48,7 @@ public final class Retention {
     private final List<String> leftOver = new ArrayList<>();
     private Listener listener = (head, run, readable) -> {};
     private ChannelLimits limits;
+    private LimitRules rules;
 
     /** The oldest entry may have lost its last run, or be too old by now. */
     private boolean dirty = true;
@@ -63,6 +69,7 @@ public final class Retention {
         this.gaps = channels.gaps;
         this.keys = new KeyTable(writes, progress);
         this.limits = ChannelLimits.of(progress.policy);
+        rules = new LimitRules(writes, progress.policy, limits);
     }
 
     /** Sets the only listener. */
@@ -73,6 +80,7 @@ public final class Retention {
     /** The limits may have changed. */
     public void policyChanged() {
         limits = ChannelLimits.of(progress.policy);
+        rules = new LimitRules(writes, progress.policy, limits);
     }
 
     /** By count and bytes, on the channels that just got messages. */
@@ -81,7 +89,9 @@ public final class Retention {
             return;
         }
         for (ChannelHead head : heads) {
-            if (enforce(head, RUNS_PER_CHANNEL_AND_ENTRY) == RUNS_PER_CHANNEL_AND_ENTRY && progress.isBounded()) {
+            count(head, STRETCHES_COUNTED_PER_ENTRY);
+            boolean capped = enforce(head, RUNS_PER_CHANNEL_AND_ENTRY) == RUNS_PER_CHANNEL_AND_ENTRY;
+            if ((capped && progress.isBounded()) || rules.isBehind(head)) {
                 leftOver.add(head.channel());
             }
         }
@@ -93,7 +103,8 @@ public final class Retention {
         for (int i = 0; i < names.size() && left > 0; i++) {
             ChannelHead head = channels.head(names.get(i));
             left -= trimCleared(head, left);
-            left -= enforce(head, left);
+            long counted = count(head, left);
+            left -= counted + enforce(head, left);
         }
     }
 
@@ -142,10 +153,34 @@ public final class Retention {
         return taken;
     }
 
+    /** Counts the channel's readable messages, if its limits need that. Returns the work done. */
+    private long count(ChannelHead head, long stretchesMax) {
+        if (!rules.isBehind(head)) {
+            return 0;
+        }
+        channels.changed(head);
+        gaps.cache().use(writes, head);
+        long readable = head.firstReadable();
+        long work = rules.count(head, progress.logTime, stretchesMax, expired -> {
+            keys.forget(head, expired.run(), expired.first(), expired.last());
+            gaps.add(head, expired.first(), expired.last(), GapCause.GAP_CAUSE_EXPIRED);
+            hidden(expired.run().index());
+        });
+        if (head.firstReadable() > readable) {
+            trimCleared(head);
+            if (head.firstSerial - head.marks.firstGap() > EXPLAINED_SERIALS_MAX) {
+                gaps.dropTrimmed(head);
+            }
+        }
+        progress.digest.add(head.marks.tally().messages());
+        progress.digest.add(head.marks.tally().bytes());
+        return work;
+    }
+
     /** Returns how many runs it removed. */
     private long enforce(ChannelHead head, long runsMax) {
         long runs = 0;
-        for (; runs < runsMax && limits.isExceeded(head) && limits.isSurplus(head, channels.oldest(head)); runs++) {
+        for (; runs < runsMax && limits.isExceeded(head) && rules.isSurplus(head, channels.oldest(head)); runs++) {
             Run run = trim(head);
             if (progress.isBounded()) {
                 dead.suspect(run.index());
@@ -253,6 +288,7 @@ public final class Retention {
 
     private Run trim(ChannelHead head) {
         long readable = head.firstReadable();
+        rules.discount(head, channels.oldest(head));
         Run run = takeOldest(head);
         if (run.lastSerial() >= readable) {
             listener.trimmed(head, run, readable);

@@ -1,0 +1,157 @@
+package dev.skein.replication.shard.channel;
+
+import dev.skein.core.FeatureLevel;
+import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.replication.shard.channel.ReadableMessages.Stretch;
+import dev.skein.replication.store.StoreReader;
+import java.util.function.Consumer;
+
+/**
+ * Decides what the limits by count and bytes take from a channel. Apply and the leader's scan use the same rules.
+ *
+ * <p>From feature level 7 on, only readable messages count. In a channel without gaps and times to live, those are all
+ * retained ones. Any other channel keeps a {@link Tally}, which grows in bounded steps. It never counts too much, so
+ * trimming by an unfinished tally is late but never wrong. An empty tally is therefore a valid start for data of an
+ * earlier level, a restore, a new policy or a large deletion.
+ */
+public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits limits) {
+
+    /** Counting again after an expiry waits for one new message per this many counted ones, which bounds its cost. */
+    private static final int RECOUNT_RATIO = 128;
+
+    /** Stretches that a removal subtracts from the tally. Reached: the channel is counted again instead. */
+    private static final int DISCOUNTED_MAX = 256;
+
+    public LimitRules(StoreReader state, ShardPolicy policy) {
+        this(state, policy, ChannelLimits.of(policy));
+    }
+
+    /** Whether enough stays without the channel's oldest run. */
+    public boolean isSurplus(ChannelHead head, Run oldest) {
+        if (!needsTally(head)) {
+            return limits.isSurplus(head, oldest);
+        }
+        Tally left = without(head, oldest.firstSerial(), oldest.lastSerial(), Long.MAX_VALUE);
+        return limits.isReached(left.messages(), left.bytes());
+    }
+
+    /** Whether {@link #count} has work. */
+    public boolean isCountDue(ChannelHead head) {
+        return isBehind(head) && (!isStale(head) || isWorthRecounting(head));
+    }
+
+    /** Whether the tally is needed, and lacks the newest messages. */
+    boolean isBehind(ChannelHead head) {
+        return needsTally(head) && limits.isExceeded(head) && tally(head).through() < head.lastSerial;
+    }
+
+    /**
+     * Advances the tally. The caller marks the head as changed.
+     *
+     * @param expire puts expired messages into a gap, so that the log releases them and no later count visits them
+     * @return the stretches that it looked at
+     */
+    long count(ChannelHead head, long nowMillis, long stretchesMax, Consumer<Stretch> expire) {
+        long seen = advance(head, nowMillis, stretchesMax, expire);
+        // What the stale tally has shown to be surplus goes first, or a busy channel might never be trimmed.
+        if (seen < stretchesMax
+                && isBehind(head)
+                && isWorthRecounting(head)
+                && !isSurplus(head, RunCursor.at(state, head, head.firstSerial))) {
+            head.marks = head.marks.withTally(Tally.NONE);
+            seen += advance(head, nowMillis, stretchesMax - seen, expire);
+        }
+        return seen;
+    }
+
+    /** The messages of a range are about to be put into a gap. */
+    void discount(ChannelHead head, long first, long last) {
+        discount(head, first, last, DISCOUNTED_MAX);
+    }
+
+    /** The run is about to be trimmed. */
+    void discount(ChannelHead head, Run run) {
+        discount(head, run.firstSerial(), run.lastSerial(), Long.MAX_VALUE);
+    }
+
+    private void discount(ChannelHead head, long first, long last, long stretchesMax) {
+        if (first <= head.marks.tally().through()) {
+            head.marks = head.marks.withTally(without(head, first, last, stretchesMax));
+        }
+    }
+
+    private Tally without(ChannelHead head, long first, long last, long stretchesMax) {
+        Tally left = tally(head);
+        long from = Math.max(first, head.firstReadable());
+        long to = Math.min(last, left.through());
+        if (limits.bytesMax() == 0) {
+            return from > to ? left : left.plus(-Gaps.countOutside(state, head, from, to), 0);
+        }
+        ReadableMessages counted = new ReadableMessages(state, head, from, to);
+        long seen = 0;
+        for (Stretch stretch = counted.next(); stretch != null; stretch = counted.next()) {
+            if (++seen > stretchesMax) {
+                return Tally.NONE;
+            }
+            left = left.plus(-stretch.messages(), -bytes(stretch));
+        }
+        return left;
+    }
+
+    private long advance(ChannelHead head, long nowMillis, long stretchesMax, Consumer<Stretch> expire) {
+        ReadableMessages uncounted = uncounted(head);
+        for (long seen = 0; seen < stretchesMax; seen++) {
+            Stretch stretch = uncounted.next();
+            if (stretch == null) {
+                head.marks = head.marks.withTally(tally(head).advancedTo(head.lastSerial, Long.MAX_VALUE));
+                return seen;
+            }
+            if (isStale(head, stretch)) {
+                return seen;
+            }
+            for (Stretch part : stretch.byExpiry()) {
+                long expiresMillis = part.run().expiresMillis(part.first());
+                if (expiresMillis <= nowMillis) {
+                    expire.accept(part);
+                } else {
+                    head.marks = head.marks.withTally(
+                            tally(head).plus(part.messages(), bytes(part)).advancedTo(part.last(), expiresMillis));
+                }
+            }
+        }
+        return stretchesMax;
+    }
+
+    private boolean needsTally(ChannelHead head) {
+        return (head.mayHaveGapsThrough(head.lastSerial) || head.marks.lastExpiring() >= head.firstSerial)
+                && policy.getFeatureLevel() >= FeatureLevel.COMBINED;
+    }
+
+    private Tally tally(ChannelHead head) {
+        Tally stored = head.marks.tally();
+        return stored.policyVersion() == policy.getVersion() ? stored : Tally.empty(policy.getVersion());
+    }
+
+    private boolean isStale(ChannelHead head) {
+        Stretch next = uncounted(head).next();
+        return next != null && isStale(head, next);
+    }
+
+    /** Whether a counted message may have expired before the next one came, so that both must not count together. */
+    private boolean isStale(ChannelHead head, Stretch next) {
+        return tally(head).expiresMillis() <= next.run().timeMillis();
+    }
+
+    private boolean isWorthRecounting(ChannelHead head) {
+        Tally tally = tally(head);
+        return head.lastSerial - tally.through() >= tally.messages() / RECOUNT_RATIO;
+    }
+
+    private ReadableMessages uncounted(ChannelHead head) {
+        return new ReadableMessages(state, head, tally(head).through() + 1, head.lastSerial);
+    }
+
+    private long bytes(Stretch stretch) {
+        return limits.bytesMax() == 0 ? 0 : stretch.run().bytes(stretch.first(), stretch.last());
+    }
+}
