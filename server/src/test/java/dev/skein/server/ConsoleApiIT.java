@@ -205,14 +205,38 @@ class ConsoleApiIT {
     }
 
     @Test
+    void aDestructiveRequestRefusesAFieldThatItWouldIgnore() {
+        publish("chat:spared", 1, "text");
+        String both = "{'channel':'chat:spared','serial':1,'before':2}";
+        assertTrue(post(us, ROOT, "delete", both).body().contains("field: before"));
+        assertTrue(post(us, ROOT, "purge", both).body().contains("field: serial"));
+        assertEquals(List.of(1, 1), ends(ok(us, "messages", both)));
+        assertEquals(
+                400,
+                EdgeHttpCall.post(
+                                edge(us),
+                                "/console/drain?node=nobody&dry_run=true",
+                                "",
+                                "Authorization",
+                                "apikey " + ROOT)
+                        .statusCode());
+    }
+
+    @Test
     void anOperatorNeedsThePermissionOnTheChannelToo() {
         publish("chat:closed", 1, "private");
         String key = key("admin=*", "history,subscribe,publish,delete=chat:open");
         String closed = "{'channel':'chat:closed','serial':1,'before':2,'after':0}";
 
-        for (String name : List.of("messages", "message", "tail", "publish", "delete", "purge")) {
+        for (String name : List.of("messages", "message", "tail", "publish")) {
             assertEquals(403, post(us, key, name, closed).statusCode(), name);
         }
+        assertEquals(
+                403,
+                post(us, key, "delete", "{'channel':'chat:closed','serial':1}").statusCode());
+        assertEquals(
+                403,
+                post(us, key, "purge", "{'channel':'chat:closed','before':2}").statusCode());
 
         assertEquals(200, post(us, key, "publish", "{'channel':'chat:open'}").statusCode());
         assertEquals(List.of(1, 1), ends(ok(us, "messages", closed)));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.ApiKey;
@@ -20,6 +21,7 @@ import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiBroadcastResponse;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
+import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
 import dev.skein.proto.edge.v1.ApiHistoryResult;
 import dev.skein.proto.edge.v1.ApiInfoRequest;
 import dev.skein.proto.edge.v1.ApiInfoResponse;
@@ -133,6 +135,45 @@ class EdgeApiIT {
         result(2, "publish", "{\"channel\":\"removed\",\"data\":2}");
         JsonNode history = result(0, "history", "{\"channel\":\"removed\",\"limit\":10}");
         assertEquals(List.of("2"), history.path("publications").findValuesAsText("offset"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "/history_remove|{'channel':'spared','offset':2}|field: offset (expected: only channel)",
+                "/history_remove|{'channel':'other','channel':'spared'}|channel: given twice",
+                "/history_remove?offset=2|{'channel':'spared'}|query parameter: offset",
+                "/batch|{'commands':[{'history_remove':{'channel':'spared','offset':2}}]}|field: offset",
+                "/batch|{'commands':[{'offset':2,'history_remove':{'channel':'spared'}}]}|field: offset",
+                "``|{'method':'history_remove','params':{'channel':'spared','offset':2}}|field: offset",
+                "``|{'method':'disconnect','user':'ann'}|field: user",
+                "/disconnect|{'user':'ann','client_id':'1'}|field: client_id",
+                "/unsubscribe|{'users':['ann'],'channel':'spared'}|field: users",
+                "/refresh|{'User':'ann','expired':true}|field: User",
+            })
+    void aDestructiveCallRefusesAFieldThatItWouldIgnore(String path, String body, String text) {
+        result(0, "publish", "{\"channel\":\"spared\",\"data\":1,\"ignored\":1}");
+        String response = EdgeHttpCall.post(edge(0), "/api" + path, body.replace('\'', '"'), "X-API-Key", ROOT)
+                .body();
+        assertTrue(response.contains(text), response);
+        assertEquals(
+                1,
+                result(0, "history", "{\"channel\":\"spared\",\"limit\":1}")
+                        .at("/publications/0/offset")
+                        .asInt());
+    }
+
+    @Test
+    void aDestructiveCallOverGrpcRefusesAnUnknownField() {
+        ApiHistoryRemoveRequest request = ApiHistoryRemoveRequest.newBuilder()
+                .setChannel("spared")
+                .setUnknownFields(
+                        UnknownFieldSet.newBuilder().mergeVarintField(2, 2).build())
+                .build();
+        assertEquals(
+                107, grpc(0, ROOT, api -> api.historyRemove(request)).getError().getCode());
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.skein.server.gateway;
 
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
+import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.DrainResponse;
 import dev.skein.proto.error.v1.Error;
@@ -148,7 +149,7 @@ final class ConsolePages {
         if (content.length == 0) {
             Answers.send(context, request, HttpResponseStatus.NOT_FOUND, name + " is not in this build");
         } else {
-            String type = TYPES.get(name.substring(name.indexOf('.') + 1));
+            String type = Objects.requireNonNull(TYPES.get(name.substring(name.indexOf('.') + 1)));
             Answers.sendFile(context, request, type, POLICY, content);
         }
     }
@@ -196,13 +197,15 @@ final class ConsolePages {
             return reply(HttpResponseStatus.UNAUTHORIZED, text(refused.error()));
         }
         return target.path().equals(DRAIN)
-                ? drain(target, operator)
+                ? drain(request, target, operator)
                 : requests.answer(context, request, target.path().substring(API.length()), operator);
     }
 
-    private CompletableFuture<Reply> drain(QueryStringDecoder target, Operator operator) {
+    private CompletableFuture<Reply> drain(FullHttpRequest request, QueryStringDecoder target, Operator operator) {
         DrainRequest drain;
         try {
+            String body = request.content().toString(StandardCharsets.UTF_8).strip();
+            Checks.check(body.isEmpty() || body.equals("{}"), "request body", Printable.excerpt(body), "none");
             drain = drainRequest(target);
         } catch (IllegalArgumentException invalid) {
             return reply(HttpResponseStatus.BAD_REQUEST, String.valueOf(invalid.getMessage()));
@@ -213,6 +216,12 @@ final class ConsolePages {
     }
 
     private static DrainRequest drainRequest(QueryStringDecoder target) {
+        target.parameters()
+                .forEach((name, values) -> Checks.check(
+                        (name.equals("node") || name.equals("undo")) && values.size() == 1,
+                        "query parameter",
+                        Printable.excerpt(name),
+                        "only node and undo, once each"));
         String node = Targets.text(target, "node").orElse("");
         String undo = Targets.text(target, "undo").orElse("false");
         Checks.check(!node.isEmpty(), "node", "missing", "the id of a node");

@@ -15,8 +15,9 @@ import java.util.OptionalLong;
 /** The JSON object of a request. A field of the wrong type causes an {@link IllegalArgumentException}. */
 final class Arguments {
 
-    private static final ObjectReader JSON =
-            new ObjectMapper().reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader JSON = new ObjectMapper()
+            .reader()
+            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 
     private final JsonNode fields;
 
@@ -43,6 +44,17 @@ final class Arguments {
         boolean valid = value.isTextual() && StandardCharsets.UTF_8.newEncoder().canEncode(value.asText());
         check(valid || !fields.hasNonNull(name), name, value, "a string of Unicode characters");
         return valid ? value.asText() : "";
+    }
+
+    /** For a destructive request, whose sender may have meant another field to narrow it. */
+    void allowOnly(String... names) {
+        List<String> known = List.of(names);
+        fields.fieldNames()
+                .forEachRemaining(name -> Checks.check(
+                        known.contains(name) || !fields.hasNonNull(name),
+                        "field",
+                        Printable.excerpt(name),
+                        "only " + String.join(", ", known)));
     }
 
     String requiredText(String name) {

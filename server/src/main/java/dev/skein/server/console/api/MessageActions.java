@@ -58,6 +58,7 @@ final class MessageActions {
 
     /** Deletes the message with a {@code serial}. */
     CompletableFuture<ObjectNode> delete(Arguments arguments, Operator operator) {
+        arguments.allowOnly("channel", "epoch", "serial");
         long serial = arguments.requiredNumber("serial", 1);
         DeleteMessagesRequest request = deletion(arguments)
                 .setSerials(SerialRange.newBuilder().setFirst(serial).setLast(serial))
@@ -67,6 +68,7 @@ final class MessageActions {
 
     /** Deletes all messages {@code before} a serial, which spares those that arrive while the operator confirms. */
     CompletableFuture<ObjectNode> purge(Arguments arguments, Operator operator) {
+        arguments.allowOnly("channel", "epoch", "before");
         long before = arguments.requiredNumber("before", 1);
         DeleteMessagesRequest request =
                 deletion(arguments).setBeforeSerial(before).build();

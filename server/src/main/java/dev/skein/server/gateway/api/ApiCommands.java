@@ -3,6 +3,8 @@ package dev.skein.server.gateway.api;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
+import dev.skein.core.Checks;
+import dev.skein.core.text.Printable;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.JsonFields;
@@ -70,6 +72,7 @@ public final class ApiCommands {
         if (parser.currentToken() != JsonToken.START_OBJECT) {
             throw new IOException("not a JSON object (expected: objects with method and params, one per line)");
         }
+        String ignored = null;
         long id = 0;
         String method = NUMBERED.get(0);
         ByteString params = NO_PARAMS;
@@ -82,8 +85,14 @@ public final class ApiCommands {
                 case "id" -> id = id(parser);
                 case "method" -> method = method(parser);
                 case "params" -> params = JsonFields.raw(parser, body);
-                default -> parser.skipChildren();
+                default -> {
+                    ignored = name;
+                    parser.skipChildren();
+                }
             }
+        }
+        if (ignored != null && DestructiveCalls.isDestructive(method)) {
+            throw new IOException(Checks.text("field", Printable.excerpt(ignored), "only id, method, params"));
         }
         // Centrifugo ignores the params of info, and PHP writes an empty map as [].
         return new Command(id, method, method.equals("info") ? NO_PARAMS : params);

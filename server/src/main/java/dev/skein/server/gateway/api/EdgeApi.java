@@ -2,6 +2,7 @@ package dev.skein.server.gateway.api;
 
 import com.google.protobuf.Message;
 import dev.skein.core.Checks;
+import dev.skein.core.text.Printable;
 import dev.skein.proto.edge.v1.ApiBatchRequest;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
@@ -165,11 +166,23 @@ public final class EdgeApi {
         // Some editors save a request file with a byte order mark.
         byte[] text = JsonText.hasByteOrderMark(body) ? Arrays.copyOfRange(body, 3, body.length) : body;
         try {
+            checkQuery(target);
             return dispatch(target.path(), caller, text, byStatus)
                     .whenComplete((answer, none) -> unanswered.decrementAndGet());
         } catch (BadFrameException malformed) {
             unanswered.decrementAndGet();
             return plain(HttpResponseStatus.BAD_REQUEST, "malformed: " + malformed.getMessage());
+        }
+    }
+
+    private static void checkQuery(QueryStringDecoder target) throws BadFrameException {
+        if (!DestructiveCalls.isDestructive(method(target.path()))) {
+            return;
+        }
+        for (String name : target.parameters().keySet()) {
+            if (!name.equals("api_key")) {
+                throw new BadFrameException(Checks.text("query parameter", Printable.excerpt(name), "only api_key"));
+            }
         }
     }
 
@@ -246,7 +259,7 @@ public final class EdgeApi {
 
     private static Message read(byte[] text, Message empty) throws BadFrameException {
         Message.Builder request = empty.newBuilderForType();
-        Codecs.JSON.read(text, request);
+        Codecs.JSON.read(text, request, new DestructiveCalls());
         return request.build();
     }
 

@@ -114,7 +114,8 @@ public final class ServerApiCalls extends ServerApiGrpc.ServerApiImplBase {
     }
 
     /** Asks on an event loop. */
-    private <Q, A extends Message> void answer(Method<Q> method, Q request, A empty, StreamObserver<A> out) {
+    private <Q extends Message, A extends Message> void answer(
+            Method<Q> method, Q request, A empty, StreamObserver<A> out) {
 
         Caller caller = Caller.ofCall();
         if (methods.isEmpty() || caller == null) {
@@ -134,7 +135,9 @@ public final class ServerApiCalls extends ServerApiGrpc.ServerApiImplBase {
             Loop loop = loops.here(request.hashCode());
             // Composed, so that a call that throws is answered, too.
             loop.execute(() -> CompletableFuture.completedFuture(methods.get())
-                    .thenCompose(api -> method.call(api, caller, request))
+                    .thenCompose(api -> DestructiveCalls.refusal(request)
+                            .map(ApiAnswer::badRequest)
+                            .orElseGet(() -> method.call(api, caller, request)))
                     .exceptionally(failure -> new ApiAnswer.Refused(Refusal.INTERNAL.error(failure.toString())))
                     .thenAccept(answer -> {
                         unanswered.decrementAndGet();
