@@ -93,7 +93,6 @@ class RemovedMessagesIT {
         try (ScriptedClient client = attached(node, channel)) {
             publish(channel, "a");
             publish(channel, "b", "c", "d");
-            awaitRemovals(client, channel);
 
             subscribe(client, 2, channel, Start.newBuilder().setSerial(1), 100);
             assertEquals(2, client.messages(2, 1).get(0).getSerial());
@@ -162,6 +161,21 @@ class RemovedMessagesIT {
 
             client.demand(2, 1);
             assertEquals(3, client.messages(2, 2).get(1).getSerial());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theLastMessagesAreReadableOnes(int node) {
+        String channel = "last" + node;
+        publish(channel, "a", "b", "c", "c", "c");
+        try (ScriptedClient client = attached(node, channel)) {
+            subscribe(client, 2, channel, Start.newBuilder().setLast(2), 100);
+            assertEquals(
+                    List.of(2L, 5L),
+                    client.messages(2, 2).stream()
+                            .map(message -> message.getSerial())
+                            .toList());
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.skein.server.messaging.fanout;
 
 import dev.skein.core.Backoff;
-import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.ChannelExtent;
@@ -12,10 +11,15 @@ import dev.skein.server.messaging.source.ChannelSource;
 import dev.skein.server.messaging.source.ChannelSource.Follow;
 import dev.skein.server.messaging.source.ChannelSource.SourceListener;
 import dev.skein.server.messaging.source.Sources;
+import dev.skein.server.messaging.source.StartConfirmation;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -40,14 +44,15 @@ final class ChannelTail {
 
     // Owned by the loop.
     private @Nullable Follow follow;
-    private @Nullable NodeId source;
+    private @Nullable ChannelSource source;
+    private final List<Runnable> unconfirmed = new ArrayList<>();
 
     private boolean closed;
 
     private volatile boolean deleted;
 
     /** Tells a listener of an earlier follow from the present one. Written by the loop. */
-    private volatile int generation;
+    private final AtomicInteger generation = new AtomicInteger();
 
     ChannelTail(Located located, TailRing ring, Sources sources, Loop loop, RandomGenerator random) {
         this.located = located;
@@ -108,6 +113,26 @@ final class ChannelTail {
         });
     }
 
+    /** Runs {@code next} on any thread after a {@link StartConfirmation}. Callers that come together share one. */
+    void confirm(Runnable next) {
+        loop.execute(() -> {
+            unconfirmed.add(next);
+            if (unconfirmed.size() == 1) {
+                loop.execute(this::confirmAll);
+            }
+        });
+    }
+
+    private void confirmAll() {
+        List<Runnable> waiting = List.copyOf(unconfirmed);
+        unconfirmed.clear();
+        CompletableFuture<Void> confirmation = Optional.ofNullable(source)
+                .or(() -> sources.nearest(shard))
+                .map(replica -> replica.confirm(channel))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+        StartConfirmation.await(confirmation, loop, () -> waiting.forEach(Runnable::run));
+    }
+
     private void followNearest() {
         unfollow();
         Optional<ChannelSource> nearest = closed ? Optional.empty() : sources.nearest(shard);
@@ -115,16 +140,16 @@ final class ChannelTail {
             retryLater();
             return;
         }
-        source = nearest.get().node();
-        follow = nearest.get().follow(channel, new Listener(generation));
+        source = nearest.get();
+        follow = nearest.get().follow(channel, new Listener(generation.get()));
     }
 
     private boolean isOther(ChannelSource candidate) {
-        return !candidate.node().equals(source);
+        return source == null || !candidate.node().equals(source.node());
     }
 
     private void unfollow() {
-        generation++;
+        generation.incrementAndGet();
         ring.interrupted();
         source = null;
         if (follow != null) {
@@ -134,11 +159,11 @@ final class ChannelTail {
     }
 
     private void lost(int ofGeneration) {
-        if (ofGeneration != generation || closed) {
+        if (ofGeneration != generation.get() || closed) {
             return;
         }
         if (source != null) {
-            sources.failed(source);
+            sources.failed(source.node());
         }
         unfollow();
         retryLater();
@@ -148,9 +173,9 @@ final class ChannelTail {
         if (closed) {
             return;
         }
-        int expected = generation;
+        int expected = generation.get();
         loop.schedule(backoff.next().toMillis(), () -> {
-            if (expected == generation) {
+            if (expected == generation.get()) {
                 followNearest();
             }
         });
@@ -170,7 +195,7 @@ final class ChannelTail {
 
         @Override
         public void started(ChannelExtent extent) {
-            if (ofGeneration == generation) {
+            if (ofGeneration == generation.get()) {
                 ring.started(extent);
                 wakeReaders();
                 loop.execute(backoff::reset);
@@ -179,7 +204,7 @@ final class ChannelTail {
 
         @Override
         public void appended(TailBatch batch) {
-            if (ofGeneration == generation) {
+            if (ofGeneration == generation.get()) {
                 ring.append(batch);
                 wakeReaders();
             }
@@ -187,7 +212,7 @@ final class ChannelTail {
 
         @Override
         public void removed(HistoryGap gap) {
-            if (ofGeneration == generation) {
+            if (ofGeneration == generation.get()) {
                 ring.removed(gap);
             }
         }

@@ -144,6 +144,7 @@ public final class PatternSubscription {
                 .setAfter(positions[shard.id.number()])
                 .setBytesMax(pollBytes)
                 .setSmall(true)
+                .setConfirm(shard.lastAtStart == UNKNOWN)
                 .setWaitMs(shard.caughtUp ? WAIT_MILLIS : 0);
         call(shard, request, page -> received(shard, page), error -> failed(shard, error));
     }

@@ -155,6 +155,17 @@ public final class Subscription {
     void start(Start start) {
         attachSlot = tail.ring().endSlot();
         sinceMillis = StartResolver.sinceMillis(start);
+        if (start.hasLatest() || start.getFromCase() == Start.FromCase.FROM_NOT_SET) {
+            locate(start);
+        } else {
+            tail.confirm(() -> loop.execute(() -> locate(start)));
+        }
+    }
+
+    private void locate(Start start) {
+        if (phase != Phase.STARTING) {
+            return;
+        }
         if (start.hasPosition()) {
             seen = start.getPosition();
             StartPoint known = tail.ring().after(seen);

@@ -45,6 +45,9 @@ public interface ChannelSource {
     /** Follows a channel. The listener hears {@code lost} when that fails. */
     Follow follow(String channel, SourceListener listener);
 
+    /** Completes when the replica, and this node's follows of it, have everything acknowledged before the call. */
+    CompletableFuture<Void> confirm(String channel);
+
     /** Hears a followed channel, on threads that it must not block. */
     interface SourceListener extends TailListener {
 

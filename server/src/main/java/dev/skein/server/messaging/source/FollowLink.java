@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ final class FollowLink {
 
     // Everything below is guarded by `this`; listeners are called outside the lock.
     private final Map<Long, Entry> follows = new HashMap<>();
+    private final Map<Long, CompletableFuture<Void>> flushes = new HashMap<>();
     private @Nullable Stream stream;
     private long lastId;
 
@@ -58,6 +60,17 @@ final class FollowLink {
         present.send(FollowRequest.newBuilder().setFollowId(id).setChannel(name).build());
         present.watch();
         return () -> unfollow(id);
+    }
+
+    /** Completes when the listeners have every event that the peer has queued so far, or the stream has ended. */
+    synchronized CompletableFuture<Void> flush() {
+        if (stream == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> echoed = new CompletableFuture<>();
+        flushes.put(++lastId, echoed);
+        stream.send(FollowRequest.newBuilder().setFollowId(lastId).build());
+        return echoed;
     }
 
     void close() {
@@ -82,12 +95,17 @@ final class FollowLink {
 
     private void heard(Stream from, FollowEvent event) {
         Entry entry;
+        CompletableFuture<Void> flush;
         synchronized (this) {
             if (from != stream) {
                 return;
             }
 
             entry = event.hasEnded() ? follows.remove(event.getFollowId()) : follows.get(event.getFollowId());
+            flush = entry == null ? flushes.remove(event.getFollowId()) : null;
+        }
+        if (flush != null) {
+            flush.complete(null);
         }
         if (entry != null) {
             tell(entry, event);
@@ -125,6 +143,7 @@ final class FollowLink {
 
     private void broken(@Nullable Stream which) {
         List<Entry> orphans;
+        List<CompletableFuture<Void>> unanswered;
         synchronized (this) {
             Stream present = stream;
             if (present == null || (which != null && which != present)) {
@@ -133,9 +152,12 @@ final class FollowLink {
             stream = null;
             orphans = List.copyOf(follows.values());
             follows.clear();
+            unanswered = List.copyOf(flushes.values());
+            flushes.clear();
             present.cancel();
         }
         orphans.forEach(entry -> entry.listener.lost());
+        unanswered.forEach(flush -> flush.complete(null));
     }
 
     private void check(Stream watched) {

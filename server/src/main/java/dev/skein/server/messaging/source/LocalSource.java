@@ -79,6 +79,11 @@ final class LocalSource implements ChannelSource {
         return () -> following.thenAccept(Following::close);
     }
 
+    @Override
+    public CompletableFuture<Void> confirm(String channel) {
+        return replica.confirmRead();
+    }
+
     private <T> CompletableFuture<T> confirmed(boolean linearizable, Supplier<T> read) {
         return linearizable ? replica.confirmRead().thenCompose(confirmed -> readers.read(read)) : readers.read(read);
     }

@@ -125,6 +125,11 @@ final class RemoteSource implements ChannelSource {
         return link.follow(name, listener);
     }
 
+    @Override
+    public CompletableFuture<Void> confirm(String name) {
+        return head(name, true).thenCompose(confirmed -> link.flush());
+    }
+
     private NodeServiceGrpc.NodeServiceStub stub() {
         return NodeServiceGrpc.newStub(channel).withDeadlineAfter(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -87,7 +87,11 @@ public final class ShardPoll implements ShardScanner.Listener {
     private CompletableFuture<ScanShardResponse> start() {
         ShardPosition end = scanner.end();
         boolean known = from.epoch() == end.epoch() && from.shardSerial() <= end.shardSerial();
-        whenDone(known ? CompletableFuture.completedFuture(null) : replica.confirmRead(), this::begin);
+        if (known && request.getConfirm()) {
+            StartConfirmation.await(replica.confirmRead(), loop, () -> guarded(this::begin));
+        } else {
+            whenDone(known ? CompletableFuture.completedFuture(null) : replica.confirmRead(), this::begin);
+        }
         return result;
     }
 
