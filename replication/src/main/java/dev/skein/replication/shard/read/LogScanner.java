@@ -9,6 +9,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ScanPage;
 import dev.skein.replication.ShardPosition;
 import dev.skein.replication.ShardScanner;
+import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.row.Ancestor;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.StoreView;
@@ -53,6 +54,9 @@ public final class LogScanner implements ShardScanner {
      * @param outdated it may have trimmed or superseded messages up to this shard serial
      */
     public void show(Progress progress, List<TailSlice> slices, boolean continues, long outdated) {
+        if (outdated != 0 && ChannelLimits.thinsLog(progress)) {
+            entries.mayHoldErased = true;
+        }
         recent.show(progress, slices, continues, outdated, !watches.isEmpty());
         // A watch that is added after this check is followed by a scan, which sees the batch.
         if (!watches.isEmpty()) {

@@ -15,6 +15,9 @@ final class StoredEntries {
 
     private static final int SHARED_MAX = 1_024;
 
+    /** Whether a shared entry may hold a message that was trimmed, and erased in the log since it was read. */
+    volatile boolean mayHoldErased;
+
     private final EntrySource log;
     private final Cache<Long, StoredEntry> shared = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
