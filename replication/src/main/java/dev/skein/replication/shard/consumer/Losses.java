@@ -18,10 +18,6 @@ import java.util.List;
  */
 record Losses(GroupRows group, StoreReader store, ChannelHead head, Run run, long nowMillis) {
 
-    static long trimmed(GroupRows group, StoreReader store, ChannelHead head, Run run, long first) {
-        return new Losses(group, store, head, run, 0).record(first);
-    }
-
     /**
      * Records the part of a trimmed run that the group is not done with.
      *
