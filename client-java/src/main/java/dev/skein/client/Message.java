@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param position its place; for an ephemeral message the place it came after
  * @param shardSerial its place in the shard; 0 for an ephemeral message
  * @param time log time, never decreasing within a shard
- * @param ephemeral delivered in place but not stored
+ * @param ephemeral delivered in place but not kept in the history
  * @param messageId the publisher's id, if it gave one
  * @param producer identity of the publishing client, if it had one
  * @param producerSequence the publisher's own count in this shard; 0 without a producer

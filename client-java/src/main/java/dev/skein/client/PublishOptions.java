@@ -9,7 +9,8 @@ import java.util.OptionalLong;
  * How to publish. Immutable; combine with the {@code with} methods.
  *
  * @param atomic all or nothing: the messages get neighbouring serials or none does
- * @param ephemeral deliver to present subscribers in place, store nothing
+ * @param ephemeral deliver to present subscribers in place, and keep no history. The message passes through the
+ *     replicated log, and stays on disk until the next erasure pass
  * @param expectedLastSerial take effect only if the channel's last serial is this one; else the publish fails with {@link
  *     Reason#CONDITION_FAILED} and metadata {@code last_serial}
  * @param timeout how long to try, over all reconnects; empty: the client's default

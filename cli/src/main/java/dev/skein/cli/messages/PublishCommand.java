@@ -73,7 +73,9 @@ public final class PublishCommand implements Callable<Integer> {
     @Option(names = "--atomic", description = "Store all messages or none.")
     private boolean atomic;
 
-    @Option(names = "--ephemeral", description = "Deliver to current subscribers without storing.")
+    @Option(
+            names = "--ephemeral",
+            description = "Deliver to current subscribers only; erased from disk within 10 minutes.")
     private boolean ephemeral;
 
     @Option(

@@ -187,6 +187,17 @@ final class RemovalTest {
     }
 
     @Test
+    void anEphemeralMessageIsInNoHistoryOrBackupAndTheNextPassErasesIt() {
+        shard.publish(TestShard.to(ROOM, "typing").setEphemeral(true));
+        assertEquals(List.of(), room.texts());
+        assertTrue(room.export(0).stream().allMatch(chunk -> chunk.getRunsCount() == 0));
+        assertTrue(shard.machine.erasure().erasedThrough() < shard.machine.appliedIndex());
+
+        room.erase(shard.now);
+        assertFalse(room.logHolds("typing"));
+    }
+
+    @Test
     void theLogNeedsNoEntryWhoseMessagesAreAllSuperseded() {
         room.publish("pinned");
         for (int i = 0; i < 100; i++) {
