@@ -23,6 +23,7 @@ final class Backlog {
 
     private final boolean unordered;
     private final int batchMessagesMax;
+    private final SizeLimit sizeLimit;
 
     /** Waiting or in a batch, by id. */
     private final Map<Long, Leased> held = new HashMap<>();
@@ -33,9 +34,10 @@ final class Backlog {
     /** Ids from a batch that the endpoint has refused. */
     private final Set<Long> suspects = new HashSet<>();
 
-    Backlog(boolean unordered, int batchMessagesMax) {
+    Backlog(boolean unordered, int batchMessagesMax, SizeLimit sizeLimit) {
         this.unordered = unordered;
         this.batchMessagesMax = batchMessagesMax;
+        this.sizeLimit = sizeLimit;
     }
 
     void add(Leased item) {
@@ -72,7 +74,7 @@ final class Backlog {
             ArrayDeque<Leased> waiting = lane.getValue();
             int before = batch.size();
             while (!waiting.isEmpty() && (batch.isEmpty() || fits(waiting.element(), batch, bytes))) {
-                bytes += waiting.element().delivery().getSerializedSize();
+                bytes += waiting.element().bytes();
                 batch.add(waiting.remove());
             }
             if (batch.size() > before) {
@@ -136,7 +138,10 @@ final class Backlog {
     }
 
     private boolean fits(Leased item, List<Leased> batch, long bytes) {
-        return isOpen(batch) && !goesAlone(item) && bytes + item.delivery().getSerializedSize() <= BATCH_BYTES_MAX;
+        return isOpen(batch)
+                && !goesAlone(item)
+                && bytes + item.bytes() <= BATCH_BYTES_MAX
+                && sizeLimit.allows(batch.size() + 1, bytes + item.bytes());
     }
 
     private boolean goesAlone(Leased item) {

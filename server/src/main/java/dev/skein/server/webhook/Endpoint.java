@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Signs batches and sends them to one webhook's URL. Every request passes the allow-list here. Immutable. */
 final class Endpoint {
@@ -17,6 +18,8 @@ final class Endpoint {
 
     private final Destination destination;
     private final SigningKey key;
+    private final @Nullable SigningKey previousKey;
+    private final long previousKeyExpiresMillis;
     private final Duration timeout;
     private final AllowList allowList;
     private final Http http;
@@ -28,6 +31,8 @@ final class Endpoint {
     Endpoint(WebhookSpec spec, AllowList allowList, Http http, TimeSource time) {
         this.destination = Destination.parse(spec.getUrl());
         this.key = SigningKey.parse(spec.getSecret());
+        this.previousKey = spec.getPreviousSecret().isEmpty() ? null : SigningKey.parse(spec.getPreviousSecret());
+        this.previousKeyExpiresMillis = spec.getPreviousSecretExpiresMs();
         this.timeout = Duration.ofMillis(spec.getTimeoutMs());
         this.allowList = allowList;
         this.http = http;
@@ -45,12 +50,20 @@ final class Endpoint {
                 "Content-Type", "application/json",
                 "webhook-id", batch.id(),
                 "webhook-timestamp", Long.toString(seconds),
-                "webhook-signature", key.sign(batch.id(), seconds, batch.body()),
+                "webhook-signature", signatures(batch, seconds),
                 "skein-delivery-count",
                         Integer.toString(batch.items().get(0).delivery().getDeliveryCount()));
         return http.apply(new BackendClient.Request(
                         destination.uri(), headers, batch.body(), timeout, RESPONSE_BYTES_MAX, true))
                 .thenApply(result -> Outcome.of(result, time.wallMillis()));
+    }
+
+    /** After a rotation both keys sign for a while, so that the receiver can change its key at any moment. */
+    private String signatures(Batch batch, long seconds) {
+        String current = key.sign(batch.id(), seconds, batch.body());
+        return previousKey == null || time.wallMillis() >= previousKeyExpiresMillis
+                ? current
+                : current + " " + previousKey.sign(batch.id(), seconds, batch.body());
     }
 
     @Override

@@ -8,6 +8,9 @@ import dev.skein.proto.client.v1.Settled;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.server.consumer.DeliveryBatch;
 import dev.skein.server.consumer.Worker;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +66,18 @@ final class GroupMembership implements WebhookWorker.Membership, Worker.Listener
     }
 
     @Override
+    public List<Long> release(Collection<Long> ids, Duration delay) {
+        return member.release(ids, delay);
+    }
+
+    @Override
+    public void retryWaiting() {
+        if (!ended) {
+            member.retryWaiting();
+        }
+    }
+
+    @Override
     public void leave() {
         leaving = true;
         closeIfAnswered();
@@ -87,6 +102,11 @@ final class GroupMembership implements WebhookWorker.Membership, Worker.Listener
     @Override
     public void revoked(Revoked revoked) {
         worker.revoke(revoked.getIdsList());
+    }
+
+    @Override
+    public void removed(List<Long> ids) {
+        worker.remove(ids);
     }
 
     @Override

@@ -7,4 +7,8 @@ record Leased(long epoch, Delivery delivery) {
     long id() {
         return delivery.getId();
     }
+
+    int bytes() {
+        return delivery.getSerializedSize();
+    }
 }

@@ -21,7 +21,11 @@ record Outcome(Kind kind, String reason, long retryAfterMillis) {
         DELIVERED,
         /** Any status that the other kinds do not name, also a redirect. One message may be the cause. */
         REFUSED,
-        /** No response, or 429, 502, 503 or 504. */
+        /** 413. */
+        TOO_LARGE,
+        /** 429: the endpoint works, and wants fewer requests. */
+        THROTTLED,
+        /** No response, or 502, 503 or 504. */
         UNAVAILABLE,
         /** 410: the endpoint wants no more requests. */
         GONE
@@ -35,7 +39,9 @@ record Outcome(Kind kind, String reason, long retryAfterMillis) {
         Kind kind =
                 switch (status) {
                     case 410 -> Kind.GONE;
-                    case 429, 502, 503, 504 -> Kind.UNAVAILABLE;
+                    case 413 -> Kind.TOO_LARGE;
+                    case 429 -> Kind.THROTTLED;
+                    case 502, 503, 504 -> Kind.UNAVAILABLE;
                     default -> status / 100 == 2 ? Kind.DELIVERED : Kind.REFUSED;
                 };
         long retryAfterMillis = Optional.ofNullable(response.headers().get("Retry-After"))

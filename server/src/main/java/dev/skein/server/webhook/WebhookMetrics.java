@@ -6,7 +6,6 @@ import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -18,7 +17,13 @@ final class WebhookMetrics {
 
     WebhookMetrics(MetricRegistry registry, String group) {
         for (Outcome.Kind kind : Outcome.Kind.values()) {
-            String outcome = kind.name().toLowerCase(Locale.ROOT);
+            String outcome =
+                    switch (kind) {
+                        case DELIVERED -> "delivered";
+                        case REFUSED, TOO_LARGE -> "refused";
+                        case UNAVAILABLE, THROTTLED -> "unavailable";
+                        case GONE -> "gone";
+                    };
             requests.put(kind, registry.meter("webhook.requests{outcome=" + outcome + ",group=" + group + "}"));
         }
         messages = registry.meter("webhook.messages{group=" + group + "}");

@@ -11,7 +11,10 @@ import dev.skein.proto.client.v1.Settle;
 import dev.skein.server.loop.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -27,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * apply. A failed batch cannot be treated so: the group would deliver its messages in other batches, with other ids,
  * and one bad message would use up the attempts of the rest. The worker therefore keeps the leases and repeats the
  * batch unchanged. If the endpoint still refuses it, the messages are sent one by one. If the endpoint is still
- * unavailable, the first message of each channel is rejected.
+ * unavailable, the first message of each channel is rejected. A 429, and a 413 for several messages, use no attempt.
  */
 final class WebhookWorker {
     /** How often a failed batch of several messages is sent again with the same id. */
@@ -36,6 +39,7 @@ final class WebhookWorker {
     private static final Logger log = LoggerFactory.getLogger(WebhookWorker.class);
     private static final long REPEAT_DELAY_MILLIS_MAX = 1_000;
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long STAGGER_MILLIS = 500;
     private static final int HELD_MAX = 4_096;
 
     /** The worker's side of its membership in the group. */
@@ -43,6 +47,12 @@ final class WebhookWorker {
         void credit(int deliveries);
 
         void settle(Settle.Builder settle);
+
+        /** Hands deliveries back without using an attempt. Returns them and all others that end with them. */
+        List<Long> release(Collection<Long> ids, Duration delay);
+
+        /** Ends the backoff of the group's failed messages. */
+        void retryWaiting();
 
         /** Leaves the group once everything that was settled has been answered. */
         void leave();
@@ -68,17 +78,23 @@ final class WebhookWorker {
     private final Shared shared;
     private final Backlog backlog;
     private final Throttle throttle;
+    private final SizeLimit sizeLimit;
+    private final RecoveryDetector recovery;
     private final WebhookMetrics metrics;
     /** One instance, so that the worker waits for a slot only once. */
     private final Runnable advance = this::advance;
     /** Failed batches that will be repeated. Their lanes stay busy. */
     private final List<Repeat> repeats = new ArrayList<>();
+    /** The requests in progress. */
+    private final Set<Batch> running = new HashSet<>();
+    /** Ids of messages that must not be sent again, and wait for their request to end. */
+    private final Set<Long> removed = new HashSet<>();
 
-    private int requests;
     private int unusedCredit;
     private long quietUntilNanos;
     private long nextWarningNanos;
     private long nextPauseNanos;
+    private boolean throttled;
     private boolean extending;
     private boolean stopping;
     private boolean stopped;
@@ -89,8 +105,10 @@ final class WebhookWorker {
         this.endpoint = endpoint;
         this.membership = membership;
         this.shared = shared;
-        backlog = new Backlog(spec.getUnordered(), spec.getWebhook().getBatchMessagesMax());
-        throttle = new Throttle(shared.random());
+        sizeLimit = new SizeLimit(shared.time());
+        recovery = new RecoveryDetector(shared.loop(), shared.time(), membership::retryWaiting);
+        backlog = new Backlog(spec.getUnordered(), spec.getWebhook().getBatchMessagesMax(), sizeLimit);
+        throttle = new Throttle(spec.getWebhook().getConcurrency(), shared.random());
         metrics = new WebhookMetrics(shared.metrics(), spec.getName());
         quietUntilNanos = shared.time().nanoTime();
         nextWarningNanos = quietUntilNanos;
@@ -112,6 +130,12 @@ final class WebhookWorker {
         advance();
     }
 
+    /** These messages were deleted, or have expired: no further request may carry them. */
+    void remove(List<Long> ids) {
+        removed.addAll(ids);
+        advance();
+    }
+
     /** Starts no further request, settles those in progress, hands back the rest and leaves the group. */
     void stop() {
         stopping = true;
@@ -122,19 +146,34 @@ final class WebhookWorker {
         if (stopped) {
             return;
         }
+        shared.slots().setIdle(advance, running.isEmpty() && !stopping);
+        releaseRemoved();
         abandonRepeats();
-        if (stopping || !hasPassed(quietUntilNanos)) {
-            // Another node may be able to send them.
-            releaseWaiting();
-        } else {
+        if (!stopping && hasPassed(quietUntilNanos)) {
             startRequests();
             grantCredit();
+        } else if (stopping || !throttled) {
+            // Another node may be able to send them. After a 429 they stay, so that the next request is a full batch.
+            releaseWaiting();
         }
-        if (stopping && requests == 0) {
+        if (stopping && running.isEmpty()) {
             stopped = true;
             membership.leave();
         }
         extendLater();
+    }
+
+    /** A message in a request keeps its lease, so that no other node overtakes that request. */
+    private void releaseRemoved() {
+        if (removed.isEmpty()) {
+            return;
+        }
+        Set<Long> unsent = new HashSet<>(removed);
+        running.forEach(batch -> batch.items().forEach(item -> unsent.remove(item.id())));
+        if (removed.removeAll(unsent)) {
+            backlog.revoke(membership.release(unsent, Duration.ZERO));
+            backlog.revoke(unsent);
+        }
     }
 
     /** A batch that has lost a lease may be with another node by now. */
@@ -166,12 +205,12 @@ final class WebhookWorker {
     }
 
     private boolean acquireSlot() {
-        return requests < spec.getWebhook().getConcurrency() && shared.slots().tryAcquire(advance);
+        return running.size() < throttle.concurrency() && shared.slots().tryAcquire(advance);
     }
 
     /** Enough for the requests in progress and for those that follow them, or for a few probes during an outage. */
     private void grantCredit() {
-        int concurrency = spec.getWebhook().getConcurrency();
+        int concurrency = throttle.concurrency();
         int window = throttle.isOpen()
                 ? concurrency
                 : Math.min(HELD_MAX, 2 * concurrency * spec.getWebhook().getBatchMessagesMax());
@@ -183,13 +222,14 @@ final class WebhookWorker {
     }
 
     private void send(Batch batch, int repeated) {
-        requests++;
+        running.add(batch);
         long startNanos = shared.time().nanoTime();
         CompletableFuture<Outcome> response = endpoint.send(batch);
         response.thenAccept(outcome -> shared.loop().execute(() -> {
             metrics.record(outcome, batch.items().size(), shared.time().nanoTime() - startNanos);
-            requests--;
-            slowDown(throttle.record(outcome));
+            running.remove(batch);
+            shared.slots().setIdle(advance, running.isEmpty());
+            slowDown(outcome);
             settle(batch, repeated, outcome);
             shared.slots().release();
             advance();
@@ -200,12 +240,19 @@ final class WebhookWorker {
         List<Leased> items = batch.items();
         if (outcome.kind() == Outcome.Kind.DELIVERED) {
             membership.settle(Settle.newBuilder().addAllAcknowledge(backlog.complete(items)));
+            sizeLimit.accepted();
+            recovery.succeeded();
             return;
         }
         warn(outcome);
         if (outcome.kind() == Outcome.Kind.GONE) {
             backlog.putBack(items);
             pauseGroup();
+        } else if (outcome.kind() == Outcome.Kind.THROTTLED) {
+            postpone(items, outcome);
+        } else if (outcome.kind() == Outcome.Kind.TOO_LARGE && items.size() > 1) {
+            sizeLimit.refused(items);
+            backlog.putBack(items);
         } else if (items.size() == 1 || outcome.retryAfterMillis() > Throttle.RETRY_AFTER_MILLIS_MAX) {
             reject(items, outcome);
         } else if (repeated < BATCH_REPEATS) {
@@ -215,6 +262,21 @@ final class WebhookWorker {
         } else {
             reject(items, outcome);
         }
+    }
+
+    /**
+     * The endpoint may be limiting only one of the batch's channels. They come back in two random parts, so that this
+     * channel does not hold up the same others every time.
+     */
+    private void postpone(List<Leased> items, Outcome outcome) {
+        long quietMillis =
+                TimeUnit.NANOSECONDS.toMillis(quietUntilNanos - shared.time().nanoTime());
+        Duration delay = Duration.ofMillis(Math.max(quietMillis, outcome.retryAfterMillis()));
+        List<Long> early = new ArrayList<>();
+        List<Long> late = new ArrayList<>();
+        backlog.fail(items).forEach(lane -> (shared.random().nextBoolean() ? early : late).addAll(ids(lane)));
+        backlog.revoke(membership.release(early, delay));
+        backlog.revoke(membership.release(late, delay.plusMillis(STAGGER_MILLIS)));
     }
 
     private void pauseGroup() {
@@ -235,6 +297,7 @@ final class WebhookWorker {
         Settle.Builder settle = Settle.newBuilder();
         for (List<Leased> lane : backlog.fail(items)) {
             Leased failed = lane.get(0);
+            recovery.failed(failed);
             Rejection.Builder rejection =
                     settle.addRejectBuilder().setId(failed.id()).setReason(outcome.reason());
             if (outcome.retryAfterMillis() > backoffMillis(failed)) {
@@ -253,8 +316,10 @@ final class WebhookWorker {
                 .toMillis();
     }
 
-    private void slowDown(long millis) {
+    private void slowDown(Outcome outcome) {
+        long millis = throttle.record(outcome);
         if (millis > 0) {
+            throttled = outcome.kind() == Outcome.Kind.THROTTLED;
             long untilNanos = advanceAfter(millis);
             quietUntilNanos = untilNanos - quietUntilNanos > 0 ? untilNanos : quietUntilNanos;
         }

@@ -23,7 +23,9 @@ import dev.skein.server.webhook.allow.AllowList;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -175,7 +177,7 @@ class WebhookWorkerTest {
     void retryAfterDelaysTheMessageAndTheNextRequest() {
         Group group = new Group();
         group.deliver("a1");
-        respond(0, 429, Map.of("Retry-After", List.of("5")));
+        respond(0, 503, Map.of("Retry-After", List.of("5")));
         loop.advance(4_999);
         group.deliver("b1");
         loop.advance(1);
@@ -183,7 +185,7 @@ class WebhookWorkerTest {
         respond(1, 503, Map.of("Retry-After", List.of("Thu, 01 Jan 1970 00:10:06 GMT")));
 
         assertEquals(
-                List.of("reject a1 (HTTP 429) for 5000", "release b1", "reject b1 (HTTP 503) for 600000"),
+                List.of("reject a1 (HTTP 503) for 5000", "release b1", "reject b1 (HTTP 503) for 600000"),
                 group.settled);
     }
 
@@ -284,6 +286,129 @@ class WebhookWorkerTest {
         assertEquals(List.of("reject a1 (node.webhooks.allow does not match the URL)"), group.settled);
     }
 
+    @Test
+    void aRemovedMessageIsNeitherSentNorRepeatedAndKeepsItsLeaseDuringItsRequest() {
+        Group group = new Group();
+        group.deliver("a1", "b1");
+        group.deliver("a2");
+
+        group.remove("a1", "a2");
+        assertEquals(Map.of("a2", 0L), group.delaysMillis);
+        respond(0, 500);
+        loop.advance(5_000);
+
+        assertEquals(Map.of("a1", 0L, "a2", 0L), group.delaysMillis);
+        assertEquals(List.of("a1 b1", "b1"), sent());
+    }
+
+    @Test
+    void tooManyRequestsUsesNoAttemptAndLowersTheConcurrencyForAWhile() {
+        Group group = new Group();
+        group.deliver("a1");
+        respond(0, 429, Map.of("Retry-After", List.of("5")));
+        Stream.of("b1", "c1", "d1", "e1").forEach(group::deliver);
+        loop.advance(4_999);
+        assertEquals(List.of("a1"), sent());
+
+        loop.advance(1);
+        assertEquals(List.of("a1", "b1 c1 d1"), sent());
+        assertEquals(List.of(), group.settled);
+        assertTrue(group.delaysMillis.get("a1") >= 5_000);
+
+        for (int call = 1; call <= 8; call++) {
+            respond(call, 200);
+            group.deliver((char) ('e' + call) + "1");
+        }
+        assertEquals(2, calls.stream().filter(call -> !call.response().isDone()).count());
+    }
+
+    @Test
+    void theChannelsOfAThrottledBatchComeBackInTwoParts() {
+        spec.getWebhookBuilder().setBatchMessagesMax(8);
+        Group group = new Group();
+        group.deliver("a1", "b1", "c1", "d1", "e1", "f1", "g1", "h1");
+
+        respond(0, 429);
+
+        assertEquals(8, group.delaysMillis.size());
+        assertEquals(2, group.delaysMillis.values().stream().distinct().count());
+    }
+
+    @Test
+    void tooLargeHalvesTheBatchesUntilTheLimitGrowsAgain() {
+        spec.getWebhookBuilder().setBatchMessagesMax(4);
+        Group group = new Group();
+        group.deliver("a1", "a2", "a3", "a4", "a5", "a6", "a7", "a8");
+        respond(0, 413);
+        respond(1, 200);
+        assertEquals(List.of("ack a1 a2"), group.settled);
+
+        loop.advance(SizeLimit.GROWTH_NANOS / 1_000_000);
+        respond(2, 200);
+
+        assertEquals(List.of("a1 a2 a3 a4", "a1 a2", "a3 a4", "a5 a6 a7 a8"), sent());
+    }
+
+    @Test
+    void oneMessageThatIsTooLargeFailsWithoutShrinkingOtherBatches() {
+        Group group = new Group();
+        group.deliver("a1");
+        respond(0, 413);
+        group.deliver("b1", "b2", "b3");
+
+        assertEquals(List.of("reject a1 (HTTP 413)"), group.settled);
+        assertEquals(List.of("a1", "b1 b2 b3"), sent());
+    }
+
+    @Test
+    void aSuccessRetriesWhatWaitsAfterANewFailureOrASilence() {
+        Group group = new Group();
+        exchange(group, "a1", 200);
+        exchange(group, "b1#2", 500);
+        exchange(group, "a2", 200);
+        loop.advance(RecoveryDetector.INTERVAL_MILLIS);
+        assertEquals(1, group.retries);
+
+        exchange(group, "a3", 200);
+        exchange(group, "c1", 503);
+        exchange(group, "a4", 200);
+        assertEquals(2, group.retries);
+
+        loop.advance(RecoveryDetector.INTERVAL_MILLIS);
+        assertEquals(3, group.retries);
+    }
+
+    @Test
+    void thePreviousSecretSignsUntilItExpires() {
+        spec.getWebhookBuilder()
+                .setPreviousSecret(SigningKey.generateSecret())
+                .setPreviousSecretExpiresMs(loop.wallMillis() + 1);
+        Group group = new Group();
+        group.deliver("a1");
+        loop.advance(1);
+        group.deliver("b1");
+
+        assertTrue(header(0, "webhook-signature").matches("v1,[^ ]+ v1,[^ ]+"));
+        assertTrue(header(1, "webhook-signature").matches("v1,[^ ]+"));
+    }
+
+    @Test
+    void aSlowEndpointLeavesASlotForAnotherWebhook() {
+        slots = new RequestSlots(2);
+        Group other = new Group();
+        new Group().deliver("a1#2", "b1#2");
+
+        exchange(other, "x1", 200);
+        other.deliver("x2");
+
+        assertEquals(List.of("a1", "x1", "x2"), sent());
+    }
+
+    private void exchange(Group group, String message, int status) {
+        group.deliver(message);
+        respond(calls.size() - 1, status);
+    }
+
     private void respond(int call, int status) {
         respond(call, status, Map.of());
     }
@@ -327,9 +452,11 @@ class WebhookWorkerTest {
     /** The group's side of one worker. */
     private final class Group implements WebhookWorker.Membership {
         final List<String> settled = new ArrayList<>();
+        final Map<String, Long> delaysMillis = new HashMap<>();
         final WebhookWorker worker;
         int payloadBytes;
         int credit;
+        int retries;
         boolean left;
 
         private final List<String> names = new ArrayList<>();
@@ -366,6 +493,10 @@ class WebhookWorkerTest {
             loop.run();
         }
 
+        void remove(String... messages) {
+            worker.remove(Stream.of(messages).map(latestIds::get).toList());
+        }
+
         void revoke(String... messages) {
             worker.revoke(Stream.of(messages).map(latestIds::get).toList());
         }
@@ -384,6 +515,17 @@ class WebhookWorkerTest {
             }
             note("release", settle.getReleaseList());
             note("extend", settle.getExtendList());
+        }
+
+        @Override
+        public List<Long> release(Collection<Long> ids, Duration delay) {
+            ids.forEach(id -> delaysMillis.put(names.get(id.intValue()), delay.toMillis()));
+            return List.copyOf(ids);
+        }
+
+        @Override
+        public void retryWaiting() {
+            retries++;
         }
 
         @Override
