@@ -7,8 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.skein.proto.client.v1.HistoryRequest;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.server.HookServer.Asked;
 import dev.skein.server.access.Tokens;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Path;
@@ -102,6 +109,7 @@ class GatewayHooksIT {
                 switch (asked.text("/data")) {
                     case "spam" -> "{'error':{'code':1000,'message':'no spam'}}";
                     case "darn" -> "{'result':{'data':'****','tags':{'moderated':'yes'}}}";
+                    case "edit" -> "{'Result':{'Data':'edited','Key':'k'}}";
                     case "typing" -> "{'result':{'skip_history':true}}";
                     case "once" -> "{'result':{'idempotency_key':'k'}}";
                     case "abuse" -> "{'disconnect':{'code':4502,'reason':'abuse'}}";
@@ -176,6 +184,29 @@ class GatewayHooksIT {
 
             ann.send(json("{'id':200,'publish':{'channel':'chat:hall','data':'abuse'}}"));
             assertEquals(4502, ann.closeCode());
+        }
+    }
+
+    @Test
+    void thePublishHookSetsTheKeyAndThePayloadInAnyLetterCase() {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "apikey " + API_KEY);
+        ManagedChannel grpc = NettyChannelBuilder.forTarget(nodes.get(0).clientAddress())
+                .usePlaintext()
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .build();
+        try (EdgeClient ann = ann()) {
+            assertEquals(0, code(ask(ann, "publish", "{'channel':'chat:keyed','data':'edit'}")));
+
+            MessageBody stored = MessagingGrpc.newBlockingStub(grpc)
+                    .history(
+                            HistoryRequest.newBuilder().setChannel("chat:keyed").build())
+                    .getMessages(0)
+                    .getBody();
+            assertEquals("k", stored.getKey());
+            assertEquals("\"edited\"", stored.getPayload().toStringUtf8());
+        } finally {
+            grpc.shutdownNow();
         }
     }
 

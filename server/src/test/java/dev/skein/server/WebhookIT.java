@@ -11,6 +11,8 @@ import com.google.protobuf.ByteString;
 import dev.skein.proto.admin.v1.AuditGrpc;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.DeleteGroupRequest;
+import dev.skein.proto.admin.v1.DeleteMessagesRequest;
+import dev.skein.proto.admin.v1.DeletionGrpc;
 import dev.skein.proto.admin.v1.DescribeGroupRequest;
 import dev.skein.proto.admin.v1.GroupDescription;
 import dev.skein.proto.admin.v1.GroupSpec;
@@ -41,6 +43,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -194,6 +197,79 @@ class WebhookIT {
     }
 
     @Test
+    void aDeletionRemovesMessagesFromABatchThatANodeHolds() {
+        receiver.on("/hooks/purge", (request, exchange) -> {
+            exchange.getResponseHeaders().set("Retry-After", "60");
+            exchange.sendResponseHeaders(request.texts().contains("a1") ? 500 : 204, -1);
+        });
+        publish("purge.a", texts("a", 1, 5));
+        GroupSpec.Builder spec = webhook("purge");
+        spec.getWebhookBuilder().setBatchMessagesMax(2);
+        create(spec);
+        eventually("the first batch is sent", () -> !received("purge", "a").isEmpty());
+
+        patient(DeletionGrpc.newBlockingStub(channel))
+                .deleteMessages(DeleteMessagesRequest.newBuilder()
+                        .setChannel("purge.a")
+                        .setBeforeSerial(5)
+                        .build());
+
+        eventually("the last message is sent", () -> received("purge", "a").contains("a5"));
+        assertEquals(
+                List.of("a5"),
+                receiver.requests("/hooks/purge").stream()
+                        .skip(1)
+                        .flatMap(request -> request.texts().stream())
+                        .filter(text -> !text.isEmpty())
+                        .toList());
+    }
+
+    @Test
+    void neitherTooManyRequestsNorATooLargeBatchUsesAnAttempt() {
+        AtomicInteger requests = new AtomicInteger();
+        receiver.on("/hooks/limits", (request, exchange) -> {
+            int status = request.messages().size() > 5 ? 413 : 204;
+            exchange.sendResponseHeaders(requests.incrementAndGet() <= 3 ? 429 : status, -1);
+        });
+        publish("limits.a", texts("a", 1, 20));
+        create(webhook("limits").setDeadLetterChannel("dead.limits").setAttemptsMax(1));
+
+        awaitDelivered("limits", 20);
+
+        assertEquals(List.of(), history("dead.limits"));
+        assertEquals(Set.of("1"), headers(receiver.requests("/hooks/limits"), "skein-delivery-count"));
+    }
+
+    @Test
+    void aSuccessEndsTheBackoffOfAnotherChannel() {
+        failForAnHour("outage");
+
+        publish("outage.b", texts("b", 1, 1));
+
+        awaitDelivered("outage", 2);
+    }
+
+    @Test
+    void aNewUrlEndsTheBackoffAndBothSecretsSignAfterARotation() {
+        String previous = failForAnHour("rotation");
+        String secret = "whsec_" + "C".repeat(32);
+
+        String response = groups().updateWebhook(UpdateWebhookRequest.newBuilder()
+                        .setName("rotation")
+                        .setWebhook(WebhookSpec.newBuilder()
+                                .setUrl(receiver.url("/hooks/rotated"))
+                                .setSecret(secret))
+                        .build())
+                .toString();
+
+        eventually(
+                "the new URL has the message", () -> !received("rotated", "a").isEmpty());
+        Request request = receiver.requests("/hooks/rotated").get(0);
+        assertTrue(request.isSignedWith(previous) && request.isSignedWith(secret));
+        assertFalse((response + describe("rotation") + audit()).contains(previous));
+    }
+
+    @Test
     void onlyTheCreationShowsTheSecret() {
         String secret = create(webhook("secret")).substring("whsec_".length(), 20);
 
@@ -263,6 +339,18 @@ class WebhookIT {
                 .setBackoffMinMs(10)
                 .setBackoffMaxMs(50)
                 .setWebhook(WebhookSpec.newBuilder().setUrl(receiver.url("/hooks/" + name)));
+    }
+
+    /** Creates a webhook whose first request fails, and waits until its message is in backoff. */
+    private static String failForAnHour(String name) {
+        AtomicInteger requests = new AtomicInteger();
+        receiver.on(
+                "/hooks/" + name,
+                (request, exchange) -> exchange.sendResponseHeaders(requests.incrementAndGet() == 1 ? 503 : 204, -1));
+        publish(name + ".a", texts("a", 1, 1));
+        String secret = create(webhook(name).setBackoffMinMs(3_600_000).setBackoffMaxMs(3_600_000));
+        eventuallyPasses(() -> assertTrue(describe(name).toString().contains("HTTP 503")));
+        return secret;
     }
 
     /** Returns the secret. */
