@@ -3,7 +3,6 @@ package dev.skein.server.grpc;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.GroupSpec;
-import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.ConsumeRequest;
 import dev.skein.proto.client.v1.ConsumeResponse;
 import dev.skein.proto.client.v1.GoAway;
@@ -252,9 +251,7 @@ final class ConsumeStream extends ClientStream implements Worker.Listener {
     }
 
     private @Nullable Error refusal(ConsumerGroup group) {
-        Error denied = caller == null
-                ? null
-                : caller.mayOnAll(Permission.PERMISSION_SUBSCRIBE, ShardDefinitions.channels(group));
+        Error denied = caller == null ? null : caller.rights().mayConsume(ShardDefinitions.channels(group));
         if (denied != null || !group.getSpec().hasWebhook()) {
             return denied;
         }
