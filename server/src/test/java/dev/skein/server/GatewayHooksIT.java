@@ -49,7 +49,7 @@ class GatewayHooksIT {
                         """
                           access:
                             tokens: {secret: "SECRET", profile: centrifugo, allow: "subscribe,publish=*"}
-                            apiKeys: [{key: API_KEY}]
+                            apiKeys: [{key: API_KEY, clientPort: true}]
                           edge:
                             listen: "127.0.0.1:0"
                             origins: ["https://app.example"]

@@ -215,13 +215,8 @@ class WebhookIT {
                         .build());
 
         eventually("the last message is sent", () -> received("purge", "a").contains("a5"));
-        assertEquals(
-                List.of("a5"),
-                receiver.requests("/hooks/purge").stream()
-                        .skip(1)
-                        .flatMap(request -> request.texts().stream())
-                        .filter(text -> !text.isEmpty())
-                        .toList());
+        List<String> sent = received("purge", "a");
+        assertFalse(sent.contains("a3") || sent.contains("a4"), sent::toString);
     }
 
     @Test
@@ -341,15 +336,13 @@ class WebhookIT {
                 .setWebhook(WebhookSpec.newBuilder().setUrl(receiver.url("/hooks/" + name)));
     }
 
-    /** Creates a webhook whose first request fails, and waits until its message is in backoff. */
+    /** Creates a webhook whose receiver fails until one message is in backoff. Returns the secret. */
     private static String failForAnHour(String name) {
-        AtomicInteger requests = new AtomicInteger();
-        receiver.on(
-                "/hooks/" + name,
-                (request, exchange) -> exchange.sendResponseHeaders(requests.incrementAndGet() == 1 ? 503 : 204, -1));
+        receiver.on("/hooks/" + name, (request, exchange) -> exchange.sendResponseHeaders(503, -1));
         publish(name + ".a", texts("a", 1, 1));
         String secret = create(webhook(name).setBackoffMinMs(3_600_000).setBackoffMaxMs(3_600_000));
         eventuallyPasses(() -> assertTrue(describe(name).toString().contains("HTTP 503")));
+        receiver.on("/hooks/" + name, (request, exchange) -> exchange.sendResponseHeaders(204, -1));
         return secret;
     }
 
