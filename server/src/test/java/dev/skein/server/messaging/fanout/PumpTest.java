@@ -49,6 +49,8 @@ class PumpTest {
     @BeforeEach
     void subscribe() {
         cluster.connect(0).publishAll(1, MESSAGES);
+        // A confirmation would come from another thread, which the manual loop does not allow.
+        cluster.replica(0).refuseToConfirm(true);
         for (int id = 0; id < SUBSCRIPTIONS; id++) {
             open(1);
         }
@@ -106,7 +108,7 @@ class PumpTest {
         sendUpTo(1);
         int untilFlush = sent.size();
         assertTrue(untilFlush > READS, "pages: " + untilFlush);
-        assertTrue(sentBytes <= READS * pageBytes, "bytes: " + sentBytes);
+        assertTrue(sentBytes <= (long) READS * pageBytes, "bytes: " + sentBytes);
 
         sendUpTo(untilFlush + 1);
         assertEquals(2 * untilFlush, sent.size(), "a flush renews the allowance");
