@@ -264,7 +264,7 @@ class AccessIT {
 
     @Test
     void aKeyThatCouldBeMisreadIsNotMade() {
-        for (String trick : List.of("**", "*:*", "room", "default:a/*", "default:\uFF0A")) {
+        for (String trick : List.of("**", "*:*", "room", "default:*/a", "default\uFF1A*")) {
             refused(Reason.REASON_INVALID_ARGUMENT, () -> admin(0).createKey(CreateKeyRequest.newBuilder()
                     .setKey(key(trick, Permission.PERMISSION_PUBLISH))
                     .build()));

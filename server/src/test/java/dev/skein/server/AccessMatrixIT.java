@@ -330,17 +330,19 @@ class AccessMatrixIT {
                     "Messaging/Publish",
                     "publish {section {channels {channel: 'bulk:" + "c".repeat(200) + "' " + messages + "}}}"));
         }
-        for (AccessCluster.Node node : List.of(cluster.storage, cluster.gateway)) {
-            Map.of("Admin/DumpReplica", "", "Backup/Export", "chunk_bytes: 65536 namespace_epoch: " + epoch)
-                    .forEach((method, request) -> {
-                        Holder key = new Holder("key", "", "", cluster.key("admin backup"));
-                        try (AccessProbe stream = node.rpc(method, key.credential(), "namespace: 'bulk' " + request)) {
-                            stream.await("<message>");
-                            revoke(key);
-                            assertTrue(
-                                    stream.skipToEnd().contains("UNAUTHENTICATED"), method + " at " + node.server.id());
-                        }
-                    });
+        String export = "chunk_bytes: 65536 namespace_epoch: " + epoch;
+        revokeWhileReading(cluster.storage, "Backup/Export", export);
+        revokeWhileReading(cluster.gateway, "Backup/Export", export);
+        // A gateway-only node has no replica to dump.
+        revokeWhileReading(cluster.storage, "Admin/DumpReplica", "");
+    }
+
+    private static void revokeWhileReading(AccessCluster.Node node, String method, String request) {
+        Holder key = new Holder("key", "", "", cluster.key("admin backup"));
+        try (AccessProbe stream = node.rpc(method, key.credential(), "namespace: 'bulk' " + request)) {
+            stream.await("<message>");
+            revoke(key);
+            assertTrue(stream.skipToEnd().contains("UNAUTHENTICATED"), method + " at " + node.server.id());
         }
     }
 

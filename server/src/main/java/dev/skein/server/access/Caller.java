@@ -123,11 +123,6 @@ public final class Caller {
         return problem == null ? rights.denial(permission, written) : problem;
     }
 
-    /** As {@link ChannelRights#mayConsume}. */
-    public @Nullable Error mayOnAll(Permission permission, ChannelPattern channels) {
-        return rights.mayConsume(channels);
-    }
-
     /** Whether a section may be published; what is let in counts. Null, or why not. */
     public @Nullable Error mayPublish(SectionView section) {
         Error problem = problem();
