@@ -56,7 +56,7 @@ class ManualCommandsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "docs/getting-started.md"})
+    @ValueSource(strings = {"README.md", "docs/getting-started.md", "docs/backends.md"})
     void theCommandsWork(String page) throws IOException {
         // The pages use the default ports. Their commands must never reach a node that somebody else runs there.
         assertTrue(Ports.isFree(7200, 4), "ports 7200 to 7203: in use (expected: no skein dev or local cluster)");
