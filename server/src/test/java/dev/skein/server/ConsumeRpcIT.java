@@ -7,10 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.skein.proto.admin.v1.UpdateGroupRequest;
-import dev.skein.proto.admin.v1.FailingMessagesRequest;
-import dev.skein.proto.admin.v1.DeleteMessagesRequest;
-import dev.skein.proto.admin.v1.DeletionGrpc;
 import com.codahale.metrics.Gauge;
 import com.google.protobuf.ByteString;
 import dev.skein.core.testing.FreePorts;
@@ -23,8 +19,11 @@ import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
 import dev.skein.proto.admin.v1.DeleteGroupRequest;
+import dev.skein.proto.admin.v1.DeleteMessagesRequest;
+import dev.skein.proto.admin.v1.DeletionGrpc;
 import dev.skein.proto.admin.v1.DescribeGroupRequest;
 import dev.skein.proto.admin.v1.DrainRequest;
+import dev.skein.proto.admin.v1.FailingMessagesRequest;
 import dev.skein.proto.admin.v1.GroupDescription;
 import dev.skein.proto.admin.v1.GroupLag;
 import dev.skein.proto.admin.v1.GroupSpec;
@@ -38,6 +37,7 @@ import dev.skein.proto.admin.v1.ReadAuditRequest;
 import dev.skein.proto.admin.v1.ResetGroupRequest;
 import dev.skein.proto.admin.v1.ResumeGroupRequest;
 import dev.skein.proto.admin.v1.RevokeKeyRequest;
+import dev.skein.proto.admin.v1.UpdateGroupRequest;
 import dev.skein.proto.admin.v1.UpdateWebhookRequest;
 import dev.skein.proto.admin.v1.WebhookSpec;
 import dev.skein.proto.client.v1.ChannelMessages;
@@ -131,53 +131,81 @@ class ConsumeRpcIT {
         TestNodes.stopAll(NODES);
     }
 
-    @Test void aWorkerLearnsThatAMessageItHoldsWasPurged() {
-create("purged", "chat:purged", spec -> spec);
-publish("chat:purged", "secret");
-ScriptedWorker worker = new ScriptedWorker(root).join("purged", "", 1);
-long id = worker.next().getId();
+    @Test
+    void aWorkerLearnsThatAMessageItHoldsWasPurged() {
+        create("purged", "chat:purged", spec -> spec);
+        publish("chat:purged", "secret");
+        ScriptedWorker worker = new ScriptedWorker(root).join("purged", "", 1);
+        long id = worker.next().getId();
 
-var unused = DeletionGrpc.newBlockingStub(root).deleteMessages(DeleteMessagesRequest.newBuilder().setChannel("chat:purged").setAll(true).build());
+        var unused = DeletionGrpc.newBlockingStub(root)
+                .deleteMessages(DeleteMessagesRequest.newBuilder()
+                        .setChannel("chat:purged")
+                        .setAll(true)
+                        .build());
 
-// A leader change revokes it instead.
-worker.await(frame -> frame.getRemoved().getIdsList().contains(id) || frame.getRevoked().getIdsList().contains(id));
-eventuallyPasses(() -> assertEquals(0, describe("purged").getTotal().getMessages()));
-worker.cancel();
-}
+        // A leader change revokes it instead.
+        worker.await(frame -> frame.getRemoved().getIdsList().contains(id)
+                || frame.getRevoked().getIdsList().contains(id));
+        eventuallyPasses(() -> assertEquals(0, describe("purged").getTotal().getMessages()));
+        worker.cancel();
+    }
 
-@Test void aFailingMessageIsListedAndSkippedAtARemoteLeader() {
-create("skip", "chat:skip.*", spec -> spec.setBackoffMinMs(3_600_000));
-publish("chat:skip.a", "bad");
-ScriptedWorker worker = new ScriptedWorker(root).join("skip", "", 1);
-worker.settle(Settle.newBuilder().addReject(Rejection.newBuilder().setId(worker.next().getId()).setReason("why")));
-eventuallyPasses(() -> assertEquals(1, describe("skip").getFailingCount()));
+    @Test
+    void aFailingMessageIsListedAndSkippedAtARemoteLeader() {
+        create("skip", "chat:skip.*", spec -> spec.setBackoffMinMs(3_600_000));
+        publish("chat:skip.a", "bad");
+        ScriptedWorker worker = new ScriptedWorker(root).join("skip", "", 1);
+        worker.settle(Settle.newBuilder()
+                .addReject(Rejection.newBuilder().setId(worker.next().getId()).setReason("why")));
+        eventuallyPasses(() -> assertEquals(1, describe("skip").getFailingCount()));
 
-var request = FailingMessagesRequest.newBuilder().setName("skip").setSerial(1);
-refused(Reason.REASON_INVALID_ARGUMENT, () -> groups.skipMessage(request.build()));
-assertEquals(1, groups.skipMessage(request.setChannel("chat:skip.a").build()).getMessages());
-eventuallyPasses(() -> assertEquals(0, describe("skip").getTotal().getMessages()));
-worker.cancel();
-}
+        var request = FailingMessagesRequest.newBuilder().setName("skip").setSerial(1);
+        refused(Reason.REASON_INVALID_ARGUMENT, () -> groups.skipMessage(request.build()));
+        assertEquals(
+                1, groups.skipMessage(request.setChannel("chat:skip.a").build()).getMessages());
+        eventuallyPasses(() -> assertEquals(0, describe("skip").getTotal().getMessages()));
+        worker.cancel();
+    }
 
-@Test void atFeatureLevelSixOnlyAWebhookCanBeUpdated(@TempDir Path other) {
-List<SkeinServer> old = new TestNodes(other, "[{name: chat, shards: 1}]", "us").withUniqueNames()
-.withNodeOptions("  featureLevelMax: 6\n  webhooks: {allow: [\"" + HOOK + "\"]}\n").startAll();
-try {
-var stub = GroupsGrpc.newBlockingStub(connect(old.get(0), ROOT));
-var create = CreateGroupRequest.newBuilder().setStart(EARLIEST).setSpec(GroupSpec.newBuilder().setName("g").setChannels("chat:*").setWebhook(WebhookSpec.newBuilder().setUrl(HOOK)));
-eventuallyPasses(() -> assertTrue(stub.createGroup(create.build()).hasSpec()));
-var update = UpdateWebhookRequest.newBuilder().setName("g").setWebhook(WebhookSpec.newBuilder().setConcurrency(9));
-assertEquals(9, stub.updateWebhook(update.build()).getSpec().getWebhook().getConcurrency());
+    @Test
+    void atFeatureLevelSixOnlyAWebhookCanBeUpdated(@TempDir Path other) {
+        List<SkeinServer> old = new TestNodes(other, "[{name: chat, shards: 1}]", "us")
+                .withUniqueNames()
+                .withNodeOptions("  featureLevelMax: 6\n  webhooks: {allow: [\"" + HOOK + "\"]}\n")
+                .startAll();
+        try {
+            var stub = GroupsGrpc.newBlockingStub(connect(old.get(0), ROOT));
+            var create = CreateGroupRequest.newBuilder()
+                    .setStart(EARLIEST)
+                    .setSpec(GroupSpec.newBuilder()
+                            .setName("g")
+                            .setChannels("chat:*")
+                            .setWebhook(WebhookSpec.newBuilder().setUrl(HOOK)));
+            eventuallyPasses(() -> assertTrue(stub.createGroup(create.build()).hasSpec()));
+            var update = UpdateWebhookRequest.newBuilder()
+                    .setName("g")
+                    .setWebhook(WebhookSpec.newBuilder().setConcurrency(9));
+            assertEquals(
+                    9, stub.updateWebhook(update.build()).getSpec().getWebhook().getConcurrency());
 
-Reason tooLow = Reason.REASON_FEATURE_LEVEL_TOO_LOW;
-refused(tooLow, () -> stub.updateGroup(UpdateGroupRequest.newBuilder().setName("g").build()));
-refused(tooLow, () -> stub.retryMessages(FailingMessagesRequest.newBuilder().setName("g").build()));
-create.getSpecBuilder().setName("h").setChannels("chat:a/*");
-refused(tooLow, () -> stub.createGroup(create.build()));
-} finally { TestNodes.stopAll(old); }
-}
+            Reason tooLow = Reason.REASON_FEATURE_LEVEL_TOO_LOW;
+            refused(
+                    tooLow,
+                    () -> stub.updateGroup(
+                            UpdateGroupRequest.newBuilder().setName("g").build()));
+            refused(
+                    tooLow,
+                    () -> stub.retryMessages(
+                            FailingMessagesRequest.newBuilder().setName("g").build()));
+            create.getSpecBuilder().setName("h").setChannels("chat:a/*");
+            refused(tooLow, () -> stub.createGroup(create.build()));
+        } finally {
+            TestNodes.stopAll(old);
+        }
+    }
 
-@Test
+    @Test
     void aGroupStartsExactlyAfterItsCreationAndOneCreditReachesEveryShard() {
         Set<String> expected = new HashSet<>();
         for (int i = 0; i < 12; i++) {

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.consumer;
 
+import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -38,6 +39,13 @@ final class ConsumerRules {
         }
         if (start.getPattern().isEmpty()) {
             return malformed("pattern", "empty", "a channel, or a prefix followed by *");
+        }
+        if (GroupRows.hasEscapes(start.getPattern())) {
+            try {
+                ChannelPattern.parse(start.getPattern());
+            } catch (IllegalArgumentException invalid) {
+                return malformed("pattern", "invalid", "a channel, or a prefix followed by *");
+            }
         }
         if (otherGroups >= ConsumerLimits.GROUPS_MAX) {
             return malformed("groups of the shard", otherGroups + 1, "at most " + ConsumerLimits.GROUPS_MAX);

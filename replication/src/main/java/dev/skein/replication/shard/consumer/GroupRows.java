@@ -40,8 +40,7 @@ final class GroupRows {
                 new ChannelBuckets<>(ChannelBuckets.PROGRESS, store, group, seed, channelBuckets, header.getChannels());
         this.losses =
                 new ChannelBuckets<>(ChannelBuckets.LOSSES, store, group, seed, lossBuckets, header.getLostChannels());
-        if (pattern.contains("\\*")) {
-            // Patterns have escapes only from feature level 7 on.
+        if (hasEscapes(pattern)) {
             ChannelPattern escaped = ChannelPattern.parse(pattern);
             this.isPrefix = escaped.isPrefix();
             this.prefix = escaped.prefix();
@@ -49,6 +48,11 @@ final class GroupRows {
             this.isPrefix = pattern.endsWith("*");
             this.prefix = isPrefix ? pattern.substring(0, pattern.length() - 1) : pattern;
         }
+    }
+
+    /** Only from feature level 7 on. */
+    static boolean hasEscapes(String pattern) {
+        return pattern.contains("\\*");
     }
 
     static GroupRows read(StoreReader store, byte[] row) {
