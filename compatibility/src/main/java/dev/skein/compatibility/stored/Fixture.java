@@ -69,6 +69,11 @@ record Fixture(Path directory) {
         return directory.resolve("backup");
     }
 
+    /** A backup with the progress of groups by channel, from format 7 on. */
+    Path groupBackup() {
+        return directory.resolve("group-backup");
+    }
+
     Path rootKey() {
         return directory.resolve("root.key");
     }

@@ -42,7 +42,8 @@ final class FixtureGroups {
     /** The fixture's configuration allows it. The webhook is paused, so nothing is sent there. */
     static final String WEBHOOK_URL = "http://127.0.0.1:10877/";
 
-    private static final String FAILS = "fails";
+    /** The text of a message that workers reject. */
+    static final String FAILS = "fails";
 
     private final FixtureCluster cluster;
     private final FixtureNode node;
@@ -103,7 +104,7 @@ final class FixtureGroups {
         groups.create(spec, GroupStart.earliest()).join();
     }
 
-    private void consume(GroupSpec spec, List<Long> lag) {
+    void consume(GroupSpec spec, List<Long> lag) {
         create(spec);
         Worker worker = client.consume(spec.name(), 1, FixtureGroups::handle);
         try (worker) {
@@ -118,7 +119,7 @@ final class FixtureGroups {
     }
 
     /** @param expected unacknowledged messages, messages that wait for a retry, and dead letters */
-    private void awaitLag(String group, List<Long> expected) {
+    void awaitLag(String group, List<Long> expected) {
         eventually(() -> {
             GroupStatus.Lag lag = groups.describe(group).join().lag();
             if (lag.estimated()
@@ -129,7 +130,7 @@ final class FixtureGroups {
         });
     }
 
-    private void publish(String channel, String... texts) {
+    void publish(String channel, String... texts) {
         for (String text : texts) {
             MessageBody.Builder body = MessageBody.newBuilder().setPayload(copyFromUtf8(text));
             node.publish(FixtureTraffic.section(channel, body).build());

@@ -87,8 +87,7 @@ public final class FixtureWriter {
         Files.writeString(fixture.clock(), Long.toString(START.toEpochMilli()));
         try (FixtureCluster cluster = FixtureCluster.start(fixture);
                 SkeinClient client = cluster.connect()) {
-            new FixtureWriter(fixture, cluster)
-                    .write(new FixtureRemovals(cluster, client, fixture.backup()), new FixtureGroups(cluster, client));
+            new FixtureWriter(fixture, cluster).write(client);
             // A node that stops removes its clients' members, so the fixture continues from a copy of running nodes.
             cluster.saveClock();
             fixture.pack(image);
@@ -103,8 +102,10 @@ public final class FixtureWriter {
         System.exit(0);
     }
 
-    private void write(FixtureRemovals removals, FixtureGroups groups)
-            throws IOException, InterruptedException, StatusException {
+    private void write(SkeinClient client) throws IOException, InterruptedException, StatusException {
+        FixtureRemovals removals = new FixtureRemovals(cluster, client, fixture.backup());
+        FixtureGroups groups = new FixtureGroups(cluster, client);
+        FixtureCombinations combinations = new FixtureCombinations(fixture, cluster, client, groups);
         cluster.awaitFeatureLevel();
         createNamespace();
         createJsonNamespace();
@@ -115,6 +116,7 @@ public final class FixtureWriter {
 
         removals.writeErased();
         groups.writeToSnapshot();
+        combinations.write(FixtureGroups.EARLY);
         traffic.large("chat:files", 120);
         traffic.conversation();
         enter("ada", "chat:lobby", "chat:garden");
@@ -136,6 +138,7 @@ public final class FixtureWriter {
         removals.writeToLog();
         topology.writeToLog();
         groups.writeToLog();
+        combinations.write(FixtureGroups.LATE);
         node.admin()
                 .alterNamespace(AlterNamespaceRequest.newBuilder()
                         .setName("aged")

@@ -161,7 +161,9 @@ final class ObservedState {
             GroupLag lag = each.getTotal();
             String name = each.getGroup().getSpec().getName();
             // The lag of a group with an unreported loss depends on what its leader had read before the loss.
-            if (each.getGroup().getNamespace().equals(FixtureGroups.WORK) && !name.endsWith(FixtureGroups.BEHIND)) {
+            String namespace = each.getGroup().getNamespace();
+            if (namespace.startsWith(FixtureCombinations.COMBINED)
+                    || (namespace.equals(FixtureGroups.WORK) && !name.endsWith(FixtureGroups.BEHIND))) {
                 add("lag", name, lag.getMessages(), lag.getRetrying(), lag.getDeadLetters());
             }
         }
@@ -177,6 +179,9 @@ final class ObservedState {
         if (spec.hasWebhook()) {
             WebhookSpec hook = spec.getWebhook();
             add("webhook", name, hook.getUrl(), hook.getBatchMessagesMax(), hook.getTimeoutMs(), hook.getConcurrency());
+            if (hook.getPreviousSecretExpiresMs() != 0) {
+                add("webhook rotation", name, hook.getPreviousSecretExpiresMs());
+            }
         }
     }
 
@@ -282,6 +287,9 @@ final class ObservedState {
         }
         for (TokenRevocation each : response.getRevocationsList()) {
             add("revocation", each.getTokenId(), each.getSubject(), each.getBeforeMs(), each.getUntilMs());
+            if (each.getExpiresMs() != 0) {
+                add("revocation expiry", each.getTokenId(), each.getExpiresMs());
+            }
         }
     }
 

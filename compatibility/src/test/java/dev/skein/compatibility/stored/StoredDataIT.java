@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.client.ConsumeOptions;
+import dev.skein.client.Deletion;
 import dev.skein.client.PatternGap;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.Worker;
@@ -55,9 +56,13 @@ class StoredDataIT {
     @TempDir
     Path directory;
 
+    /** All of them, or those whose names begin with the property {@code skein.test.fixture}. */
     static List<Path> fixtures() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("fixtures"))) {
-            return files.sorted().toList();
+            String prefix = System.getProperty("skein.test.fixture", "");
+            return files.filter(file -> file.getFileName().toString().startsWith(prefix))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -81,6 +86,9 @@ class StoredDataIT {
             }
             if (Files.isDirectory(fixture.backup())) {
                 checkBackup(fixture, cluster);
+            }
+            if (Files.isDirectory(fixture.groupBackup())) {
+                checkCombinations(fixture, cluster);
             }
         }
     }
@@ -140,6 +148,25 @@ class StoredDataIT {
                         content(cluster.first(), "copy" + channel));
             }
         });
+    }
+
+    /** The links of dead letters and a backup's progress show only when they are used. */
+    private static void checkCombinations(Fixture fixture, FixtureCluster cluster) throws IOException {
+        try (SkeinClient client = cluster.connect()) {
+            for (String tag : List.of(FixtureGroups.EARLY, FixtureGroups.LATE)) {
+                String namespace = FixtureCombinations.COMBINED + tag;
+                client.deletions()
+                        .delete(Deletion.of(namespace + FixtureCombinations.ORIGINALS, 2))
+                        .join();
+                FixtureCombinations.awaitMessages(client, namespace + FixtureCombinations.LETTERS, 0);
+            }
+            String group = FixtureGroups.LATE + FixtureCombinations.RESTORED;
+            client.groups().delete(group).join();
+            client.backups()
+                    .restore(fixture.groupBackup(), RestoreOptions.defaults())
+                    .join();
+            new FixtureGroups(cluster, client).awaitLag(group, List.of(1L, 0L, 0L));
+        }
     }
 
     /** What a restore keeps of a channel. */
