@@ -1,7 +1,9 @@
 package dev.skein.replication.shard;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.ChannelPattern;
 import dev.skein.core.Limits;
+import dev.skein.core.text.Printable;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.replication.v1.ChannelProgress;
@@ -9,6 +11,7 @@ import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.DoneSerials;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.proto.replication.v1.PendingChannels;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.proto.replication.v1.ShardEntry;
@@ -41,7 +44,9 @@ public final class ImportEntries {
             within("through", batch.getThrough(), batch.getAfter(), Long.MAX_VALUE);
             batch.getRunsList().forEach(run -> check(run, timeMax));
             batch.getChannelsList().forEach(ImportEntries::check);
-            batch.getPending().getChannelsList().forEach(ImportEntries::check);
+            if (batch.hasPending()) {
+                check(batch.getPending());
+            }
             within("serial floor", batch.getSummary().getSerialFloor(), 0, SERIAL_MAX);
             within("floor time", batch.getSummary().getFloorTimeMs(), 0, timeMax);
             return Optional.empty();
@@ -110,6 +115,16 @@ public final class ImportEntries {
                             "cause of a gap", gap.getCauseValue(), "retention, expired, deleted or superseded"));
             }
         }
+    }
+
+    private static void check(PendingChannels pending) {
+        try {
+            var unused = ChannelPattern.parseInNamespace(pending.getPattern());
+        } catch (IllegalArgumentException invalid) {
+            throw new ReplicationException(Refusals.malformed(
+                    "pattern", Printable.excerpt(pending.getPattern()), "channels of one namespace"));
+        }
+        pending.getChannelsList().forEach(ImportEntries::check);
     }
 
     private static void check(ChannelProgress row) {

@@ -36,6 +36,23 @@ final class RestoreTest {
     private final DeletingShard target = new DeletingShard(2);
 
     @Test
+    void malformedProgressNeverReachesApply() {
+        ImportBatch.Builder batch = ImportBatch.newBuilder();
+        batch.getPendingBuilder().setGroup("mail").setGeneration(1).setPattern("no namespace\\*");
+        assertTrue(ImportEntries.refusal(batch.build(), 0).isPresent());
+
+        var row = batch.getPendingBuilder()
+                .setPattern("default:*")
+                .addChannelsBuilder()
+                .setChannel("default:a")
+                .setDoneThrough(5);
+        assertTrue(ImportEntries.refusal(batch.build(), 0).isEmpty());
+
+        row.addDoneAheadBuilder().setFirst(3).setLast(9);
+        assertTrue(ImportEntries.refusal(batch.build(), 0).isPresent());
+    }
+
+    @Test
     void aRestoredMessageDiffersOnlyInItsShardSerial() {
         source.shard.publish(TestShard.to(HALL, "other"));
         source.shard.publish(TestShard.from(TestShard.ALICE, 1, "a", "b", "c"));

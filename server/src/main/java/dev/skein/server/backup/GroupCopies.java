@@ -92,6 +92,7 @@ final class GroupCopies {
     private CreateGroupRequest accepted(CreateGroupRequest group, String namespace) {
         FeatureGate.require(replication.control(), FeatureLevel.CONSUMER_GROUPS, "consumer groups");
         GroupSpec spec = GroupsService.complete(group.getSpec(), webhookAllow);
+        GroupsService.requireLevel(replication.control(), spec);
         Checks.check(
                 spec.getChannels().startsWith(namespace + ":"),
                 "channels",

@@ -53,11 +53,11 @@ class BackupAccessIT {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        node = startNode(directory);
+        node = startNode("a", directory);
         root = connect(ROOT);
     }
 
-    private static SkeinServer startNode(Path directory) throws IOException {
+    private static SkeinServer startNode(String id, Path directory) throws IOException {
         List<Integer> ports = Ports.free(2);
         String config =
                 """
@@ -65,13 +65,15 @@ class BackupAccessIT {
                   name: test
                   timing: lan
                   regions: [us]
-                  nodes: [{id: a, region: us, zone: a, peer: "127.0.0.1:%d", client: "127.0.0.1:%d"}]
+                  nodes: [{id: %s, region: us, zone: a, peer: "127.0.0.1:%d", client: "127.0.0.1:%d"}]
                   namespaces: [{name: default, shards: 1}]
-                node: {id: a, transport: plaintext, logSegmentBytes: 4MiB, dataDirectory: "%s", access: {rootKey: "%s"}}
+                node: {id: %s, transport: plaintext, logSegmentBytes: 4MiB, dataDirectory: "%s", access: {rootKey: "%s"}}
                 """
                         .formatted(
+                                id,
                                 ports.get(0),
                                 ports.get(1),
+                                id,
                                 directory.resolve("data"),
                                 Files.writeString(directory.resolve("root"), ROOT));
         return SkeinServer.start(SkeinConfig.parse(config, "test.yaml"));
@@ -119,7 +121,7 @@ class BackupAccessIT {
         await(root.backups().create(second, DEFAULT));
         BackupDirectory.open(second).lastIncrement().readKeys(page -> assertEquals(0, page.getKeysCount()));
         RestoreOptions withKeys = RestoreOptions.defaults().withKeys(true);
-        SkeinServer other = startNode(data);
+        SkeinServer other = startNode("b", data);
         try {
             Backups backups = connect(other, ROOT).backups();
             await(backups.restore(second, RestoreOptions.defaults().withNewName("revocations")));
