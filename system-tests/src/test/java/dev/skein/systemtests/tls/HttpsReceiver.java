@@ -25,7 +25,8 @@ final class HttpsReceiver implements AutoCloseable {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(Base64.getDecoder().decode(secret.replace("whsec_", "")), "HmacSHA256"));
             byte[] digest = mac.doFinal((id + "." + timestamp + "." + body).getBytes(UTF_8));
-            return signature.equals("v1," + Base64.getEncoder().encodeToString(digest));
+            return List.of(signature.split(" "))
+                    .contains("v1," + Base64.getEncoder().encodeToString(digest));
         }
     }
 
