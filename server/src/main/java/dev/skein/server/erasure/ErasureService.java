@@ -5,7 +5,6 @@ import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
-import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.EraseRequest;
 import dev.skein.proto.admin.v1.EraseResponse;
 import dev.skein.proto.admin.v1.ErasureGrpc;
@@ -31,7 +30,6 @@ import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -50,10 +48,10 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
     private final LetterSurvey letters;
 
     /** The shards with dead letters of each erasure, known once those are unreadable. A forgotten one starts again. */
-    private final Map<EraseOnNodeRequest, CompletableFuture<Set<ShardId>>> surveys = CacheBuilder.newBuilder()
+    private final Map<EraseOnNodeRequest, CompletableFuture<LetterSurvey.Result>> surveys = CacheBuilder.newBuilder()
             .maximumSize(SURVEYS_MAX)
             .expireAfterAccess(1, TimeUnit.MINUTES)
-            .<EraseOnNodeRequest, CompletableFuture<Set<ShardId>>>build()
+            .<EraseOnNodeRequest, CompletableFuture<LetterSurvey.Result>>build()
             .asMap();
 
     public ErasureService(Replication replication, PeerChannels peers) {
@@ -70,34 +68,48 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
             FeatureGate.require(state, FeatureLevel.DELETION, "erasure");
             EraseOnNodeRequest forNodes = forNodes(request, state);
             CompletableFuture<EraseResponse> own = askAll(state, forNodes);
-            return letters.isNeeded() ? own.thenCombine(eraseLetters(state, forNodes), ErasureService::merge) : own;
+            return letters.isNeeded() ? withLetters(state, forNodes, own) : own;
         });
     }
 
     /** Erases the shards that have held the namespace's dead letters, once those have followed their originals. */
-    private CompletableFuture<EraseResponse> eraseLetters(ControlState state, EraseOnNodeRequest request) {
-        CompletableFuture<Set<ShardId>> survey =
+    private CompletableFuture<EraseResponse> withLetters(
+            ControlState state, EraseOnNodeRequest request, CompletableFuture<EraseResponse> own) {
+        CompletableFuture<LetterSurvey.Result> survey =
                 surveys.computeIfAbsent(request, first -> letters.settle(first.getNamespace()));
         if (!survey.isDone()) {
-            return CompletableFuture.completedFuture(pendingEverywhere(state, "removing dead letters"));
+            return orPending(own, state, "removing dead letters");
         }
         // With the same ticket, a shard that holds both could have begun its pass before the letters were removed.
-        return survey.thenCompose(shards -> shards.stream()
+        EraseOnNodeRequest later =
+                EraseOnNodeRequest.newBuilder().setTicket(~request.getTicket()).build();
+        return survey.thenCompose(found -> found.holders(state, request.getNamespace())
                         .map(shard -> askAll(
                                 state,
-                                EraseOnNodeRequest.newBuilder()
-                                        .setTicket(~request.getTicket())
+                                later.toBuilder()
                                         .setNamespace(shard.namespace())
                                         .setShard(shard.number())
                                         .build()))
-                        .reduce(
-                                CompletableFuture.completedFuture(EraseResponse.getDefaultInstance()),
-                                (some, more) -> some.thenCombine(more, ErasureService::merge)))
-                .exceptionally(failure -> {
+                        .reduce(own, (some, more) -> some.thenCombine(more, ErasureService::merge))
+                        .thenApply(response -> {
+                            if (response.getPendingCount() == 0 && !found.complete()) {
+                                throw new ReplicationException(
+                                        Reason.REASON_NO_LEADER,
+                                        "checking the dead letters of a node that was unreachable");
+                            }
+                            return response;
+                        }))
+                .exceptionallyCompose(failure -> {
                     surveys.remove(request, survey);
-                    return pendingEverywhere(
-                            state, Reply.asRefusal(failure).error().getText());
+                    return orPending(
+                            own, state, Reply.asRefusal(failure).error().getText());
                 });
+    }
+
+    /** Never done. The nodes that hold up the erasure itself are named first, because they are the likely cause. */
+    private static CompletableFuture<EraseResponse> orPending(
+            CompletableFuture<EraseResponse> own, ControlState state, String reason) {
+        return own.thenApply(response -> response.getPendingCount() > 0 ? response : pendingEverywhere(state, reason));
     }
 
     private static EraseResponse pendingEverywhere(ControlState state, String reason) {

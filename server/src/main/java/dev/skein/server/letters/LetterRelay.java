@@ -5,7 +5,6 @@ import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.DeadLetterRelayGrpc;
-import dev.skein.proto.replication.v1.LetterRoute;
 import dev.skein.proto.replication.v1.ProposeLettersRequest;
 import dev.skein.proto.replication.v1.ProposeLettersResponse;
 import dev.skein.proto.replication.v1.SettleLettersRequest;
@@ -21,7 +20,6 @@ import io.grpc.stub.StreamObserver;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -115,18 +113,35 @@ public final class LetterRelay extends DeadLetterRelayGrpc.DeadLetterRelayImplBa
         CompletableFuture<SettleLettersResponse.Builder> all =
                 CompletableFuture.completedFuture(SettleLettersResponse.newBuilder());
         for (ShardReplica replica : replication.replicas()) {
-            if (replica.isLeader()) {
-                CompletableFuture<Optional<List<LetterRoute>>> settled = replica.confirmRead()
-                        .thenApplyAsync(confirmed -> relay(replica).settle(namespace), threads)
-                        .exceptionally(failure -> Optional.empty());
-                all = all.thenCombine(
-                        settled,
-                        (response, routes) -> routes.isEmpty()
-                                ? response
-                                : response.addGroups(replica.shard().group()).addAllRoutes(routes.get()));
-            }
+            all = all.thenCombine(settle(replica, namespace), (response, more) -> response.mergeFrom(more));
         }
         return all;
+    }
+
+    private CompletableFuture<SettleLettersResponse> settle(ShardReplica replica, String namespace) {
+        String group = replica.shard().group();
+        SettleLettersResponse unsettled =
+                SettleLettersResponse.newBuilder().addUnsettled(group).build();
+        CompletableFuture<Boolean> leading = replica.isLeader()
+                ? replica.confirmRead().handle((confirmed, failure) -> failure == null)
+                : CompletableFuture.completedFuture(false);
+        return leading.thenApplyAsync(
+                        leads -> {
+                            if (!leads) {
+                                return relay(replica).routes(namespace).isEmpty()
+                                        ? SettleLettersResponse.getDefaultInstance()
+                                        : unsettled;
+                            }
+                            return relay(replica)
+                                    .settle(namespace)
+                                    .map(routes -> SettleLettersResponse.newBuilder()
+                                            .addGroups(group)
+                                            .addAllRoutes(routes)
+                                            .build())
+                                    .orElse(unsettled);
+                        },
+                        threads)
+                .exceptionally(failure -> unsettled);
     }
 
     private ShardRelay relay(ShardReplica replica) {

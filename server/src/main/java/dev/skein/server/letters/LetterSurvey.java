@@ -1,5 +1,6 @@
 package dev.skein.server.letters;
 
+import com.google.common.collect.Sets;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
@@ -7,6 +8,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.DeadLetterRelayGrpc;
 import dev.skein.proto.replication.v1.LetterRoute;
+import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.SettleLettersRequest;
 import dev.skein.proto.replication.v1.SettleLettersResponse;
 import dev.skein.replication.Replication;
@@ -16,17 +18,46 @@ import dev.skein.server.locate.PeerChannels;
 import dev.skein.server.locate.UnaryAnswer;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Has the leaders of all shards finish their work on a namespace's dead letters. Thread-safe, and never blocks. */
+/**
+ * Has leaders finish their work on a namespace's dead letters. It needs only the namespace's own shards, those of its
+ * groups' dead-letter channels, and those of which a replica holds such letters. Thread-safe, and never blocks.
+ */
 public record LetterSurvey(Replication replication, PeerChannels peers) {
 
     private static final long TIMEOUT_SECONDS = 10;
+
+    /**
+     * The first round ends publishes in flight and registers restored letters, the second retracts those, and the third
+     * what was copied from them.
+     */
+    private static final int ROUNDS = 3;
+
+    /**
+     * @param routes from and to the namespace
+     * @param complete false if a node has not responded, and may know of more letters
+     */
+    public record Result(List<LetterRoute> routes, boolean complete) {
+
+        /** The shards that have held letters from a namespace. */
+        public Stream<ShardId> holders(ControlState state, String source) {
+            return routes.stream()
+                    .filter(route -> route.getSource().equals(source))
+                    .flatMap(route -> shardOf(state, route.getChannel()))
+                    .distinct();
+        }
+    }
 
     /** Whether the cluster may hold any such letters. */
     public boolean isNeeded() {
@@ -34,66 +65,78 @@ public record LetterSurvey(Replication replication, PeerChannels peers) {
     }
 
     /**
-     * Completes when no letter is readable whose original was removed before this call. The first round ends publishes
-     * in flight and registers restored letters, the second retracts those, and the third what was copied from them.
-     *
-     * @return the shards that have held letters of the namespace; fails if a shard has not finished
+     * Completes when no letter is readable whose original was removed before this call. Fails if a shard that it needs
+     * has not finished.
      */
-    public CompletableFuture<Set<ShardId>> settle(String namespace) {
-        return routes(namespace)
-                .thenCompose(first -> routes(namespace))
-                .thenCompose(second -> routes(namespace))
-                .thenApply(routes -> routes.stream()
-                        .filter(route -> route.getSource().equals(namespace))
-                        .map(LetterRoute::getChannel)
-                        .flatMap(channel -> LetterSources.open(replication.control(), LetterFormat.namespace(channel))
-                                .map(holder -> LetterCommands.shardOf(holder, channel))
-                                .stream())
-                        .collect(Collectors.toSet()));
+    public CompletableFuture<Result> settle(String namespace) {
+        return rounds(namespace, ROUNDS, Set.copyOf(replication.unheard()));
     }
 
-    /** One round. Returns the routes from and to the namespace. */
-    CompletableFuture<List<LetterRoute>> routes(String namespace) {
+    /** @param silent nodes that are not worth waiting for */
+    private CompletableFuture<Result> rounds(String namespace, int left, Set<String> silent) {
         ControlState state = replication.control();
-        SettleLettersRequest request =
-                SettleLettersRequest.newBuilder().setNamespace(namespace).build();
-        List<CompletableFuture<SettleLettersResponse>> nodes = state.getNodesList().stream()
-                .flatMap(node -> peers.to(new NodeId(node.getNode())).stream())
-                .map(channel -> ask(channel, request))
-                .toList();
-        return CompletableFuture.allOf(nodes.toArray(CompletableFuture[]::new))
-                .thenApply(all ->
-                        merge(state, nodes.stream().map(CompletableFuture::join).toList()));
+        Map<String, SettleLettersResponse> responses = new ConcurrentHashMap<>();
+        Set<String> nodes =
+                state.getNodesList().stream().map(NodeRecord::getNode).collect(Collectors.toSet());
+        return CompletableFuture.allOf(Sets.difference(nodes, silent).stream()
+                        .flatMap(node -> peers.to(new NodeId(node)).stream().map(channel -> ask(channel, namespace)
+                                .thenAccept(response -> responses.put(node, response))))
+                        .toArray(CompletableFuture[]::new))
+                .handle((all, failure) -> merge(state, namespace, responses.values()))
+                .thenCompose(result -> left == 1
+                        ? CompletableFuture.completedFuture(result)
+                        : rounds(namespace, left - 1, Sets.difference(nodes, responses.keySet())));
     }
 
-    /** The call outlives the request that started it. A node that does not respond has settled nothing. */
-    private static CompletableFuture<SettleLettersResponse> ask(ManagedChannel node, SettleLettersRequest request) {
-        return UnaryAnswer.<SettleLettersResponse>of(out -> Context.ROOT.run(() -> DeadLetterRelayGrpc.newStub(node)
-                        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .settleLetters(request, out)))
-                .exceptionally(failure -> SettleLettersResponse.getDefaultInstance());
+    /** The call outlives the request that started it. */
+    private static CompletableFuture<SettleLettersResponse> ask(ManagedChannel node, String namespace) {
+        return UnaryAnswer.of(out -> Context.ROOT.run(() -> DeadLetterRelayGrpc.newStub(node)
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .settleLetters(
+                        SettleLettersRequest.newBuilder()
+                                .setNamespace(namespace)
+                                .build(),
+                        out)));
     }
 
     /** A node that has not learned of the latest deletion of a namespace does not count. */
-    private static List<LetterRoute> merge(ControlState state, List<SettleLettersResponse> responses) {
+    private static Result merge(ControlState state, String namespace, Collection<SettleLettersResponse> responses) {
         long deletions = responses.stream()
                 .mapToLong(SettleLettersResponse::getNamespaceDeletions)
                 .reduce(state.getNamespaceDeletions(), Math::max);
-        SettleLettersResponse.Builder all = SettleLettersResponse.newBuilder();
-        responses.stream()
+        List<SettleLettersResponse> current = responses.stream()
                 .filter(response -> response.getNamespaceDeletions() == deletions)
-                .forEach(all::mergeFrom);
+                .toList();
+        SettleLettersResponse.Builder all = SettleLettersResponse.newBuilder();
+        current.forEach(all::mergeFrom);
         Set<String> settled = new HashSet<>(all.getGroupsList());
-        for (Namespace namespace : state.getNamespacesList()) {
-            for (int number = 0; number < namespace.getSpec().getShards() && !namespace.getRestoring(); number++) {
-                ShardId shard = new ShardId(namespace.getSpec().getName(), number);
-                if (!settled.contains(shard.group())) {
-                    throw new ReplicationException(
-                            Reason.REASON_NO_LEADER,
-                            "waiting for the leader of shard " + shard + " to check its dead letters");
-                }
+        Set<String> needed = new HashSet<>(all.getUnsettledList());
+        state.getGroupsList().stream()
+                .filter(group -> group.getNamespace().equals(namespace))
+                .map(group -> group.getSpec().getDeadLetterChannel())
+                .filter(channel -> !channel.isEmpty())
+                .flatMap(channel -> shardOf(state, channel))
+                .forEach(shard -> needed.add(shard.group()));
+        List<ShardId> unsettled = state.getNamespacesList().stream()
+                .filter(each -> !each.getRestoring())
+                .map(Namespace::getSpec)
+                .flatMap(spec ->
+                        IntStream.range(0, spec.getShards()).mapToObj(number -> new ShardId(spec.getName(), number)))
+                .filter(shard -> !settled.contains(shard.group()))
+                .toList();
+        for (ShardId shard : unsettled) {
+            if (shard.namespace().equals(namespace) || needed.contains(shard.group())) {
+                throw new ReplicationException(
+                        Reason.REASON_NO_LEADER,
+                        "waiting for the leader of shard " + shard + " to check its dead letters");
             }
         }
-        return all.getRoutesList();
+        return new Result(all.getRoutesList(), unsettled.isEmpty() || current.size() == state.getNodesCount());
+    }
+
+    private static Stream<ShardId> shardOf(ControlState state, String channel) {
+        return LetterSources.open(state, LetterFormat.namespace(channel))
+                .map(holder -> LetterCommands.shardOf(holder, channel))
+                .stream();
     }
 }

@@ -16,32 +16,29 @@ import java.util.concurrent.CompletableFuture;
 /** Refuses a change of residency that would let dead letters be stored outside the regions of their source. */
 public record ResidencyGuard(LetterSurvey survey) {
 
-    /** Fails with UNSAFE_CHANGE, or with NO_LEADER while a shard cannot say which letters it holds. */
+    /** Fails with UNSAFE_CHANGE, or with NO_LEADER while a shard that the survey needs has no leader. */
     public CompletableFuture<Void> check(AlterNamespaceRequest change) {
         if (!change.hasResidency() || !survey.isNeeded()) {
             return CompletableFuture.completedFuture(null);
         }
         ControlState state = survey.replication().control();
-        // The second round sees the letters that were in flight during the first.
-        return survey.routes(change.getName())
-                .thenCompose(first -> survey.routes(change.getName()))
-                .thenAccept(routes -> {
-                    for (ConsumerGroup group : state.getGroupsList()) {
-                        String channel = group.getSpec().getDeadLetterChannel();
-                        if (!channel.isEmpty()) {
-                            String advice = "give group " + group.getSpec().getName() + " another dead-letter channel";
-                            LetterSources.open(state, group.getNamespace())
-                                    .ifPresent(source -> check(state, change, source.getSpec(), channel, advice));
-                        }
-                    }
-                    for (LetterRoute route : routes) {
-                        if (route.getPayloads() > 0) {
-                            LetterSources.of(state, route)
-                                    .ifPresent(source -> check(
-                                            state, change, source.getSpec(), route.getChannel(), "purge that channel"));
-                        }
-                    }
-                });
+        return survey.settle(change.getName()).thenAccept(found -> {
+            for (ConsumerGroup group : state.getGroupsList()) {
+                String channel = group.getSpec().getDeadLetterChannel();
+                if (!channel.isEmpty()) {
+                    String advice = "give group " + group.getSpec().getName() + " another dead-letter channel";
+                    LetterSources.open(state, group.getNamespace())
+                            .ifPresent(source -> check(state, change, source.getSpec(), channel, advice));
+                }
+            }
+            for (LetterRoute route : found.routes()) {
+                if (route.getPayloads() > 0) {
+                    LetterSources.of(state, route)
+                            .ifPresent(source ->
+                                    check(state, change, source.getSpec(), route.getChannel(), "purge that channel"));
+                }
+            }
+        });
     }
 
     private static void check(

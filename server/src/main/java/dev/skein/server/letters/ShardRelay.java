@@ -66,7 +66,8 @@ final class ShardRelay {
         return !concerned || pass() ? Optional.of(routes(namespace)) : Optional.empty();
     }
 
-    private List<LetterRoute> routes(String namespace) {
+    /** The routes from and to a namespace. */
+    List<LetterRoute> routes(String namespace) {
         return replica.letters().routes().stream()
                 .filter(route -> route.getSource().equals(namespace)
                         || replica.shard().namespace().equals(namespace))

@@ -16,6 +16,8 @@ import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.local.launch.ClusterDirectory;
+import dev.skein.server.config.SkeinConfig;
 import dev.skein.systemtests.cluster.RunningCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +49,10 @@ class DeadLetterResidencyIT {
 
             assertEquals("{}", letters.texts("dead"));
             assertEquals("secret", letters.texts("ops:dead"));
-            Path us = directory.resolve(cluster.nodes("us").get(0));
+            Path us = SkeinConfig.read(new ClusterDirectory(directory)
+                            .config(cluster.nodes("us").get(0)))
+                    .node()
+                    .dataDirectory();
             eventually(() -> assertTrue(assertDoesNotThrow(() -> Letters.isOnDisk(us, "headers,payload"))));
             assertFalse(Letters.isOnDisk(us, "secret"));
 
@@ -56,6 +61,11 @@ class DeadLetterResidencyIT {
             alter(client, "ops", "eu", "us");
             assertUnsafe(client, "orders", "eu");
             await(client.deletions().delete(Deletion.purge("ops:dead")));
+
+            // A namespace without a quorum holds up nothing that has no letters in it.
+            letters.create(NamespaceSpec.named("unrelated").withHomeRegion("us"));
+            letters.publish("unrelated:a", "x");
+            cluster.crash(cluster.nodes("us"));
             alter(client, "orders", "eu");
         }
     }
