@@ -111,7 +111,6 @@ public final class AdminRelay extends HandlerRegistry {
                 storageNode().newCall(GatewaysGrpc.getRelayMethod(), CallOptions.DEFAULT);
         Relayed relayed = new Relayed(call, upstream);
         upstream.start(relayed.responses, headersFor(call, headers));
-        upstream.request(1);
         call.request(1);
         return relayed;
     }
@@ -187,6 +186,8 @@ public final class AdminRelay extends HandlerRegistry {
             @Override
             public void onHeaders(Metadata headers) {
                 call.sendHeaders(new Metadata());
+                // A client may act on the response before the call ends.
+                afterCatchUp(headers, () -> upstream.request(1));
             }
 
             @Override
@@ -201,14 +202,18 @@ public final class AdminRelay extends HandlerRegistry {
                 resumeRequests();
             }
 
-            /** A client that has created a namespace or revoked a key through this gateway sees the effect here. */
             @Override
             public void onClose(Status status, Metadata trailers) {
-                String version = trailers.get(RelayHeaders.CONTROL_VERSION);
-                trailers.discardAll(RelayHeaders.CONTROL_VERSION);
+                afterCatchUp(trailers, () -> call.close(status, trailers));
+            }
+
+            /** A client that has created a namespace or revoked a key through this gateway sees the effect here. */
+            private void afterCatchUp(Metadata received, Runnable next) {
+                String version = received.get(RelayHeaders.CONTROL_VERSION);
+                received.discardAll(RelayHeaders.CONTROL_VERSION);
                 watch.reached(version == null ? 0 : Long.parseLong(version))
                         .orTimeout(CATCH_UP_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                        .whenComplete((reached, late) -> call.close(status, trailers));
+                        .whenComplete((reached, late) -> next.run());
             }
         }
     }

@@ -117,7 +117,7 @@ public final class GatewaysService implements BindableService {
 
         @Override
         public void sendHeaders(Metadata headers) {
-            stream.sendHeaders(headers);
+            stream.sendHeaders(withControlVersion(headers));
         }
 
         @Override
@@ -129,10 +129,14 @@ public final class GatewaysService implements BindableService {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            trailers.put(
+            stream.close(status, withControlVersion(trailers));
+        }
+
+        private Metadata withControlVersion(Metadata metadata) {
+            metadata.put(
                     RelayHeaders.CONTROL_VERSION,
                     Long.toString(replication.control().getVersion()));
-            stream.close(status, trailers);
+            return metadata;
         }
 
         @Override

@@ -11,7 +11,7 @@ public final class RelayHeaders {
     public static final Metadata.Key<String> ADDRESS = key("skein-relay-address");
     /** The client's credential. */
     public static final Metadata.Key<String> AUTHORIZATION = key("authorization");
-    /** A trailer: the version of the control state when the call ended. */
+    /** A response header and a trailer: the version of the control state when each was sent. */
     public static final Metadata.Key<String> CONTROL_VERSION = key("skein-control-version");
 
     private RelayHeaders() {}
