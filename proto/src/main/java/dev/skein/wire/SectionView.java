@@ -55,7 +55,14 @@ public final class SectionView {
     /** See {@link #of(ByteString)}. */
     public static SectionView of(ByteRange range) throws InvalidProtocolBufferException {
         SectionView view = new SectionView(range);
-        view.read();
+        view.read(false);
+        return view;
+    }
+
+    /** As {@link #of(ByteRange)}, for bytes that a client has encoded; see {@link WireReader#strictVarint}. */
+    public static SectionView fromClient(ByteRange range) throws InvalidProtocolBufferException {
+        SectionView view = new SectionView(range);
+        view.read(true);
         return view;
     }
 
@@ -162,7 +169,7 @@ public final class SectionView {
         reader.reset(starts[ordinal], ends[ordinal]);
     }
 
-    private void read() throws InvalidProtocolBufferException {
+    private void read(boolean strict) throws InvalidProtocolBufferException {
         WireReader in = new WireReader(range.array(), range.from(), range.to());
         WireReader ofPart = reader();
         for (int tag = in.tag(); tag != 0; tag = in.tag()) {
@@ -176,7 +183,7 @@ public final class SectionView {
                 int length = in.length();
                 producer = in.slice(in.position() - length, in.position());
             } else if (type == NUMBER) {
-                number(field, in.varint());
+                number(field, strict ? in.strictVarint() : in.varint());
             } else {
                 in.skip(tag);
             }

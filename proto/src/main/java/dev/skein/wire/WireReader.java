@@ -56,6 +56,19 @@ public final class WireReader {
         throw malformed("a number");
     }
 
+    /**
+     * A number from a client. Parsers disagree about one of ten bytes whose last is not 1, so that is malformed. Stored
+     * entries may hold such numbers, and are read with {@link #varint}.
+     */
+    public long strictVarint() throws InvalidProtocolBufferException {
+        int from = at;
+        long value = varint();
+        if (at - from == 10 && bytes[at - 1] != 1) {
+            throw malformed("a number");
+        }
+        return value;
+    }
+
     /** Goes past bytes with their length before them; {@link #position} is then their end. */
     public int length() throws InvalidProtocolBufferException {
         long length = varint();

@@ -16,7 +16,7 @@ final class WireFuzzTest {
         PublishSection parsed;
         SectionView view;
         try {
-            view = SectionView.of(ByteString.copyFrom(bytes));
+            view = SectionView.fromClient(ByteRange.of(ByteString.copyFrom(bytes)));
             parsed = PublishSection.parseFrom(bytes);
         } catch (InvalidProtocolBufferException refused) {
             return;

@@ -93,7 +93,7 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
         ByteRange section = null;
         for (int tag = in.tag(); tag != 0; tag = in.tag()) {
             if (tag == REQUEST_ID) {
-                requestId = in.varint();
+                requestId = in.strictVarint();
             } else if (tag == SECTION && section == null) {
                 int length = in.length();
                 section = new ByteRange(bytes, in.position() - length, in.position());
@@ -105,7 +105,7 @@ public enum InboundMarshaller implements Marshaller<Inbound> {
                 return null;
             }
         }
-        return section == null ? null : new Publishing(requestId, SectionView.of(section), timeoutMs, shards);
+        return section == null ? null : new Publishing(requestId, SectionView.fromClient(section), timeoutMs, shards);
     }
 
     private static int bytesTag(int field) {

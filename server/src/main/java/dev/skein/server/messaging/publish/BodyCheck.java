@@ -105,7 +105,7 @@ final class BodyCheck {
             } else if (tag == HEADERS) {
                 header(body.length(), ++headers);
             } else if (tag == TTL) {
-                body.varint();
+                body.strictVarint();
             } else if (tag == KEY) {
                 key(body.length());
             } else {
