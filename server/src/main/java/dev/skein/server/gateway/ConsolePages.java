@@ -149,7 +149,7 @@ final class ConsolePages {
         if (content.length == 0) {
             Answers.send(context, request, HttpResponseStatus.NOT_FOUND, name + " is not in this build");
         } else {
-            String type = Objects.requireNonNull(TYPES.get(name.substring(name.indexOf('.') + 1)));
+            String type = TYPES.get(name.substring(name.indexOf('.') + 1));
             Answers.sendFile(context, request, type, POLICY, content);
         }
     }

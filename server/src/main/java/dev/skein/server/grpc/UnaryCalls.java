@@ -89,7 +89,7 @@ final class UnaryCalls {
                 out.onError(Errors.toStatus(outdated));
             }
         } catch (InvalidProtocolBufferException malformed) {
-            String text = Checks.text("section", String.valueOf(malformed.getMessage()), "a serialised Section");
+            String text = Checks.text("section", malformed.getMessage(), "a serialised Section");
             out.onError(Errors.toStatus(Errors.of(Reason.REASON_INVALID_ARGUMENT, text)));
         }
     }

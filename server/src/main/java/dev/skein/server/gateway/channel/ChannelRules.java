@@ -117,10 +117,10 @@ public record ChannelRules(String channel, EdgeOptions options) {
     /** What somebody gets who asks for that; an issuer's word stands above the namespace's. */
     public Granted grant(SubscribeRequest request, ChannelClaims claims) {
         boolean recoverable = is(claims.recovery(), options.getRecovery())
-                || ((request.getRecoverable() || request.getRecover()) && recovers());
+                || (request.getRecoverable() || request.getRecover()) && recovers();
         boolean positioned = recoverable
                 || is(claims.positioning(), options.getPositioning())
-                || (request.getPositioned() && positions());
+                || request.getPositioned() && positions();
         return new Granted(
                 positioned,
                 recoverable,

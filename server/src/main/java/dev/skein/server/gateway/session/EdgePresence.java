@@ -94,7 +94,7 @@ final class EdgePresence {
     }
 
     private static boolean tells(Presence presence, boolean wanted) {
-        return presence.getForceJoinLeave() || (wanted && presence.getJoinLeave());
+        return presence.getForceJoinLeave() || wanted && presence.getJoinLeave();
     }
 
     /** Stops a channel's joins and leaves if a newer token does not grant presence there. */

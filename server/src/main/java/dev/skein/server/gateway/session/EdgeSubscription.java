@@ -207,7 +207,7 @@ final class EdgeSubscription {
             start(Start.newBuilder().setLatest(true));
         } else if (!recovering
                 || request.getOffset() < 0
-                || (epoch.isEmpty() && !request.getEpoch().isEmpty())) {
+                || epoch.isEmpty() && !request.getEpoch().isEmpty()) {
             beginAnew();
         } else if (epoch.isEmpty()) {
             start(Start.newBuilder().setSerial(request.getOffset() + 1));

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +51,7 @@ final class ChannelTail {
     private volatile boolean deleted;
 
     /** Tells a listener of an earlier follow from the present one. Written by the loop. */
-    private final AtomicInteger generation = new AtomicInteger();
+    private volatile int generation;
 
     ChannelTail(Located located, TailRing ring, Sources sources, Loop loop, RandomGenerator random) {
         this.located = located;
@@ -141,7 +140,7 @@ final class ChannelTail {
             return;
         }
         source = nearest.get();
-        follow = nearest.get().follow(channel, new Listener(generation.get()));
+        follow = nearest.get().follow(channel, new Listener(generation));
     }
 
     private boolean isOther(ChannelSource candidate) {
@@ -149,7 +148,7 @@ final class ChannelTail {
     }
 
     private void unfollow() {
-        generation.incrementAndGet();
+        generation++;
         ring.interrupted();
         source = null;
         if (follow != null) {
@@ -159,7 +158,7 @@ final class ChannelTail {
     }
 
     private void lost(int ofGeneration) {
-        if (ofGeneration != generation.get() || closed) {
+        if (ofGeneration != generation || closed) {
             return;
         }
         if (source != null) {
@@ -173,9 +172,9 @@ final class ChannelTail {
         if (closed) {
             return;
         }
-        int expected = generation.get();
+        int expected = generation;
         loop.schedule(backoff.next().toMillis(), () -> {
-            if (expected == generation.get()) {
+            if (expected == generation) {
                 followNearest();
             }
         });
@@ -195,7 +194,7 @@ final class ChannelTail {
 
         @Override
         public void started(ChannelExtent extent) {
-            if (ofGeneration == generation.get()) {
+            if (ofGeneration == generation) {
                 ring.started(extent);
                 wakeReaders();
                 loop.execute(backoff::reset);
@@ -204,7 +203,7 @@ final class ChannelTail {
 
         @Override
         public void appended(TailBatch batch) {
-            if (ofGeneration == generation.get()) {
+            if (ofGeneration == generation) {
                 ring.append(batch);
                 wakeReaders();
             }
@@ -212,7 +211,7 @@ final class ChannelTail {
 
         @Override
         public void removed(HistoryGap gap) {
-            if (ofGeneration == generation.get()) {
+            if (ofGeneration == generation) {
                 ring.removed(gap);
             }
         }

@@ -252,7 +252,7 @@ final class TailRing {
         if (ephemeral.serial() > lastSerial || ephemeral.timeMillis() > newestMillis) {
             return false;
         }
-        return ephemeral.timeMillis() < newestMillis || (repeating && isAmongTheNewest(ephemeral));
+        return ephemeral.timeMillis() < newestMillis || repeating && isAmongTheNewest(ephemeral);
     }
 
     private boolean isAmongTheNewest(TailMessage ephemeral) {

@@ -148,7 +148,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
                             Reason.REASON_NO_REPLICA, Checks.text("shard", shard, "one with a replica here"))));
         } catch (IllegalArgumentException invalid) {
             return CompletableFuture.failedFuture(
-                    new ReplicationException(Reason.REASON_INVALID_ARGUMENT, String.valueOf(invalid.getMessage())));
+                    new ReplicationException(Reason.REASON_INVALID_ARGUMENT, invalid.getMessage()));
         }
     }
 

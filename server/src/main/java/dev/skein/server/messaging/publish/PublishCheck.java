@@ -217,7 +217,7 @@ public final class PublishCheck {
         if (section.size() > Limits.PUBLISH_BYTES_MAX) {
             return new Refused(tooLarge("section bytes", section.size(), "at most " + Limits.PUBLISH_BYTES_MAX));
         }
-        boolean repeatable = !section.producer().isEmpty() || (!section.ephemeral() && bodies.allNamed());
+        boolean repeatable = !section.producer().isEmpty() || !section.ephemeral() && bodies.allNamed();
         SectionView full = place.hasShortName ? withFullNames(section) : section;
         return full == null
                 ? new Refused(invalid("section", section.size() + " bytes", "a serialised Section"))
@@ -236,7 +236,7 @@ public final class PublishCheck {
     /** Whether the generated parser takes it, which looks at the channels' bytes. */
     private static boolean isReadable(SectionView section) {
         try {
-            var unused = PublishSection.parseFrom(section.bytes());
+            PublishSection.parseFrom(section.bytes());
             return true;
         } catch (InvalidProtocolBufferException notUtf8) {
             return false;

@@ -146,7 +146,7 @@ final class FollowLink {
         List<CompletableFuture<Void>> unanswered;
         synchronized (this) {
             Stream present = stream;
-            if (present == null || (which != null && which != present)) {
+            if (present == null || which != null && which != present) {
                 return;
             }
             stream = null;

@@ -69,7 +69,7 @@ class TokenVerifierTest {
     @ValueSource(strings = {"hs", "rs", "es", "ed"})
     void aChangedTokenIsForged(String kid) {
         String token = ISSUER.token(kid, claims(same -> {}));
-        String[] parts = token.split("\\.", -1);
+        String[] parts = token.split("\\.");
         String richer = Tokens.encoded(Tokens.json(claims(claims -> claims.put("sub", "\"root\""))));
         refused(parts[0] + "." + richer + "." + parts[2]);
         refused(parts[0] + "." + parts[1] + ".");

@@ -108,7 +108,7 @@ class PumpTest {
         sendUpTo(1);
         int untilFlush = sent.size();
         assertTrue(untilFlush > READS, "pages: " + untilFlush);
-        assertTrue(sentBytes <= (long) READS * pageBytes, "bytes: " + sentBytes);
+        assertTrue(sentBytes <= READS * pageBytes, "bytes: " + sentBytes);
 
         sendUpTo(untilFlush + 1);
         assertEquals(2 * untilFlush, sent.size(), "a flush renews the allowance");
