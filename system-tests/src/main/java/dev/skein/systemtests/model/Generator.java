@@ -62,10 +62,14 @@ final class Generator {
         choices.addAll(Collections.nCopies(weight, () -> sequence.add(operation.get())));
     }
 
+    /** The stale node misses messages, and then changes to groups that refer to them. */
     private void outage() {
         sequence.add(new Operation.BeginOutage(pick(Site.VOTERS)));
-        for (int left = random.nextInt(6); left > 0; left--) {
-            sequence.add(oneIn(3) ? startGroup() : publish());
+        for (int left = random.nextInt(5); left > 0; left--) {
+            sequence.add(publish());
+        }
+        for (int left = random.nextInt(3); left > 0; left--) {
+            sequence.add(startGroup());
         }
         if (!oneIn(4)) {
             sequence.add(new Operation.Recover());

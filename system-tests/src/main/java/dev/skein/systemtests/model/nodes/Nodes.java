@@ -148,7 +148,8 @@ public final class Nodes implements AutoCloseable {
                 """
                 cluster: {name: model, %s}
                 node: {%s, %s, transport: plaintext, eventLoopThreads: 1, edge: {listen: '%s'},
-                  access: {rootKey: %s, tokens: {secret: '%s', audience: skein, allow: ['subscribe,history=*']}}}
+                  access: {rootKey: %s,
+                    tokens: {secret: '%s', audience: skein, holders: users, allow: ['subscribe,history=*']}}}
                 """
                         .formatted(
                                 membership,
