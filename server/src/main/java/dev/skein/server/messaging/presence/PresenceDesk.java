@@ -95,7 +95,7 @@ public final class PresenceDesk implements AutoCloseable {
                 .orElseThrow(() -> new ReplicationException(Errors.of(
                         Reason.REASON_PRESENCE_OFF,
                         "namespace: " + channel.name().namespace()
-                                + " (expected: one with presence enabled; see skein namespaces alter --presence)")));
+                                + " (expected: one with presence enabled; see skein namespaces update --presence)")));
     }
 
     private Optional<Place> place(ShardMap.Located channel) {
