@@ -144,7 +144,9 @@ public final class Model {
         groups.put(name, group);
         group.done().clear();
         if (fromLatest) {
-            owed(group).forEach(message -> group.done().add(message.item()));
+            // Removed messages too, because a forced recovery can undo their removal.
+            channels(group.namespace() + ":").forEach(each -> group.done()
+                    .addAll(channel(each).assigned().values()));
         }
     }
 
