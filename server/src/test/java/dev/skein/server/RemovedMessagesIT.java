@@ -174,6 +174,7 @@ class RemovedMessagesIT {
             assertEquals(
                     List.of(2L, 5L),
                     client.messages(2, 2).stream()
+                            .filter(message -> !message.getEphemeral())
                             .map(message -> message.getSerial())
                             .toList());
         }

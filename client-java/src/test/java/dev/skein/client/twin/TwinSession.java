@@ -21,6 +21,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.wire.Errors;
 import dev.skein.wire.ResumeTokens;
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +50,10 @@ final class TwinSession implements StreamObserver<ClientFrame> {
     TwinSession(TwinNode node, StreamObserver<ServerFrame> out) {
         this.node = node;
         this.out = out;
+        // Without a handler, a frame that crosses the client's cancellation throws.
+        if (out instanceof ServerCallStreamObserver<?> call) {
+            call.setOnCancelHandler(() -> {});
+        }
     }
 
     @Override

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.NamespaceSpec;
@@ -380,8 +381,10 @@ class ReplicationNodeIT {
     @Test
     void aShardKeepsItsQuorumWhenItsMembersRestartWhileItMoves() throws Exception {
         String[] old = {"us-a", "us-b", "us-c"};
-        try (TestCluster cluster =
-                new TestCluster(directory, "us/a", "us/b", "us/c", "eu/a", "eu/b", "eu/c").startAll()) {
+        // From level 7 on, a move to a node that is down does not begin.
+        try (TestCluster cluster = new TestCluster(directory, "us/a", "us/b", "us/c", "eu/a", "eu/b", "eu/c")
+                .featureLevelMax("us-a", FeatureLevel.CONSUMER_GROUPS)
+                .startAll()) {
             cluster.createNamespace(NamespaceSpec.newBuilder()
                     .setName("chat")
                     .setShards(1)
