@@ -53,6 +53,7 @@ class WrongIdentityIT {
             "skein.replication.v1.Membership",
             "skein.replication.v1.Discovery",
             "skein.replication.v1.NodeErasure",
+            "skein.replication.v1.DeadLetterRelay",
             "skein.replication.v1.NodeSurvey",
             "skein.replication.v1.NodeLoad",
             "skein.replication.v1.Survivor",
