@@ -22,8 +22,7 @@ class SequencesTest {
     void theSeedsOfTheBuildHaveEveryOperation() {
         List<Class<?>> missing = new ArrayList<>(List.of(Operation.class.getDeclaredClasses()));
         missing.removeIf(Class::isInterface);
-        ModelIT.seeds().forEach(seed -> Generator.sequence(seed, ModelIT.STEPS)
-                .forEach(step -> missing.remove(step.getClass())));
+        ModelIT.seeds().forEach(seed -> seed.sequence().forEach(step -> missing.remove(step.getClass())));
         assertEquals(List.of(), missing);
     }
 
