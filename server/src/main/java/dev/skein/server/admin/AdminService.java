@@ -61,7 +61,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 
 /** The Admin service: any node answers. */
@@ -331,13 +330,5 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     private static ReplicationException unknown(String namespace) {
         return new ReplicationException(Errors.of(
                 Reason.REASON_UNKNOWN_NAMESPACE, Checks.text("namespace", namespace, "an existing namespace")));
-    }
-
-    /** Work that a full queue refused. */
-    static ReplicationException overloaded(RejectedExecutionException full) {
-        ReplicationException refusal = new ReplicationException(
-                Errors.of(Reason.REASON_OVERLOADED, "too many dumps are running on this node; try again later"));
-        refusal.initCause(full);
-        return refusal;
     }
 }

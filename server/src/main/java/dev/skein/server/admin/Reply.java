@@ -50,7 +50,7 @@ public final class Reply {
                 return refusal(Reason.REASON_INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
             }
             if (at instanceof RejectedExecutionException full) {
-                return AdminService.overloaded(full);
+                return overloaded(full);
             }
             if (at instanceof TimeoutException) {
                 return refusal(
@@ -68,5 +68,13 @@ public final class Reply {
 
     private static ReplicationException refusal(Reason reason, String text) {
         return new ReplicationException(Errors.of(reason, text));
+    }
+
+    /** Work that a full queue refused. */
+    private static ReplicationException overloaded(RejectedExecutionException full) {
+        ReplicationException refusal = new ReplicationException(
+                Errors.of(Reason.REASON_OVERLOADED, "too many dumps are running on this node; try again later"));
+        refusal.initCause(full);
+        return refusal;
     }
 }

@@ -93,7 +93,7 @@ public final class EdgePort implements AutoCloseable {
                                 .addLast("edge", new EdgeHttp(sessions, api, allowed, hosts, pages, readiness));
                     }
                 });
-        EdgeSockets.use(bootstrap);
+        EdgeSockets.use(bootstrap, EdgeLimits.UNACKNOWLEDGED_MILLIS_MAX);
         var bound = bootstrap.bind(Address.socket(config.listen())).awaitUninterruptibly();
         if (!bound.isSuccess()) {
 

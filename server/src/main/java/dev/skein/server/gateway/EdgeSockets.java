@@ -1,6 +1,5 @@
 package dev.skein.server.gateway;
 
-import dev.skein.server.gateway.protocol.EdgeLimits;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.epoll.Epoll;
@@ -26,10 +25,10 @@ public final class EdgeSockets {
         return NATIVE ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
 
-    static void use(ServerBootstrap port) {
+    public static void use(ServerBootstrap port, int unacknowledgedMillisMax) {
         if (NATIVE) {
             port.channel(EpollServerSocketChannel.class)
-                    .childOption(EpollChannelOption.TCP_USER_TIMEOUT, EdgeLimits.UNACKNOWLEDGED_MILLIS_MAX);
+                    .childOption(EpollChannelOption.TCP_USER_TIMEOUT, unacknowledgedMillisMax);
         } else {
             port.channel(NioServerSocketChannel.class);
         }

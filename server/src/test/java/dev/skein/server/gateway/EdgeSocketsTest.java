@@ -34,7 +34,7 @@ class EdgeSocketsTest {
                             connection.channel().config().getOption(EpollChannelOption.TCP_USER_TIMEOUT));
                 }
             });
-            EdgeSockets.use(port);
+            EdgeSockets.use(port, EdgeLimits.UNACKNOWLEDGED_MILLIS_MAX);
             Channel listening =
                     port.bind(InetAddress.getLoopbackAddress(), 0).sync().channel();
             InetSocketAddress address = (InetSocketAddress) listening.localAddress();

@@ -25,11 +25,6 @@ public record Move(ShardId shard, ShardPlacement from, ShardPlacement to, Cause 
         return difference(from, to);
     }
 
-    /** Whether another node becomes the preferred leader. */
-    public boolean changesLeader() {
-        return !from.getVoters(0).equals(to.getVoters(0));
-    }
-
     /** Whether two placements have different voters or learners, in whatever order. */
     public static boolean changesMembers(ShardPlacement from, ShardPlacement to) {
         return !Set.copyOf(from.getVotersList()).equals(Set.copyOf(to.getVotersList()))
