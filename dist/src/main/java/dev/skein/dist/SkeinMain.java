@@ -7,7 +7,7 @@ import dev.skein.local.command.DataOption;
 import dev.skein.local.command.DrillMain;
 import dev.skein.local.launch.ClusterDirectory;
 import dev.skein.server.SkeinServerMain;
-import dev.skein.server.dev.DevMain;
+import dev.skein.server.embedded.dev.DevMain;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.AutoComplete;

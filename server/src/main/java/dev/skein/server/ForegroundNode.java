@@ -1,9 +1,9 @@
 package dev.skein.server;
 
 import dev.skein.server.config.SkeinConfig;
-import dev.skein.server.startup.ExitCode;
-import dev.skein.server.startup.NativeLibraries;
-import dev.skein.server.startup.StartException;
+import dev.skein.server.runtime.startup.ExitCode;
+import dev.skein.server.runtime.startup.NativeLibraries;
+import dev.skein.server.runtime.startup.StartException;
 import java.io.PrintWriter;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

@@ -1,10 +1,10 @@
 package dev.skein.server;
 
 import dev.skein.router.RouterNode;
-import dev.skein.server.console.ConsoleDrain;
-import dev.skein.server.stateless.AdminRelay;
-import dev.skein.server.stateless.ControlFollower;
-import dev.skein.server.stateless.GatewayAdmin;
+import dev.skein.server.admin.stateless.AdminRelay;
+import dev.skein.server.admin.stateless.ControlFollower;
+import dev.skein.server.admin.stateless.GatewayAdmin;
+import dev.skein.server.gateway.console.ConsoleDrain;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import java.time.Duration;

@@ -1,18 +1,18 @@
 package dev.skein.server;
 
 import dev.skein.router.RouterNode;
-import dev.skein.server.admin.ControlPlane;
 import dev.skein.server.audit.log.AuditInterceptor;
 import dev.skein.server.audit.log.AuditLog;
-import dev.skein.server.console.ConsoleDrain;
+import dev.skein.server.cluster.health.Draining;
+import dev.skein.server.cluster.health.NodeFacts;
+import dev.skein.server.cluster.status.ClusterView;
 import dev.skein.server.consumer.ConsumerGroups;
-import dev.skein.server.health.Draining;
-import dev.skein.server.health.NodeFacts;
-import dev.skein.server.locate.PeerChannels;
+import dev.skein.server.gateway.console.ConsoleDrain;
 import dev.skein.server.messaging.publish.PublisherCounts;
+import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.runtime.House;
 import dev.skein.server.runtime.NodeContext;
-import dev.skein.server.status.ClusterView;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import java.time.Duration;

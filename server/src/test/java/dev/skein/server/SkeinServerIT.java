@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.server.config.Address;
 import dev.skein.server.config.SkeinConfig;
-import dev.skein.server.startup.ExitCode;
-import dev.skein.server.startup.StartException;
+import dev.skein.server.runtime.startup.ExitCode;
+import dev.skein.server.runtime.startup.StartException;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;

@@ -23,7 +23,7 @@ final class Commands {
             "server",
             "dev.skein.server.SkeinServerMain",
             "dev",
-            "dev.skein.server.dev.DevMain",
+            "dev.skein.server.embedded.dev.DevMain",
             "cluster",
             "dev.skein.local.command.ClusterMain",
             "drill",

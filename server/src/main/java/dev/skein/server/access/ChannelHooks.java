@@ -4,7 +4,7 @@ import dev.skein.core.ChannelPattern;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 

@@ -20,7 +20,7 @@ import dev.skein.server.access.token.Capabilities;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.config.CapabilityRules;
 import dev.skein.server.config.IssuerConfig.Holders;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.util.HashMap;

@@ -11,7 +11,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.config.CapabilityRules;
-import dev.skein.server.messaging.publish.JsonText;
+import dev.skein.server.runtime.JsonText;
 import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Map;

@@ -10,6 +10,7 @@ import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.SmallCluster;
 import dev.skein.server.config.ClusterConfig;
 import dev.skein.server.config.NamespaceConfig;
+import dev.skein.server.peer.ControlPlane;
 import dev.skein.wire.Errors;
 import java.time.Duration;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import dev.skein.proto.admin.v1.ReplicaDump;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.ReplicationException;
+import dev.skein.server.peer.ControlPlane;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 

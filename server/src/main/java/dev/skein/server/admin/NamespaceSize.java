@@ -12,7 +12,7 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.Placement;
-import dev.skein.server.locate.PeerChannels;
+import dev.skein.server.peer.locate.PeerChannels;
 import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;

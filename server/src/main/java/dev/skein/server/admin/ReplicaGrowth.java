@@ -8,6 +8,7 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.Replication;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.SmallCluster;
+import dev.skein.server.peer.ControlPlane;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -6,6 +6,7 @@ import dev.skein.proto.replication.v1.HoldRevocations;
 import dev.skein.replication.Replication;
 import dev.skein.replication.control.revocation.RevocationEdit;
 import dev.skein.server.config.NodeConfig;
+import dev.skein.server.peer.ControlPlane;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

@@ -2,7 +2,7 @@ package dev.skein.server.config;
 
 import dev.skein.core.ChannelPattern;
 import dev.skein.proto.admin.v1.Capability;
-import dev.skein.server.outbound.Origin;
+import dev.skein.server.config.allow.Origin;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

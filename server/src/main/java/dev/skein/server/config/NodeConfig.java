@@ -4,7 +4,6 @@ import dev.skein.core.NodeId;
 import dev.skein.core.text.Durations;
 import dev.skein.replication.DiskRules;
 import dev.skein.replication.ScrubConfig;
-import dev.skein.server.elastic.ShedRules;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

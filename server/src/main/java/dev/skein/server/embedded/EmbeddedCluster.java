@@ -34,7 +34,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     /**
      * Starts every node, and returns when all serve clients. If one cannot start, none is left running.
      *
-     * @throws dev.skein.server.startup.StartException of the first node that fails
+     * @throws dev.skein.server.runtime.startup.StartException of the first node that fails
      */
     public static EmbeddedCluster start(List<SkeinConfig> nodes) {
         return start(nodes, TimeSource.system());

@@ -1,12 +1,12 @@
 package dev.skein.server.gateway;
 
 import dev.skein.proto.error.v1.Error;
-import dev.skein.server.admin.Reply;
-import dev.skein.server.console.api.ConsoleApi;
-import dev.skein.server.console.api.LiveTail;
-import dev.skein.server.console.api.Operator;
+import dev.skein.server.gateway.console.api.ConsoleApi;
+import dev.skein.server.gateway.console.api.LiveTail;
+import dev.skein.server.gateway.console.api.Operator;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.EndlessResponse;
+import dev.skein.server.peer.Reply;
 import dev.skein.wire.Errors;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

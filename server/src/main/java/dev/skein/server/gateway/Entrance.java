@@ -1,6 +1,6 @@
 package dev.skein.server.gateway;
 
-import dev.skein.server.loop.Loops;
+import dev.skein.server.runtime.loop.Loops;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -4,8 +4,8 @@ import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.Caller;
 import dev.skein.server.grpc.wire.FrameBytes;
-import dev.skein.server.loop.Loop;
 import dev.skein.server.messaging.session.ClientSession;
+import dev.skein.server.runtime.loop.Loop;
 import org.jspecify.annotations.Nullable;
 
 /**

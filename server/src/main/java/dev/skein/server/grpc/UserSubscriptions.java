@@ -6,7 +6,7 @@ import dev.skein.proto.client.v1.Demand;
 import dev.skein.proto.client.v1.Subscribe;
 import dev.skein.server.access.ChannelHooks;
 import dev.skein.server.access.ChannelRights;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.skein.server.runtime;
 
 import dev.skein.core.Limits;
 import dev.skein.router.ReconnectingChannel;
-import dev.skein.server.tls.NodeTransport;
+import dev.skein.server.runtime.tls.NodeTransport;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.nio.NioSocketChannel;

@@ -1,7 +1,6 @@
 package dev.skein.server.runtime;
 
-import dev.skein.server.gateway.EdgeSockets;
-import dev.skein.server.loop.IoThreads;
+import dev.skein.server.runtime.loop.IoThreads;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;

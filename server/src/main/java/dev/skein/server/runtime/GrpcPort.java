@@ -7,7 +7,7 @@ import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.server.config.Address;
 import dev.skein.server.config.NodeConfig;
-import dev.skein.server.startup.PortInUse;
+import dev.skein.server.runtime.startup.PortInUse;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;

@@ -4,7 +4,7 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.KnownPeers;
 import dev.skein.proto.replication.v1.PeerEntry;
 import dev.skein.server.config.ClusterConfig;
-import dev.skein.server.tls.PeerMembership;
+import dev.skein.server.runtime.tls.PeerMembership;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

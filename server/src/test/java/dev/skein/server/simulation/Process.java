@@ -1,7 +1,7 @@
 package dev.skein.server.simulation;
 
 import dev.skein.core.testing.VirtualTime;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import java.util.ArrayDeque;
 
 /** A process, of a node or of a client: it runs, stands still or is gone. One life of it; the next is another process. */

@@ -11,7 +11,7 @@ import dev.skein.client.SkeinClient;
 import dev.skein.client.SubscribeOptions;
 import dev.skein.core.FileTree;
 import dev.skein.server.SkeinServer;
-import dev.skein.server.startup.StartException;
+import dev.skein.server.runtime.startup.StartException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -17,7 +17,7 @@ import dev.skein.replication.consumer.AckResult;
 import dev.skein.replication.consumer.Lease;
 import dev.skein.replication.consumer.ShardWorker;
 import dev.skein.replication.consumer.WorkerListener;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

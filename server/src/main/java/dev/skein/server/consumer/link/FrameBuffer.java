@@ -1,7 +1,7 @@
 package dev.skein.server.consumer.link;
 
 import com.google.protobuf.MessageLite;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

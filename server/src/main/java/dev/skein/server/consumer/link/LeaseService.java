@@ -6,7 +6,7 @@ import dev.skein.proto.node.v1.InspectShardResponse;
 import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.proto.node.v1.WorkerCommands;
 import dev.skein.proto.node.v1.WorkerEvents;
-import dev.skein.server.loop.Loops;
+import dev.skein.server.runtime.loop.Loops;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

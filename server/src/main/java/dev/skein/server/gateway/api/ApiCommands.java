@@ -8,7 +8,7 @@ import dev.skein.core.text.Printable;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.JsonFields;
-import dev.skein.server.messaging.publish.JsonText;
+import dev.skein.server.runtime.JsonText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

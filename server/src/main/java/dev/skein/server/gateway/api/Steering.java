@@ -9,7 +9,7 @@ import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.proto.node.v1.SteerSessionsResponse;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.session.EdgeSessions;
-import dev.skein.server.locate.UnaryAnswer;
+import dev.skein.server.peer.UnaryAnswer;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;

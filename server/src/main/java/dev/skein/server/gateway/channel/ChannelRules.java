@@ -17,7 +17,7 @@ import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.protocol.Refusal;
-import dev.skein.server.locate.ShardMap;
+import dev.skein.server.peer.locate.ShardMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

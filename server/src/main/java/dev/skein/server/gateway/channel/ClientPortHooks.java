@@ -21,7 +21,7 @@ import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Map;

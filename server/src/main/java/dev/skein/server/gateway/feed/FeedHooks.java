@@ -12,7 +12,7 @@ import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.hook.HookOutcome;
 import dev.skein.server.gateway.protocol.Farewell;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import java.util.UUID;
 import java.util.function.Consumer;

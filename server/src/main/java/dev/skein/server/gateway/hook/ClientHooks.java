@@ -11,7 +11,7 @@ import dev.skein.server.config.HookConfig;
 import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Refusal;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -10,7 +10,7 @@ import dev.skein.core.text.Printable;
 import dev.skein.core.text.Sizes;
 import dev.skein.server.config.HookConfig;
 import dev.skein.server.gateway.protocol.Refusal;
-import dev.skein.server.outbound.BackendClient;
+import dev.skein.server.runtime.outbound.BackendClient;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.EnumMap;

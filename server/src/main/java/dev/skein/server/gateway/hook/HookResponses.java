@@ -13,8 +13,8 @@ import dev.skein.server.config.HookConfig;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Farewell;
-import dev.skein.server.messaging.publish.JsonText;
 import dev.skein.server.messaging.publish.PublishCheck;
+import dev.skein.server.runtime.JsonText;
 import java.util.Arrays;
 import java.util.Base64;
 

@@ -10,7 +10,7 @@ import dev.skein.proto.edge.v1.Command;
 import dev.skein.proto.edge.v1.EmulationRequest;
 import dev.skein.proto.edge.v1.Push;
 import dev.skein.proto.edge.v1.Reply;
-import dev.skein.server.messaging.publish.JsonText;
+import dev.skein.server.runtime.JsonText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package dev.skein.server.gateway.session;
 
 import dev.skein.proto.edge.v1.Command;
 import dev.skein.server.gateway.protocol.EdgeLimits;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;

@@ -11,7 +11,7 @@ import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
-import dev.skein.server.locate.ShardMap;
+import dev.skein.server.peer.locate.ShardMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.skein.proto.node.v1.EmulateRequest;
 import dev.skein.proto.node.v1.EmulateResponse;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.server.gateway.session.EdgeSessions;
-import dev.skein.server.locate.UnaryAnswer;
+import dev.skein.server.peer.UnaryAnswer;
 import io.grpc.ManagedChannel;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -8,8 +8,8 @@ import dev.skein.proto.replication.v1.RemovalResult;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
-import dev.skein.server.locate.ShardMap;
 import dev.skein.server.messaging.source.ReaderPool;
+import dev.skein.server.peer.locate.ShardMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,9 +1,9 @@
 package dev.skein.server.messaging.fanout;
 
 import dev.skein.core.TimeSource;
-import dev.skein.server.locate.ShardMap.Located;
-import dev.skein.server.loop.Loops;
 import dev.skein.server.messaging.source.Sources;
+import dev.skein.server.peer.locate.ShardMap.Located;
+import dev.skein.server.runtime.loop.Loops;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

@@ -6,7 +6,7 @@ import com.codahale.metrics.Timer;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.TailMessage;
-import dev.skein.server.metrics.NamespaceMeters;
+import dev.skein.server.runtime.metrics.NamespaceMeters;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;

@@ -1,6 +1,6 @@
 package dev.skein.server.messaging.fanout;
 
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

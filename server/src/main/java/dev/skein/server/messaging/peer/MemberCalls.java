@@ -22,7 +22,7 @@ import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.PresenceEvent;
 import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.presence.ShardPresence;
-import dev.skein.server.locate.ShardMap;
+import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

@@ -6,7 +6,7 @@ import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.PresenceEnter;
 import dev.skein.replication.presence.HolderLedger;
 import dev.skein.replication.presence.PresenceOutcome;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -5,7 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
-import dev.skein.server.metrics.NamespaceMeters;
+import dev.skein.server.runtime.metrics.NamespaceMeters;
 import dev.skein.wire.Errors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;

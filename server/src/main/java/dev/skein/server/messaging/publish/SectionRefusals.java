@@ -3,7 +3,7 @@ package dev.skein.server.messaging.publish;
 import dev.skein.core.Checks;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
-import dev.skein.server.locate.NamespaceFacts;
+import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.wire.Errors;
 
 /** The words of {@link PublishCheck}. */

@@ -1,7 +1,7 @@
 package dev.skein.server.messaging.session;
 
 import dev.skein.proto.error.v1.Error;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import java.util.List;
 
 /**

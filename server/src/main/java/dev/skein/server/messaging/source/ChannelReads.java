@@ -14,7 +14,7 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import io.grpc.Context;
 import java.util.HashSet;

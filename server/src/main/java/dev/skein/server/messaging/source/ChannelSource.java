@@ -10,7 +10,7 @@ import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.ShardPresence;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import java.util.concurrent.CompletableFuture;
 
 /** One replica of a channel's shard, here or on another node. Thread-safe, never blocks the caller. */

@@ -10,7 +10,7 @@ import dev.skein.replication.ScanPage;
 import dev.skein.replication.ShardPosition;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.ShardScanner;
-import dev.skein.server.loop.Loop;
+import dev.skein.server.runtime.loop.Loop;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -16,7 +16,7 @@ import dev.skein.server.access.UserRules;
 import dev.skein.server.access.token.ChannelClaims;
 import dev.skein.server.gateway.channel.ChannelRules.Granted;
 import dev.skein.server.gateway.protocol.Refusal;
-import dev.skein.server.locate.ShardMap;
+import dev.skein.server.peer.locate.ShardMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,7 +6,7 @@ import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.TimeSource;
 import dev.skein.server.config.NodeConfig;
 import dev.skein.server.config.SkeinConfig;
-import dev.skein.server.outbound.BackendClient;
+import dev.skein.server.runtime.outbound.BackendClient;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,7 +14,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
-import dev.skein.server.locate.NamespaceFacts;
+import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.wire.SectionView;
 import java.util.List;
 import java.util.Random;

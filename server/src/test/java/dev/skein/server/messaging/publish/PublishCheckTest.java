@@ -20,7 +20,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.replication.consumer.LetterFormat;
-import dev.skein.server.locate.ShardMap;
+import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.wire.ChannelHash;
 import dev.skein.wire.SectionView;
 import java.util.stream.Stream;

@@ -15,7 +15,7 @@ import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
-import dev.skein.server.locate.ShardMap;
+import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.wire.SectionView;
 
 /** What the check lets pass is stored for ever, so every reader must be able to read it. */

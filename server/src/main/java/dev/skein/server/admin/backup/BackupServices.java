@@ -1,0 +1,143 @@
+package dev.skein.server.admin.backup;
+
+import dev.skein.core.FeatureLevel;
+import dev.skein.proto.backup.v1.BackupGrpc;
+import dev.skein.proto.backup.v1.BackupPeerGrpc;
+import dev.skein.proto.backup.v1.BeginBackupRequest;
+import dev.skein.proto.backup.v1.BeginBackupResponse;
+import dev.skein.proto.backup.v1.BeginRestoreRequest;
+import dev.skein.proto.backup.v1.BeginRestoreResponse;
+import dev.skein.proto.backup.v1.ExportKeysRequest;
+import dev.skein.proto.backup.v1.ExportKeysResponse;
+import dev.skein.proto.backup.v1.ExportRequest;
+import dev.skein.proto.backup.v1.ExportResponse;
+import dev.skein.proto.backup.v1.FinishRestoreRequest;
+import dev.skein.proto.backup.v1.FinishRestoreResponse;
+import dev.skein.proto.backup.v1.ImportKeysRequest;
+import dev.skein.proto.backup.v1.ImportKeysResponse;
+import dev.skein.proto.backup.v1.ImportRequest;
+import dev.skein.proto.backup.v1.ImportResponse;
+import dev.skein.replication.Replication;
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.Reply;
+import dev.skein.server.peer.locate.Neighbours;
+import dev.skein.server.peer.locate.PeerChannels;
+import dev.skein.server.runtime.NodeContext;
+import io.grpc.BindableService;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Serves backups and restores: all calls on the client port, and the forwarded ones on the peer port. */
+public final class BackupServices implements AutoCloseable {
+
+    private final NodeContext context;
+    private final Replication replication;
+    private final ShardExports exports;
+    private final ShardImports imports;
+    private final Restores restores;
+    private final KeyCopies keys;
+    private final GroupCopies groups;
+
+    public BackupServices(
+            NodeContext context,
+            Replication replication,
+            ControlPlane control,
+            PeerChannels peers,
+            Neighbours neighbours) {
+        this.context = context;
+        this.replication = replication;
+        Replicas replicas = new Replicas(context.self().id(), replication, peers, neighbours);
+        this.exports = new ShardExports(replicas);
+        this.imports = new ShardImports(replication, replicas);
+        this.groups = new GroupCopies(
+                replication, control, context.config().node().webhooks().allow(), context.time());
+        this.restores = new Restores(context.config().cluster().regions(), replication, control, groups);
+        this.keys = new KeyCopies(replication, control, context.time());
+    }
+
+    public BindableService forClients() {
+        return new ClientService();
+    }
+
+    public BindableService forPeers() {
+        return new PeerService();
+    }
+
+    @Override
+    public void close() {
+        exports.close();
+    }
+
+    private <T> void reply(StreamObserver<T> caller, Supplier<CompletableFuture<T>> answer) {
+        Reply.async(caller, () -> {
+            FeatureGate.require(replication.control(), FeatureLevel.DELETION, "backup and restore");
+            return answer.get();
+        });
+    }
+
+    private BeginBackupResponse describe(BeginBackupRequest request) {
+        BeginBackupResponse.Builder response = BeginBackupResponse.newBuilder()
+                .setClusterId(context.clusterId())
+                .setTimeMs(context.time().wallMillis())
+                .addAllGroups(groups.export(request.getNamespacesList()));
+        replication.control().getNamespacesList().stream()
+                .filter(namespace -> !namespace.getRestoring())
+                .forEach(namespace ->
+                        response.addNamespaces(namespace.toBuilder().clearPlacements()));
+        return response.build();
+    }
+
+    private final class ClientService extends BackupGrpc.BackupImplBase {
+
+        @Override
+        public void beginBackup(BeginBackupRequest request, StreamObserver<BeginBackupResponse> caller) {
+            reply(caller, () -> CompletableFuture.completedFuture(describe(request)));
+        }
+
+        @Override
+        public void export(ExportRequest request, StreamObserver<ExportResponse> caller) {
+            exports.serve(request, (ServerCallStreamObserver<ExportResponse>) caller, true);
+        }
+
+        @Override
+        public void exportKeys(ExportKeysRequest request, StreamObserver<ExportKeysResponse> caller) {
+            reply(caller, () -> CompletableFuture.completedFuture(keys.export(request)));
+        }
+
+        @Override
+        public void beginRestore(BeginRestoreRequest request, StreamObserver<BeginRestoreResponse> caller) {
+            reply(caller, () -> restores.begin(request));
+        }
+
+        @Override
+        public void import_(ImportRequest request, StreamObserver<ImportResponse> caller) {
+            reply(caller, () -> imports.atLeader(request));
+        }
+
+        @Override
+        public void finishRestore(FinishRestoreRequest request, StreamObserver<FinishRestoreResponse> caller) {
+            reply(caller, () -> restores.finish(request));
+        }
+
+        @Override
+        public void importKeys(ImportKeysRequest request, StreamObserver<ImportKeysResponse> caller) {
+            reply(caller, () -> keys.add(request.getKeys()));
+        }
+    }
+
+    private final class PeerService extends BackupPeerGrpc.BackupPeerImplBase {
+
+        @Override
+        public void export(ExportRequest request, StreamObserver<ExportResponse> caller) {
+            exports.serve(request, (ServerCallStreamObserver<ExportResponse>) caller, false);
+        }
+
+        @Override
+        public void import_(ImportRequest request, StreamObserver<ImportResponse> caller) {
+            Reply.async(caller, () -> imports.here(request));
+        }
+    }
+}

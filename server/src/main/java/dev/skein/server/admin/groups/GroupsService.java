@@ -1,0 +1,269 @@
+package dev.skein.server.admin.groups;
+
+import com.google.protobuf.UnknownFieldSet;
+import dev.skein.core.ChannelName;
+import dev.skein.core.ChannelPattern;
+import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
+import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.ConsumerGroup;
+import dev.skein.proto.admin.v1.CreateGroupRequest;
+import dev.skein.proto.admin.v1.DeleteGroupRequest;
+import dev.skein.proto.admin.v1.DeleteGroupResponse;
+import dev.skein.proto.admin.v1.DescribeGroupRequest;
+import dev.skein.proto.admin.v1.FailingMessagesRequest;
+import dev.skein.proto.admin.v1.FailingMessagesResponse;
+import dev.skein.proto.admin.v1.GroupDescription;
+import dev.skein.proto.admin.v1.GroupSpec;
+import dev.skein.proto.admin.v1.GroupStart;
+import dev.skein.proto.admin.v1.GroupUpdate;
+import dev.skein.proto.admin.v1.GroupsGrpc;
+import dev.skein.proto.admin.v1.ListGroupsRequest;
+import dev.skein.proto.admin.v1.ListGroupsResponse;
+import dev.skein.proto.admin.v1.PauseGroupRequest;
+import dev.skein.proto.admin.v1.ResetGroupRequest;
+import dev.skein.proto.admin.v1.ResumeGroupRequest;
+import dev.skein.proto.admin.v1.UpdateGroupRequest;
+import dev.skein.proto.admin.v1.UpdateWebhookRequest;
+import dev.skein.proto.admin.v1.WebhookSpec;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.replication.control.GroupRules;
+import dev.skein.replication.control.GroupSpecs;
+import dev.skein.server.consumer.ConsumerGroups;
+import dev.skein.server.consumer.ShardDefinitions;
+import dev.skein.server.consumer.webhook.WebhookRules;
+import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.Reply;
+import io.grpc.stub.StreamObserver;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Validates changes of consumer groups, and commits them to the control group. Thread-safe; never blocks. */
+public final class GroupsService extends GroupsGrpc.GroupsImplBase {
+    /** How far a start time may be ahead of this node's clock, because the caller's clock may differ. */
+    private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
+
+    private final ConsumerGroups groups;
+    private final FailingMessageCalls failing;
+    private final ControlPlane control;
+    private final List<String> webhookAllow;
+    private final TimeSource time;
+
+    /** @param webhookAllow this node's {@code node.webhooks.allow} */
+    public GroupsService(ConsumerGroups groups, ControlPlane control, List<String> webhookAllow, TimeSource time) {
+        this.groups = groups;
+        this.failing = new FailingMessageCalls(groups);
+        this.control = control;
+        this.webhookAllow = List.copyOf(webhookAllow);
+        this.time = time;
+    }
+
+    @Override
+    public void createGroup(CreateGroupRequest request, StreamObserver<ConsumerGroup> caller) {
+        Reply.async(caller, () -> {
+            GroupSpec spec = accept(request.getSpec());
+            return resolve(request.getStart(), ChannelPattern.parse(spec.getChannels()))
+                    .thenCompose(start -> control.propose(ControlCommand.newBuilder()
+                            .setCreateGroup(CreateGroupRequest.newBuilder()
+                                    .setSpec(spec)
+                                    .setStart(start)
+                                    .setPaused(request.getPaused()))))
+                    .thenApply(committed -> created(spec))
+                    // A shard reports what retention removes only once it has started the group.
+                    .thenCompose(group -> groups.awaitLeaders(group).thenApply(started -> group));
+        });
+    }
+
+    @Override
+    public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> caller) {
+        Reply.async(caller, () -> (request.getWithLag() ? groups.list() : definitions())
+                .thenApply(
+                        all -> ListGroupsResponse.newBuilder().addAllGroups(all).build()));
+    }
+
+    @Override
+    public void describeGroup(DescribeGroupRequest request, StreamObserver<GroupDescription> caller) {
+        Reply.async(caller, () -> groups.describe(request.getName()));
+    }
+
+    @Override
+    public void resetGroup(ResetGroupRequest request, StreamObserver<ConsumerGroup> caller) {
+        Reply.async(caller, () -> {
+            ConsumerGroup group = groups.find(request.getName());
+            Checks.check(
+                    request.getStart().getFromCase() != GroupStart.FromCase.FROM_NOT_SET,
+                    "start",
+                    "not set",
+                    "earliest, latest or a time");
+            return resolve(request.getStart(), ShardDefinitions.channels(group))
+                    .thenCompose(start -> change(request.getName(), present -> GroupRules.reset(group, start)));
+        });
+    }
+
+    @Override
+    public void pauseGroup(PauseGroupRequest request, StreamObserver<ConsumerGroup> caller) {
+        Reply.async(caller, () -> change(request.getName(), group -> GroupRules.pause(group, true)));
+    }
+
+    @Override
+    public void resumeGroup(ResumeGroupRequest request, StreamObserver<ConsumerGroup> caller) {
+        Reply.async(caller, () -> change(request.getName(), group -> GroupRules.pause(group, false)));
+    }
+
+    @Override
+    public void updateWebhook(UpdateWebhookRequest request, StreamObserver<ConsumerGroup> caller) {
+        GroupUpdate update =
+                GroupUpdate.newBuilder().setWebhook(request.getWebhook()).build();
+        Reply.async(
+                caller,
+                () -> change(
+                        request.getName(),
+                        group -> FeatureGate.level(groups.state()) >= FeatureLevel.COMBINED
+                                ? update(group, update)
+                                : replaceWebhook(group, request.getWebhook())));
+    }
+
+    @Override
+    public void updateGroup(UpdateGroupRequest request, StreamObserver<ConsumerGroup> caller) {
+        Reply.async(caller, () -> change(request.getName(), group -> update(group, request.getUpdate())));
+    }
+
+    @Override
+    public void retryMessages(FailingMessagesRequest request, StreamObserver<FailingMessagesResponse> caller) {
+        Reply.async(caller, () -> failing.retry(request));
+    }
+
+    @Override
+    public void skipMessage(FailingMessagesRequest request, StreamObserver<FailingMessagesResponse> caller) {
+        Reply.async(caller, () -> failing.skip(request));
+    }
+
+    @Override
+    public void deleteGroup(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> caller) {
+        Reply.async(caller, () -> control.propose(GroupRules.delete(groups.find(request.getName())))
+                .thenApply(committed -> DeleteGroupResponse.getDefaultInstance()));
+    }
+
+    /**
+     * Validates a group's settings and fills in the defaults. It does not look at namespaces.
+     *
+     * @throws IllegalArgumentException naming the first field that is invalid
+     */
+    public static GroupSpec complete(GroupSpec wanted, List<String> webhookAllow) {
+        GroupSpec.Builder known = wanted.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
+        if (wanted.hasWebhook()) {
+            known.setWebhook(WebhookRules.accept(wanted.getWebhook(), webhookAllow));
+        }
+        return GroupSpecs.complete(known.build());
+    }
+
+    /** Throws {@link ReplicationException} if some node of the cluster could not read these settings. */
+    public static void requireLevel(ControlState state, GroupSpec spec) {
+        if (ChannelPattern.isExtended(spec.getChannels())) {
+            FeatureGate.require(state, FeatureLevel.COMBINED, "these characters in a pattern");
+        }
+        if (WebhookRules.needsCombinedLevel(spec.getWebhook())) {
+            FeatureGate.require(state, FeatureLevel.COMBINED, "this host name in a webhook's URL");
+        }
+    }
+
+    private ControlCommand.Builder update(ConsumerGroup group, GroupUpdate wanted) {
+        FeatureGate.require(groups.state(), FeatureLevel.COMBINED, "changing a group's settings");
+        GroupUpdate.Builder known = wanted.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
+        if (wanted.hasWebhook()) {
+            requireWebhook(group.getSpec());
+            known.setWebhook(WebhookRules.acceptChange(wanted.getWebhook(), webhookAllow, time.wallMillis()));
+        }
+        GroupUpdate update = GroupSpecs.complete(group.getSpec(), known.build());
+        requireNamespaceOf(update.getDeadLetterChannel());
+        return GroupRules.update(group, update);
+    }
+
+    /** Before feature level 7, apply cannot merge. */
+    private ControlCommand.Builder replaceWebhook(ConsumerGroup group, WebhookSpec change) {
+        GroupSpec spec = group.getSpec();
+        requireWebhook(spec);
+        WebhookSpec webhook = WebhookRules.accept(
+                spec.getWebhook().toBuilder().mergeFrom(change).build(), webhookAllow);
+        GroupSpecs.checkTimeout(webhook, spec.getLeaseMs());
+        requireLevel(groups.state(), spec.toBuilder().setWebhook(webhook).build());
+        return GroupRules.updateWebhook(group, webhook);
+    }
+
+    private static void requireWebhook(GroupSpec spec) {
+        Checks.check(spec.hasWebhook(), "group", spec.getName(), "one that was created with a webhook");
+    }
+
+    private void requireNamespaceOf(String deadLetterChannel) {
+        if (!deadLetterChannel.isEmpty()) {
+            groups.requireNamespace(ChannelName.parse(deadLetterChannel).namespace());
+        }
+    }
+
+    private GroupSpec accept(GroupSpec wanted) {
+        ControlState state = groups.state();
+        GroupSpec spec = complete(wanted, webhookAllow);
+        groups.requireNamespace(ChannelPattern.parse(spec.getChannels()).namespace());
+        requireNamespaceOf(spec.getDeadLetterChannel());
+        requireLevel(state, spec);
+        if (GroupRules.find(state, spec.getName()).isPresent()) {
+            throw exists(spec);
+        }
+        return spec;
+    }
+
+    /** Fixes a start, so that it means the same whenever a shard learns of it. */
+    private CompletableFuture<GroupStart> resolve(GroupStart wanted, ChannelPattern channels) {
+        GroupStart.Builder start = GroupStart.newBuilder();
+        return switch (wanted.getFromCase()) {
+            case EARLIEST ->
+                CompletableFuture.completedFuture(start.setEarliest(true).build());
+            case SINCE_MS -> {
+                long since = wanted.getSinceMs();
+                Checks.check(
+                        since >= 0 && since <= time.wallMillis() + CLOCK_SKEW_MILLIS_MAX,
+                        "start.since_ms",
+                        since < 0 ? Long.toUnsignedString(since) : Instant.ofEpochMilli(since),
+                        "a time that is not in the future");
+                yield CompletableFuture.completedFuture(start.setSinceMs(since).build());
+            }
+            case LATEST, FROM_NOT_SET -> groups.latest(channels);
+        };
+    }
+
+    /** The only response with a webhook's secret. After a retry, the group of that name may be another caller's. */
+    private ConsumerGroup created(GroupSpec spec) {
+        ConsumerGroup group = groups.find(spec.getName());
+        if (!group.getSpec().equals(spec)) {
+            throw exists(spec);
+        }
+        return GroupRules.redacted(group).toBuilder().setSpec(spec).build();
+    }
+
+    private CompletableFuture<ConsumerGroup> change(
+            String name, Function<ConsumerGroup, ControlCommand.Builder> command) {
+        return control.propose(command.apply(groups.find(name)))
+                .thenApply(committed -> groups.find(name))
+                .thenCompose(
+                        changed -> groups.awaitLeaders(changed).thenApply(followed -> GroupRules.redacted(changed)));
+    }
+
+    private CompletableFuture<List<GroupDescription>> definitions() {
+        return CompletableFuture.completedFuture(groups.state().getGroupsList().stream()
+                .map(group -> GroupDescription.newBuilder()
+                        .setGroup(GroupRules.redacted(group))
+                        .build())
+                .toList());
+    }
+
+    private static ReplicationException exists(GroupSpec spec) {
+        return new ReplicationException(
+                Reason.REASON_ALREADY_EXISTS, Checks.text("group", spec.getName(), "a new name"));
+    }
+}

@@ -1,0 +1,220 @@
+package dev.skein.server.admin.stateless;
+
+import com.google.protobuf.ByteString;
+import dev.skein.core.NodeId;
+import dev.skein.proto.admin.v1.AdminGrpc;
+import dev.skein.proto.admin.v1.DrainRequest;
+import dev.skein.proto.admin.v1.DrainResponse;
+import dev.skein.proto.node.v1.GatewaysGrpc;
+import dev.skein.proto.node.v1.RelayFrame;
+import dev.skein.replication.ReplicationException;
+import dev.skein.server.access.AdminRpc;
+import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.ControlWatch;
+import dev.skein.server.peer.RelayHeaders;
+import dev.skein.server.peer.RelayedCredential;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the admin RPCs on a gateway's client port by passing their bytes to a storage node, with flow control in both
+ * directions. It knows no RPC by name, so a gateway also relays those of a later release. Thread-safe.
+ */
+public final class AdminRelay extends HandlerRegistry {
+
+    /** How long a response waits until this gateway has the control state that the call produced. */
+    private static final long CATCH_UP_MILLIS_MAX = 2_000;
+
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final MethodDescriptor.Marshaller<ByteString> BYTES = new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(ByteString message) {
+            return message.newInput();
+        }
+
+        @Override
+        public ByteString parse(InputStream stream) {
+            try {
+                return ByteString.readFrom(stream);
+            } catch (IOException broken) {
+                throw Status.INTERNAL.withCause(broken).asRuntimeException();
+            }
+        }
+    };
+
+    private final NodeId self;
+    private final ControlFollower follower;
+    private final ControlWatch watch;
+    private final UnaryOperator<ServerServiceDefinition> guard;
+
+    /** @param guard puts this node's own access control in front of a service */
+    public AdminRelay(NodeId self, ControlFollower follower, UnaryOperator<ServerServiceDefinition> guard) {
+        this.self = self;
+        this.follower = follower;
+        this.watch = new ControlWatch(follower);
+        this.guard = guard;
+    }
+
+    @Override
+    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
+        MethodDescriptor<ByteString, ByteString> method = MethodDescriptor.newBuilder(BYTES, BYTES)
+                .setType(MethodDescriptor.MethodType.UNKNOWN)
+                .setFullMethodName(name)
+                .build();
+        String service = method.getServiceName();
+        if (service == null || AdminRpc.of(method).isEmpty()) {
+            return null;
+        }
+        return guard.apply(ServerServiceDefinition.builder(service)
+                        .addMethod(method, this::relay)
+                        .build())
+                .getMethod(name);
+    }
+
+    /** Relays a drain that did not arrive as an RPC. The credential and the address are empty if unknown. */
+    public CompletableFuture<DrainResponse> drain(DrainRequest request, String authorization, String address) {
+        return new RelayedCredential(authorization, address)
+                .call(storageNode(), AdminGrpc.getDrainMethod(), request, DRAIN_TIMEOUT)
+                .exceptionally(failure -> {
+                    throw new ReplicationException(ControlPlane.errorOf(failure));
+                });
+    }
+
+    /** The ports open only after a storage node has responded. */
+    private Channel storageNode() {
+        return follower.storageNode().orElseThrow();
+    }
+
+    private ServerCall.Listener<ByteString> relay(ServerCall<ByteString, ByteString> call, Metadata headers) {
+
+        ClientCall<RelayFrame, RelayFrame> upstream =
+                storageNode().newCall(GatewaysGrpc.getRelayMethod(), CallOptions.DEFAULT);
+        Relayed relayed = new Relayed(call, upstream);
+        upstream.start(relayed.responses, headersFor(call, headers));
+        call.request(1);
+        return relayed;
+    }
+
+    private static Metadata headersFor(ServerCall<?, ?> call, Metadata received) {
+        Metadata headers = new Metadata();
+        headers.merge(received, Set.of(RelayHeaders.AUTHORIZATION));
+        headers.put(RelayHeaders.METHOD, call.getMethodDescriptor().getFullMethodName());
+        if (call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress client) {
+            headers.put(RelayHeaders.ADDRESS, client.getHostString());
+        }
+        return headers;
+    }
+
+    /** A drain without a node means the node that the client called, which the storage node cannot know. */
+    private ByteString withOwnName(String method, ByteString request) {
+        if (!method.equals(AdminGrpc.getDrainMethod().getFullMethodName())) {
+            return request;
+        }
+        DrainRequest drain = AdminGrpc.getDrainMethod().parseRequest(request.newInput());
+        return drain.getNode().isEmpty()
+                ? drain.toBuilder().setNode(self.value()).build().toByteString()
+                : request;
+    }
+
+    /** One call. Each direction asks for the next message once the receiving side is ready. */
+    private final class Relayed extends ServerCall.Listener<ByteString> {
+
+        private final ServerCall<ByteString, ByteString> call;
+        private final ClientCall<RelayFrame, RelayFrame> upstream;
+        private final Responses responses = new Responses();
+        private final AtomicBoolean requestsPaused = new AtomicBoolean();
+        private final AtomicBoolean responsesPaused = new AtomicBoolean();
+
+        Relayed(ServerCall<ByteString, ByteString> call, ClientCall<RelayFrame, RelayFrame> upstream) {
+            this.call = call;
+            this.upstream = upstream;
+        }
+
+        @Override
+        public void onMessage(ByteString request) {
+            ByteString message = withOwnName(call.getMethodDescriptor().getFullMethodName(), request);
+            upstream.sendMessage(RelayFrame.newBuilder().setMessage(message).build());
+            requestsPaused.set(true);
+            resumeRequests();
+        }
+
+        @Override
+        public void onHalfClose() {
+            upstream.halfClose();
+        }
+
+        @Override
+        public void onCancel() {
+            upstream.cancel("the client has cancelled the call", null);
+        }
+
+        @Override
+        public void onReady() {
+            if (call.isReady() && responsesPaused.compareAndSet(true, false)) {
+                upstream.request(1);
+            }
+        }
+
+        private void resumeRequests() {
+            if (upstream.isReady() && requestsPaused.compareAndSet(true, false)) {
+                call.request(1);
+            }
+        }
+
+        private final class Responses extends ClientCall.Listener<RelayFrame> {
+
+            @Override
+            public void onHeaders(Metadata headers) {
+                call.sendHeaders(new Metadata());
+                // A client may act on the response before the call ends.
+                afterCatchUp(headers, () -> upstream.request(1));
+            }
+
+            @Override
+            public void onMessage(RelayFrame response) {
+                call.sendMessage(response.getMessage());
+                responsesPaused.set(true);
+                Relayed.this.onReady();
+            }
+
+            @Override
+            public void onReady() {
+                resumeRequests();
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                afterCatchUp(trailers, () -> call.close(status, trailers));
+            }
+
+            /** A client that has created a namespace or revoked a key through this gateway sees the effect here. */
+            private void afterCatchUp(Metadata received, Runnable next) {
+                String version = received.get(RelayHeaders.CONTROL_VERSION);
+                received.discardAll(RelayHeaders.CONTROL_VERSION);
+                watch.reached(version == null ? 0 : Long.parseLong(version))
+                        .orTimeout(CATCH_UP_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                        .whenComplete((reached, late) -> next.run());
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package dev.skein.server.cluster.health;
+
+import dev.skein.replication.Replication;
+import dev.skein.replication.ShardReplica;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays a starting node's client ports until its replicas know their leaders.
+ *
+ * <p>After a full outage, every client reconnects at once with its subscriptions and unanswered publishes. None of that
+ * can succeed without leaders, and on a cold JVM it delays votes enough to make elections fail. The wait is bounded,
+ * because a node without a quorum must still serve status requests and stored history.
+ */
+public final class LeaderWait {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderWait.class);
+
+    static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+    /** Nodes that start together connect within this time. */
+    static final Duration NO_QUORUM_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Replicas open in the background, and a new node has none. */
+    static final Duration NO_REPLICAS_TIMEOUT = Duration.ofMillis(500);
+
+    private static final long POLL_MILLIS = 20;
+
+    /** What a node knows at one moment. */
+    enum State {
+        NO_REPLICAS,
+        NO_QUORUM,
+        ELECTING,
+        LED
+    }
+
+    private final long startNanos;
+    private State state = State.NO_REPLICAS;
+    private long sinceNanos;
+
+    LeaderWait(long startNanos) {
+        this.startNanos = startNanos;
+        this.sinceNanos = startNanos;
+    }
+
+    /** Blocks until the wait is over, {@code cancelled} is true, or the thread is interrupted. */
+    public static void await(Replication replication, BooleanSupplier cancelled) {
+        LeaderWait wait = new LeaderWait(System.nanoTime());
+        try {
+            while (!cancelled.getAsBoolean() && !wait.isOver(stateOf(replication), System.nanoTime())) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+        if (wait.state == State.NO_QUORUM || wait.state == State.ELECTING) {
+            LOG.info("serving clients before every local shard has a leader");
+        }
+    }
+
+    boolean isOver(State present, long nowNanos) {
+        if (present != state) {
+            state = present;
+            sinceNanos = nowNanos;
+        }
+        Duration limit =
+                switch (state) {
+                    case NO_REPLICAS -> NO_REPLICAS_TIMEOUT;
+                    case NO_QUORUM -> NO_QUORUM_TIMEOUT;
+                    case ELECTING -> TIMEOUT;
+                    case LED -> Duration.ZERO;
+                };
+        return nowNanos - sinceNanos >= limit.toNanos() || nowNanos - startNanos >= TIMEOUT.toNanos();
+    }
+
+    private static State stateOf(Replication replication) {
+        List<ShardReplica> replicas = replication.replicas();
+        if (replicas.isEmpty()) {
+            return State.NO_REPLICAS;
+        }
+        if (replicas.stream()
+                .allMatch(replica -> replica.isFenced() || replica.leader().isPresent())) {
+            return State.LED;
+        }
+        int nodes = replication.control().getNodesCount();
+        return 2 * replication.unheard().size() >= nodes ? State.NO_QUORUM : State.ELECTING;
+    }
+}

@@ -1,0 +1,133 @@
+package dev.skein.server.cluster.health;
+
+import dev.skein.core.NodeId;
+import dev.skein.proto.gossip.v1.MemberRecord;
+import dev.skein.proto.gossip.v1.NodeVitals;
+import dev.skein.proto.gossip.v1.ReplicaSummary;
+import dev.skein.proto.gossip.v1.ShardLed;
+import dev.skein.replication.CatchUpReport;
+import dev.skein.replication.ReplicaReport;
+import dev.skein.replication.ReplicaRole;
+import dev.skein.replication.Replication;
+import dev.skein.server.config.NodeEntry;
+import dev.skein.server.runtime.NodeContext;
+import java.util.Locale;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/** What this node tells others about itself. Made anew at each call from the parts' own snapshots; any thread. */
+public final class NodeFacts implements Supplier<MemberRecord> {
+
+    private final NodeEntry self;
+    private final boolean gateway;
+    private final int sessionsMax;
+    private final int takesPerSecond;
+    private final Replication replication;
+    private final Load load;
+    private volatile IntSupplier sessions = () -> 0;
+    private volatile Supplier<NodeVitals> vitals = NodeVitals::getDefaultInstance;
+    private volatile boolean draining;
+    private volatile String edgeAddress = "";
+    private volatile boolean shedding;
+
+    public NodeFacts(NodeContext context, Replication replication, Load load) {
+        this.self = context.self();
+        this.gateway = context.config().node().isGateway();
+        this.sessionsMax = context.config().node().sessionsMax();
+        this.takesPerSecond = context.config().node().shedding().takesPerSecond();
+        this.replication = replication;
+        this.load = load;
+    }
+
+    /** Where sessions are counted, once there is such a place. */
+    public void countSessionsWith(IntSupplier counter) {
+        sessions = counter;
+    }
+
+    /** Where its metrics for the console come from. */
+    public void vitalsFrom(Supplier<NodeVitals> source) {
+        vitals = source;
+    }
+
+    /** Where browsers and phones reach it, once they do. */
+    public void edgeAt(String address) {
+        edgeAddress = address;
+    }
+
+    /** The input of an autoscaler, from 0 to 1; see {@link Load#utilization}. */
+    public double utilization() {
+        return load.utilization(sessions.getAsInt(), sessionsMax);
+    }
+
+    void draining(boolean on) {
+        draining = on;
+    }
+
+    void shedding(boolean on) {
+        shedding = on;
+    }
+
+    @Override
+    public MemberRecord get() {
+        MemberRecord.Builder record = withoutReplicas();
+        if (!gateway) {
+            add(replication.controlReport(), true, CatchUpReport.NONE, record);
+        }
+        replication
+                .replicas()
+                .forEach(replica -> add(replica.report(), replica.isWhole(), replica.catchUpReport(), record));
+        return record.build();
+    }
+
+    /** Much cheaper than the whole record. */
+    MemberRecord.Builder withoutReplicas() {
+        int count = sessions.getAsInt();
+        return MemberRecord.newBuilder()
+                .setNode(self.id().value())
+                .setRegion(self.region())
+                .setZone(self.zone())
+                .setPeerAddress(self.peer())
+                .setClientAddress(self.client())
+                .setLoadPercent(load.percent(count, sessionsMax))
+                .setOverloaded(load.overloaded(count, sessionsMax))
+                .setDraining(draining)
+                .setQuarantined(replication.quarantined().orElse(""))
+                .setDisk(replication.disk().text())
+                .setFallsBehind(!replication.disk().takesEntries())
+                .setScrub(replication.scrubbed().text())
+                .setSessions(count)
+                .setEdgeAddress(edgeAddress)
+                .setSessionsMax(sessionsMax)
+                .setTakesPerSecond(takesPerSecond)
+                .setShedding(shedding)
+                .setGateway(gateway)
+                .setVitals(vitals.get())
+                .setRssBytes(load.rssBytes());
+    }
+
+    private static void add(ReplicaReport report, boolean whole, CatchUpReport catchUp, MemberRecord.Builder record) {
+        String group = report.shard().group();
+        boolean leads = report.role() == ReplicaRole.LEADER;
+        if (leads) {
+            record.addShardsLed(ShardLed.newBuilder().setGroup(group).setTerm(report.term()));
+        }
+        ReplicaSummary.Builder replica = ReplicaSummary.newBuilder()
+                .setGroup(group)
+                .setRole(report.role().name().toLowerCase(Locale.ROOT))
+                .setLastIndex(report.lastIndex())
+                .setAppliedIndex(report.appliedIndex())
+                .setCommittedIndex(report.committedIndex())
+                .setDigest(report.digest())
+                .setFenced(report.fenced().orElse(""))
+                .setTerm(report.term())
+                .setIncomplete(!whole)
+                .setEntriesMissing(catchUp.entriesMissing())
+                .setFetchBytesPerSecond(catchUp.bytesPerSecond())
+                .setFetchSource(catchUp.source().map(NodeId::value).orElse(""));
+        if (leads) {
+            replica.setFirstIndex(report.firstIndex())
+                    .addAllVoters(report.voters().stream().map(NodeId::value).toList());
+        }
+        record.addReplicas(replica);
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * {@code skein dev}: one node without a configuration file. The main thread starts it and a shutdown hook stops it.
- * Start reading with {@link dev.skein.server.dev.DevMain}.
- */
-@NullMarked
-package dev.skein.server.dev;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * How a node finds its cluster before anything else starts, and how it remembers it. Start at {@link
- * dev.skein.server.discovery.ClusterDiscovery}, which runs on the starting thread.
- */
-@NullMarked
-package dev.skein.server.discovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,171 @@
+package dev.skein.server.gateway.console.api;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.skein.core.ChannelName;
+import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.client.v1.Position;
+import dev.skein.proto.client.v1.Start;
+import dev.skein.replication.ReplicationException;
+import dev.skein.server.audit.Audit;
+import dev.skein.server.consumer.ConsumerGroups;
+import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.peer.locate.NamespaceFacts;
+import dev.skein.wire.Errors;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The requests of the channel and group pages. The transport has checked that the operator has the permission
+ * {@code admin}; a request that touches messages also checks the permission on its channel. Refusals are a
+ * {@link ReplicationException}, or an {@link IllegalArgumentException} for a malformed request. Thread-safe; called on
+ * event loops.
+ */
+public final class ConsoleApi {
+
+    /** The name of the request that {@link #tail} serves. */
+    public static final String TAIL = "tail";
+
+    private static final Map<String, Method> METHODS = Map.of(
+            "namespaces", (api, arguments, operator) -> api.namespaces(),
+            "channels", ConsoleApi::channels,
+            "messages", (api, arguments, operator) -> api.reads.page(arguments, operator),
+            "message", (api, arguments, operator) -> api.reads.message(arguments, operator),
+            "publish", (api, arguments, operator) -> api.actions.publish(arguments, operator),
+            "delete", (api, arguments, operator) -> api.actions.delete(arguments, operator),
+            "purge", (api, arguments, operator) -> api.actions.purge(arguments, operator),
+            "groups", (api, arguments, operator) -> api.groups.list().thenApply(GroupJson::list),
+            "group",
+                    (api, arguments, operator) ->
+                            api.groups.describe(arguments.requiredText("name")).thenApply(GroupJson::details));
+
+    private static final int REQUESTS_MAX = 64;
+    private static final int SEARCHES_MAX = 4;
+    private static final int TAILS_MAX = 64;
+
+    private final Slots requests = new Slots("console requests", REQUESTS_MAX);
+    private final Slots searches = new Slots("channel searches", SEARCHES_MAX);
+    private final Slots tails = new Slots("live tails", TAILS_MAX);
+
+    private final MessagingServices services;
+    private final ConsumerGroups groups;
+    private final Executor blocking;
+    private final MessageReads reads;
+    private final MessageActions actions;
+
+    /** @param blocking runs reads of local replicas; may refuse work */
+    public ConsoleApi(MessagingServices services, ConsumerGroups groups, Audit audit, Executor blocking) {
+        this.services = services;
+        this.groups = groups;
+        this.blocking = blocking;
+        this.reads = new MessageReads(services.shards(), services.fanout().reads());
+        this.actions = new MessageActions(services, audit);
+    }
+
+    /** Whether a request of this name exists. */
+    public static boolean has(String name) {
+        return name.equals(TAIL) || METHODS.containsKey(name);
+    }
+
+    /** Serves a request other than {@link #TAIL}. The result is a JSON object. */
+    public CompletableFuture<String> call(String name, byte[] body, Operator operator) {
+        Method method = Objects.requireNonNull(METHODS.get(name), name);
+        return requests.run(() -> method.call(this, Arguments.parse(body), operator))
+                .thenApply(ObjectNode::toString);
+    }
+
+    /**
+     * Follows a {@code channel} from {@code after} a serial of an {@code epoch}. Needs the permission
+     * {@code subscribe}.
+     *
+     * @param sink begins the response; not called if the request is refused
+     */
+    public void tail(byte[] body, Operator operator, Function<LiveTail, LiveTail.Sink> sink) {
+        Arguments arguments = Arguments.parse(body);
+        String channel = arguments.requiredText("channel");
+        Position.Builder after =
+                Position.newBuilder().setEpoch(arguments.epoch()).setSerial(arguments.requiredNumber("after", 0));
+        operator.require(caller -> caller.may(Permission.PERMISSION_SUBSCRIBE, channel));
+        String name = services.shards().locate(channel).name().full();
+        tails.acquire();
+        LiveTail tail = new LiveTail(services.fanout(), services.loops().here(0), operator, name, sink, tails::release);
+        tail.start(Start.newBuilder().setPosition(after).build());
+    }
+
+    private CompletableFuture<ObjectNode> namespaces() {
+        ObjectNode json = MessageJson.object();
+        ArrayNode names = json.putArray("namespaces");
+        services.parts().replication().control().getNamespacesList().stream()
+                .map(Namespace::getSpec)
+                .map(spec -> spec.getName())
+                .sorted()
+                .forEach(names::add);
+        return CompletableFuture.completedFuture(json);
+    }
+
+    private CompletableFuture<ObjectNode> channels(Arguments arguments, Operator operator) {
+        String namespace = arguments.requiredText("namespace");
+        ChannelName.checkNamespace(namespace);
+        NamespaceFacts facts = services.shards()
+                .namespace(namespace)
+                .orElseThrow(() -> new ReplicationException(services.shards().unknown(namespace)));
+        ReplicaChannels shards = new ReplicaChannels(services, blocking, namespace, operator);
+        ChannelSearch search = new ChannelSearch(shards, namespace, facts.shards(), arguments.text("search"));
+        return searches.run(() -> search.page(arguments.text("after"))).thenApply(ConsoleApi::json);
+    }
+
+    private static ObjectNode json(ChannelSearch.Page page) {
+        ObjectNode json = MessageJson.object().put("next", page.next());
+        ArrayNode channels = json.putArray("channels");
+        page.channels().forEach(channel -> channels.addObject()
+                .put("channel", channel.getChannel())
+                .put("firstSerial", channel.getFirstSerial())
+                .put("lastSerial", channel.getLastSerial()));
+        ArrayNode unavailable = json.putArray("unavailableShards");
+        page.unavailable().forEach(unavailable::add);
+        return json;
+    }
+
+    private interface Method {
+        CompletableFuture<ObjectNode> call(ConsoleApi api, Arguments arguments, Operator operator);
+    }
+
+    /** Limits work in progress on this node. Reached: OVERLOADED. */
+    private static final class Slots {
+
+        private final String name;
+        private final int max;
+        private final Semaphore free;
+
+        Slots(String name, int max) {
+            this.name = name;
+            this.max = max;
+            this.free = new Semaphore(max);
+        }
+
+        void acquire() {
+            if (!free.tryAcquire()) {
+                throw new ReplicationException(
+                        Errors.overloaded(Checks.text(name, max + 1, "at most " + max + " at a time on a node")));
+            }
+        }
+
+        void release() {
+            free.release();
+        }
+
+        <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> work) {
+            acquire();
+            return CompletableFuture.completedFuture(work)
+                    .thenCompose(Supplier::get)
+                    .whenComplete((result, failure) -> release());
+        }
+    }
+}

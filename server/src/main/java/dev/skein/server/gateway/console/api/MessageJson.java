@@ -1,0 +1,77 @@
+package dev.skein.server.gateway.console.api;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.Header;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.replication.TailMessage;
+import java.util.HexFormat;
+import java.util.Locale;
+
+/** Writes messages and gaps as the rows of the message browser. */
+final class MessageJson {
+
+    /** How much of a payload a list shows. The rest is fetched on demand. */
+    static final int PREVIEW_BYTES = 2_048;
+
+    /** A header's share of the payload's limit, so that 32 headers cannot dominate a preview. */
+    private static final int HEADER_SHARE = 8;
+
+    private MessageJson() {}
+
+    static ObjectNode object() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    static ObjectNode preview(TailMessage message) {
+        return message(message, PREVIEW_BYTES);
+    }
+
+    static ObjectNode whole(TailMessage message) {
+        return message(message, Integer.MAX_VALUE);
+    }
+
+    static ObjectNode gap(long first, long last, GapCause cause) {
+        return gap(first, last, cause.name().replace("GAP_CAUSE_", "").toLowerCase(Locale.ROOT));
+    }
+
+    static ObjectNode gap(long first, long last, String cause) {
+        return object().put("first", first).put("serial", last).put("gap", cause);
+    }
+
+    private static ObjectNode message(TailMessage message, int bytesMax) {
+        MessageBody body = message.stored().getBody();
+        ObjectNode row = object().put("serial", message.serial())
+                .put("timeMs", message.timeMillis())
+                .put("ephemeral", message.ephemeral())
+                .put("id", body.getMessageId())
+                .put("key", body.getKey())
+                .put("ttlMs", body.getTtlMs());
+        ArrayNode headers = row.putArray("headers");
+        for (Header header : body.getHeadersList()) {
+            headers.add(bytes(header.getValue(), bytesMax / HEADER_SHARE).put("name", header.getKey()));
+        }
+        return row.set("payload", bytes(body.getPayload(), bytesMax));
+    }
+
+    /** Valid UTF-8 becomes {@code text}, cut between characters. Anything else becomes {@code hex}. */
+    static ObjectNode bytes(ByteString bytes, int bytesMax) {
+        ObjectNode value = object().put("bytes", bytes.size()).put("truncated", bytes.size() > bytesMax);
+        int end = Math.min(bytes.size(), bytesMax);
+        if (!bytes.isValidUtf8()) {
+            return value.put(
+                    "hex", HexFormat.of().formatHex(bytes.substring(0, end).toByteArray()));
+        }
+        while (end < bytes.size() && isContinuation(bytes.byteAt(end))) {
+            end--;
+        }
+        return value.put("text", bytes.substring(0, end).toStringUtf8());
+    }
+
+    private static boolean isContinuation(byte utf8) {
+        return (utf8 & 0xC0) == 0x80;
+    }
+}

@@ -1,5 +1,0 @@
-/** The admin RPCs that define and describe consumer groups. Stateless; definitions are in the control state. */
-@NullMarked
-package dev.skein.server.groups;
-
-import org.jspecify.annotations.NullMarked;

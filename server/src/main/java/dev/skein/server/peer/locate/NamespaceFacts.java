@@ -1,0 +1,46 @@
+package dev.skein.server.peer.locate;
+
+import dev.skein.core.NodeId;
+import dev.skein.proto.admin.v1.PayloadFormat;
+import java.util.List;
+
+/**
+ * What serving clients needs to know of a namespace.
+ *
+ * @param name its name
+ * @param epoch the epoch it was created with, which tells it from other namespaces that had its name
+ * @param shards number of shards
+ * @param homeRegion where its leaders should be
+ * @param messageBytesMax largest message
+ * @param payload what publishers must send
+ * @param placements by shard number; shorter than {@code shards} while placements are missing
+ */
+public record NamespaceFacts(
+        String name,
+        long epoch,
+        int shards,
+        String homeRegion,
+        long messageBytesMax,
+        PayloadFormat payload,
+        List<Placement> placements) {
+
+    public NamespaceFacts {
+        placements = List.copyOf(placements);
+    }
+
+    /**
+     * Where a shard's replicas should be.
+     *
+     * @param voters the first is the preferred leader
+     * @param learners copies that do not vote
+     */
+    public record Placement(List<NodeId> voters, List<NodeId> learners) {
+
+        public static final Placement NONE = new Placement(List.of(), List.of());
+
+        public Placement {
+            voters = List.copyOf(voters);
+            learners = List.copyOf(learners);
+        }
+    }
+}

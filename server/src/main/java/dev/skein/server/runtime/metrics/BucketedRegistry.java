@@ -1,0 +1,75 @@
+package dev.skein.server.runtime.metrics;
+
+import com.codahale.metrics.Histogram;
+import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.Timer;
+
+/** A registry whose timers and histograms also count into buckets. Code that records values sees no difference. */
+public final class BucketedRegistry extends MetricRegistry {
+    static final double NANOS_PER_SECOND = 1e9;
+
+    private static final double[] SECONDS = {
+        0.0001,
+        0.00025,
+        0.0005,
+        0.001,
+        0.0025,
+        0.005,
+        0.01,
+        0.025,
+        0.05,
+        0.1,
+        0.25,
+        0.5,
+        1,
+        2.5,
+        5,
+        10,
+        30,
+        Double.POSITIVE_INFINITY
+    };
+    private static final double[] COUNTS = {1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, Double.POSITIVE_INFINITY};
+
+    @Override
+    public Timer timer(String name) {
+        return timer(name, () -> new BucketedTimer(new BucketReservoir(SECONDS, NANOS_PER_SECOND)));
+    }
+
+    @Override
+    public Histogram histogram(String name) {
+        return histogram(name, () -> new BucketedHistogram(new BucketReservoir(COUNTS, 1)));
+    }
+
+    /** A timer or histogram of this registry. */
+    interface Bucketed {
+        BucketReservoir reservoir();
+    }
+
+    private static final class BucketedTimer extends Timer implements Bucketed {
+        private final BucketReservoir reservoir;
+
+        BucketedTimer(BucketReservoir reservoir) {
+            super(reservoir);
+            this.reservoir = reservoir;
+        }
+
+        @Override
+        public BucketReservoir reservoir() {
+            return reservoir;
+        }
+    }
+
+    private static final class BucketedHistogram extends Histogram implements Bucketed {
+        private final BucketReservoir reservoir;
+
+        BucketedHistogram(BucketReservoir reservoir) {
+            super(reservoir);
+            this.reservoir = reservoir;
+        }
+
+        @Override
+        public BucketReservoir reservoir() {
+            return reservoir;
+        }
+    }
+}

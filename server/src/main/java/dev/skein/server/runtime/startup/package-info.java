@@ -1,0 +1,8 @@
+/**
+ * What can stop a node from starting, and how that is reported. Runs on the starting thread, except TwinWatch, which
+ * gossip calls. Start with {@code StartException}.
+ */
+@NullMarked
+package dev.skein.server.runtime.startup;
+
+import org.jspecify.annotations.NullMarked;

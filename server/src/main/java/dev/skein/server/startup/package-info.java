@@ -1,8 +1,0 @@
-/**
- * What can stop a node from starting, and how that is reported. Runs on the starting thread, except TwinWatch, which
- * gossip calls. Start with {@code StartException}.
- */
-@NullMarked
-package dev.skein.server.startup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The destinations that a node may send webhooks to. Everything here is immutable and uses no network. */
-@NullMarked
-package dev.skein.server.webhook.allow;
-
-import org.jspecify.annotations.NullMarked;
