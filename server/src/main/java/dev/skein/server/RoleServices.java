@@ -10,7 +10,7 @@ import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.server.gateway.console.ConsoleDrain;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.peer.ControlPlane;
-import dev.skein.server.peer.locate.PeerChannels;
+import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.runtime.House;
 import dev.skein.server.runtime.NodeContext;
 import io.grpc.ServerServiceDefinition;
@@ -27,7 +27,7 @@ interface RoleServices {
             House house,
             ClientAccess access,
             RouterNode router,
-            PeerChannels peers,
+            PeerCalls peers,
             AuditLog audit,
             ControlPlane control,
             Draining draining,

@@ -3,7 +3,6 @@ package dev.skein.server;
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.replication.Replication;
 import dev.skein.replication.consumer.DeadLetters;
-import dev.skein.router.RouterNode;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.cluster.health.Readiness;
@@ -29,7 +28,7 @@ import dev.skein.server.messaging.fanout.FanoutLimits;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.session.SessionRegistry;
-import dev.skein.server.peer.locate.RouterNeighbours;
+import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.runtime.Cleanup;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.runtime.loop.Loops;
@@ -60,7 +59,7 @@ final class RunningMessaging implements AutoCloseable {
     RunningMessaging(
             NodeContext context,
             Replication replication,
-            RouterNode router,
+            Locations locations,
             Optional<AccessControl> access,
             Audit audit) {
         this.context = context;
@@ -75,7 +74,7 @@ final class RunningMessaging implements AutoCloseable {
                                 context.self().zone(),
                                 context.clusterId()),
                         replication,
-                        new RouterNeighbours(router, context.self().region(), context.time()),
+                        locations,
                         context.channels(),
                         context.time(),
                         new Random(context.random().nextLong()),

@@ -32,6 +32,8 @@ import dev.skein.server.gateway.console.Console;
 import dev.skein.server.gateway.console.Vitals;
 import dev.skein.server.gateway.console.api.ConsoleApi;
 import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerCalls;
+import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.Neighbours;
 import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.peer.locate.RouterNeighbours;
@@ -133,11 +135,14 @@ public final class SkeinServer implements AutoCloseable {
             NodeFacts facts = new NodeFacts(context, replication, load);
             router = cleanup.add(StandardParts.router(context, facts, failed::complete));
             Neighbours neighbours = new RouterNeighbours(router, self.region(), time);
-            PeerChannels peers = cleanup.add(new PeerChannels(
+            Locations locations = new Locations(id(), replication, neighbours, time);
+            // Administration has connections of its own, so that a backup does not delay forwarded publishes.
+            PeerChannels channels = cleanup.add(new PeerChannels(
                     peer -> context.peers().addressOf(peer.value()).or(() -> neighbours.gatewayAddress(peer)),
                     context.channels()));
+            PeerCalls peers = new PeerCalls(locations, channels, house::schedule, time);
             AuditLog audit = cleanup.add(new AuditLog(context, replication, peers));
-            messaging = cleanup.add(new RunningMessaging(context, replication, router, access.control(), audit));
+            messaging = cleanup.add(new RunningMessaging(context, replication, locations, access.control(), audit));
             if (!config.node().isGateway()) {
                 NodeDispatch dispatch = cleanup.add(new NodeDispatch(id(), replication, messaging.deadLetters()));
                 replication.onControl(state -> dispatch.refresh());
@@ -155,8 +160,7 @@ public final class SkeinServer implements AutoCloseable {
                     facts,
                     readiness);
             shedder = new Shedder(context, facts, router, messaging.sessions());
-            ControlPlane control =
-                    new ControlPlane(id(), replication, peers, router::leaderOf, house.timed(), time, context.random());
+            ControlPlane control = new ControlPlane(replication, peers, time, context.random());
             ClusterView view = new ClusterView(
                     id(),
                     config.cluster(),

@@ -27,8 +27,6 @@ import dev.skein.server.consumer.letters.LetterSurvey;
 import dev.skein.server.consumer.letters.ResidencyGuard;
 import dev.skein.server.gateway.console.ConsoleDrain;
 import dev.skein.server.peer.Forwarded;
-import dev.skein.server.peer.locate.Neighbours;
-import dev.skein.server.peer.locate.RouterNeighbours;
 import dev.skein.server.runtime.NodeContext;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
@@ -65,10 +63,9 @@ final class StorageServices implements RoleServices {
         survey = StandardParts.survey(context, shared.publisherCounts());
         drain = new RemoteDrain(context.id(), shared.draining(), shared.view(), shared.peers());
         ServerServiceDefinition admin = adminService();
-        Neighbours neighbours =
-                new RouterNeighbours(shared.router(), context.self().region(), context.time());
+
         BackupServices backup =
-                context.cleanup().add(new BackupServices(context, node, shared.control(), shared.peers(), neighbours));
+                context.cleanup().add(new BackupServices(context, node, shared.control(), shared.peers()));
 
         List<ServerServiceDefinition> clientServices = new ArrayList<>();
         clientServices.add(admin);
@@ -146,11 +143,11 @@ final class StorageServices implements RoleServices {
                 node,
                 shared.control(),
                 shared.view(),
-                new LeadershipTransfer(context.id(), node, shared.peers(), shared.router()::leaderOf),
+                new LeadershipTransfer(node, shared.peers()),
                 drain,
                 new KeyMint(new SecureRandom(), context.time()),
                 shared.house().dumps(),
-                new NamespaceSize(context.self().region(), node, shared.peers()),
+                new NamespaceSize(shared.peers(), shared.house().dumps()),
                 new ResidencyGuard(new LetterSurvey(node, shared.peers()))::check);
         return ServerInterceptors.intercept(service, Forwarded.interceptor());
     }

@@ -187,8 +187,8 @@ class AccessMatrixIT {
         Set<String> served = new TreeSet<>(cluster.methods.keySet());
         served.addAll(literals("gateway", "", "\"(/[a-z][\\w/.-]*)\""));
         served.addAll(literals("gateway/api/EdgeApi.java", "/api/", "(?:method\\(|refused\\(|BATCH =)\\s*\"(\\w+)\""));
-        served.addAll(
-                literals("console/api/ConsoleApi.java", "/console/api/", "(?:\n +|entry\\(|TAIL = )\"(\\w+)\"[,;]"));
+        served.addAll(literals(
+                "gateway/console/api/ConsoleApi.java", "/console/api/", "(?:\n +|entry\\(|TAIL = )\"(\\w+)\"[,;]"));
         served.remove("/console/api/");
 
         assertEquals(

@@ -56,7 +56,7 @@ final class CommandPlanner {
         }
         try {
             FeatureGate.require(machine.state(), wanted);
-            NamespaceRules.requireLevel(machine.state(), wanted);
+
         } catch (ReplicationException tooLow) {
             return CompletableFuture.failedFuture(tooLow);
         }

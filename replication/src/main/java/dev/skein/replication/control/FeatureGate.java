@@ -3,6 +3,11 @@ package dev.skein.replication.control;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
+import dev.skein.proto.admin.v1.AlterNamespaceRequest;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.PayloadFormat;
+import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
@@ -14,11 +19,20 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.wire.Errors;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of the cluster's {@link FeatureLevel}: when it may rise, and what is refused until it has. Stateless. */
 public final class FeatureGate {
+
+    private static final Set<Permission> INITIAL_PERMISSIONS = Set.of(
+            Permission.PERMISSION_PUBLISH,
+            Permission.PERMISSION_SUBSCRIBE,
+            Permission.PERMISSION_HISTORY,
+            Permission.PERMISSION_PRESENCE,
+            Permission.PERMISSION_ADMIN);
 
     private FeatureGate() {}
 
@@ -64,7 +78,9 @@ public final class FeatureGate {
     }
 
     /** Refuses a command that the committed level does not allow; see {@link #require(ControlState, int, String)}. */
-    static void require(ControlState state, ControlCommand command) {
+    public static void require(ControlState state, ControlCommand command) {
+        requireNamespaceOptions(state, command);
+        requirePermissions(state, command);
         if (hasExtendedPattern(command)) {
             require(state, FeatureLevel.COMBINED, "these characters in a pattern");
         } else if (command.hasDeleteNamespace()) {
@@ -86,6 +102,39 @@ public final class FeatureGate {
         } else if (command.hasCreateGroup() || command.hasChangeGroup()) {
             require(state, FeatureLevel.CONSUMER_GROUPS, "consumer groups");
         }
+    }
+
+    private static void requireNamespaceOptions(ControlState state, ControlCommand command) {
+        NamespaceSpec spec = command.getCreateNamespace();
+        AlterNamespaceRequest change = command.getAlterNamespace();
+        if (spec.getRegionsCount() > 0 || change.getResidency().getRegionsCount() > 0) {
+            require(state, FeatureLevel.ELASTIC, "data residency");
+        }
+        if (change.hasRetentionChange() || change.hasPresenceChange()) {
+            require(state, FeatureLevel.COMBINED, "changing single retention or presence settings");
+        }
+        if (spec.getAutoHome() || change.getAutoHome()) {
+            require(state, FeatureLevel.ELASTIC, "an automatic home region");
+        }
+        Retention retention = command.hasCreateNamespace() ? spec.getRetention() : change.getRetention();
+        if (retention.getForgetChannelsAfterMs() != 0) {
+            require(state, FeatureLevel.BOUNDED_STATE, "forgetting idle channels");
+        }
+        if (retention.getLatestPerKey()) {
+            require(state, FeatureLevel.DELETION, "retention by key");
+        }
+        PayloadFormat payload = command.hasCreateNamespace() ? spec.getPayload() : change.getPayload();
+        if (payload != PayloadFormat.PAYLOAD_FORMAT_UNSPECIFIED && payload != PayloadFormat.PAYLOAD_FORMAT_ANY) {
+            require(state, FeatureLevel.PAYLOAD_FORMAT, "the namespace option payload");
+        }
+    }
+
+    private static void requirePermissions(ControlState state, ControlCommand command) {
+        command.getCreateKey().getKey().getCapabilitiesList().stream()
+                .flatMap(capability -> capability.getPermissionsList().stream())
+                .filter(permission -> !INITIAL_PERMISSIONS.contains(permission))
+                .map(permission -> permission.name().replace("PERMISSION_", "").toLowerCase(Locale.ROOT))
+                .forEach(word -> require(state, FeatureLevel.DELETION, "the permission " + word));
     }
 
     /** Apply refuses what an earlier release refused, so that a replay of its log gives the same state. */

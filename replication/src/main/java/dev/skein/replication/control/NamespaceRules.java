@@ -12,8 +12,6 @@ import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.SurvivalGoal;
-import dev.skein.proto.replication.v1.ControlCommand;
-import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.NodeRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -103,21 +101,6 @@ public final class NamespaceRules {
         Descriptor type = settings.getDescriptorForType();
         change.getAllFields()
                 .forEach((field, value) -> settings.setField(type.findFieldByNumber(field.getNumber()), value));
-    }
-
-    /** Refuses residency, automatic homes and partial changes below their feature level. */
-    public static void requireLevel(ControlState state, ControlCommand command) {
-        NamespaceSpec spec = command.getCreateNamespace();
-        AlterNamespaceRequest change = command.getAlterNamespace();
-        if (spec.getRegionsCount() > 0 || change.getResidency().getRegionsCount() > 0) {
-            FeatureGate.require(state, FeatureLevel.ELASTIC, "data residency");
-        }
-        if (change.hasRetentionChange() || change.hasPresenceChange()) {
-            FeatureGate.require(state, FeatureLevel.COMBINED, "changing single retention or presence settings");
-        }
-        if (spec.getAutoHome() || change.getAutoHome()) {
-            FeatureGate.require(state, FeatureLevel.ELASTIC, "an automatic home region");
-        }
     }
 
     /** Whether a namespace may be stored in a region. */

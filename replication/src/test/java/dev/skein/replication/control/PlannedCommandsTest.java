@@ -110,8 +110,7 @@ final class PlannedCommandsTest {
         ControlState old =
                 state.toBuilder().setFeatureLevel(FeatureLevel.DELETION).build();
         for (ControlCommand.Builder command : List.of(create(chat().setAutoHome(true)), alter(restrictedTo("eu")))) {
-            var refused =
-                    assertThrows(ReplicationException.class, () -> NamespaceRules.requireLevel(old, command.build()));
+            var refused = assertThrows(ReplicationException.class, () -> FeatureGate.require(old, command.build()));
             assertEquals(Reason.REASON_FEATURE_LEVEL_TOO_LOW, refused.error().getReason());
         }
     }

@@ -46,7 +46,6 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.replication.control.FeatureGate;
-import dev.skein.replication.control.NamespaceRules;
 import dev.skein.replication.control.RevocationRules;
 import dev.skein.replication.control.Topology;
 import dev.skein.replication.control.revocation.Revocations;
@@ -117,7 +116,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     public void createNamespace(CreateNamespaceRequest request, StreamObserver<Namespace> caller) {
         Reply.async(caller, () -> {
             var spec = NamespaceChecks.accepted(request.getSpec(), regions());
-            return propose(ControlCommand.newBuilder().setCreateNamespace(spec))
+            return control.propose(ControlCommand.newBuilder().setCreateNamespace(spec))
                     .thenApply(done -> namespace(request.getSpec().getName()));
         });
     }
@@ -128,7 +127,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             AlterNamespaceRequest change = NamespaceChecks.accepted(request, regions());
             return residencyCheck
                     .apply(change)
-                    .thenCompose(safe -> propose(ControlCommand.newBuilder().setAlterNamespace(change)))
+                    .thenCompose(
+                            safe -> control.propose(ControlCommand.newBuilder().setAlterNamespace(change)))
                     .thenApply(done -> namespace(request.getName()));
         });
     }
@@ -140,7 +140,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             FeatureGate.require(replication.control(), FeatureLevel.DELETION, "deleting a namespace");
             Namespace namespace = namespace(request.getName());
             if (request.getDryRun()) {
-                return CompletableFuture.supplyAsync(() -> size.of(namespace), dumps);
+                return size.of(namespace);
             }
             // With an epoch, a repeated proposal cannot delete a later namespace of the same name.
             DeleteNamespace.Builder deletion = DeleteNamespace.newBuilder()
@@ -295,12 +295,6 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     private List<String> regions() {
         return Topology.stayingRegions(replication.control(), regions);
-    }
-
-    /** The level is checked here too, because a leader of an earlier release would ignore what it does not know. */
-    private CompletableFuture<Void> propose(ControlCommand.Builder command) {
-        NamespaceRules.requireLevel(replication.control(), command.build());
-        return control.propose(command);
     }
 
     private Namespace namespace(String name) {

@@ -11,6 +11,7 @@ import dev.skein.replication.control.SmallCluster;
 import dev.skein.server.config.ClusterConfig;
 import dev.skein.server.config.NamespaceConfig;
 import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.wire.Errors;
 import java.time.Duration;
 import java.util.Optional;
@@ -110,7 +111,7 @@ public final class Bootstrap {
                         backoff.reset();
                         again(0);
                     } else {
-                        failed(namespace, ControlPlane.errorOf(failure));
+                        failed(namespace, PeerErrors.ofWrite(failure));
                     }
                 });
     }

@@ -4,7 +4,7 @@ import dev.skein.proto.admin.v1.ReplicaDump;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.ReplicationException;
-import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 
@@ -39,7 +39,7 @@ final class DumpStream {
 
     void fail(Throwable failure) {
         if (!caller.isCancelled()) {
-            caller.onError(Errors.toStatus(ControlPlane.errorOf(failure)));
+            caller.onError(Errors.toStatus(PeerErrors.ofWrite(failure)));
         }
     }
 

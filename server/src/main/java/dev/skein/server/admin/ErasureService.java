@@ -21,13 +21,14 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.access.Caller;
 import dev.skein.server.consumer.letters.LetterSurvey;
+import dev.skein.server.peer.PeerCall;
+import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Reply;
-import dev.skein.server.peer.UnaryAnswer;
-import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.wire.ChannelHash;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,9 +43,12 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
 
     private static final long NODE_TIMEOUT_MILLIS = 2_000;
     private static final int SURVEYS_MAX = 256;
+    private static final PendingErasure UNREACHABLE = PendingErasure.newBuilder()
+            .setReason("unreachable; it erases when it returns")
+            .build();
 
     private final Replication replication;
-    private final PeerChannels peers;
+    private final PeerCalls peers;
     private final LetterSurvey letters;
 
     /** The shards with dead letters of each erasure, known once those are unreadable. A forgotten one starts again. */
@@ -54,7 +58,7 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
             .<EraseOnNodeRequest, CompletableFuture<LetterSurvey.Result>>build()
             .asMap();
 
-    public ErasureService(Replication replication, PeerChannels peers) {
+    public ErasureService(Replication replication, PeerCalls peers) {
         this.replication = replication;
         this.peers = peers;
         this.letters = new LetterSurvey(replication, peers);
@@ -165,33 +169,23 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
                 .getShards();
     }
 
+    /** Never fails: a node that does not respond is pending. */
     private CompletableFuture<EraseResponse> askAll(ControlState state, EraseOnNodeRequest request) {
-        List<CompletableFuture<List<PendingErasure>>> nodes = state.getNodesList().stream()
-                .map(node -> ask(node.getNode(), request))
-                .toList();
-        return CompletableFuture.allOf(nodes.toArray(CompletableFuture[]::new)).thenApply(all -> {
+        List<NodeId> nodes = PeerCalls.members(state);
+        PeerCall<List<PendingErasure>> call = PeerCall.write(Duration.ofMillis(nodeTimeoutMillis()), node -> node.call(
+                        NodeErasureGrpc.getEraseOnNodeMethod(), request)
+                .thenApply(EraseOnNodeResponse::getPendingList));
+        return peers.atEach(nodes, call).thenApply(responses -> {
             EraseResponse.Builder response = EraseResponse.newBuilder();
-            nodes.forEach(node -> response.addAllPending(node.join()));
+            for (NodeId node : nodes) {
+                responses
+                        .byNode()
+                        .getOrDefault(node.value(), List.of(UNREACHABLE))
+                        .forEach(pending ->
+                                response.addPending(pending.toBuilder().setNode(node.value())));
+            }
             return response.build();
         });
-    }
-
-    /** Never fails: a node that does not respond is pending. */
-    private CompletableFuture<List<PendingErasure>> ask(String node, EraseOnNodeRequest request) {
-        List<PendingErasure> unreachable = List.of(PendingErasure.newBuilder()
-                .setNode(node)
-                .setReason("unreachable; it erases when it returns")
-                .build());
-        return peers.to(new NodeId(node))
-                .map(channel -> UnaryAnswer.<EraseOnNodeResponse>of(out -> NodeErasureGrpc.newStub(channel)
-                                .withDeadlineAfter(nodeTimeoutMillis(), TimeUnit.MILLISECONDS)
-                                .eraseOnNode(request, out))
-                        .thenApply(response -> response.getPendingList().stream()
-                                .map(pending ->
-                                        pending.toBuilder().setNode(node).build())
-                                .toList())
-                        .exceptionally(failure -> unreachable))
-                .orElseGet(() -> CompletableFuture.completedFuture(unreachable));
     }
 
     /** A silent node must not use up the time in which the caller can still be told about it. */

@@ -2,73 +2,71 @@ package dev.skein.server.admin;
 
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.TransferLeadershipRequest;
-import dev.skein.proto.admin.v1.TransferLeadershipResponse;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.peer.Forwarded;
-import dev.skein.server.peer.locate.PeerChannels;
+import dev.skein.server.peer.Peer;
+import dev.skein.server.peer.PeerCall;
+import dev.skein.server.peer.PeerCalls;
 import dev.skein.wire.Errors;
-import io.grpc.ManagedChannel;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** Carries the wish for another leader to the shard's present one: once, so that two nodes of different opinion don't play ball. */
 public final class LeadershipTransfer {
 
-    private final NodeId self;
-    private final Replication replication;
-    private final PeerChannels peers;
-    private final Function<String, Optional<String>> gossipedLeader;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    public LeadershipTransfer(
-            NodeId self,
-            Replication replication,
-            PeerChannels peers,
-            Function<String, Optional<String>> gossipedLeader) {
-        this.self = self;
+    private final Replication replication;
+    private final PeerCalls peers;
+
+    public LeadershipTransfer(Replication replication, PeerCalls peers) {
         this.replication = replication;
         this.peers = peers;
-        this.gossipedLeader = gossipedLeader;
     }
 
     /** Asks the shard's leader; fails with {@link ReplicationException}. */
     CompletableFuture<Void> to(ShardId shard, NodeId node) {
+        if (Forwarded.isCurrent()) {
+            return here(shard, node);
+        }
+        PeerCall<Void> call = PeerCall.write(TIMEOUT, leader -> forward(leader, shard, node))
+                .locally(() -> here(shard, node))
+                .attemptTimeout(TIMEOUT)
+                .once();
+        return peers.atLeader(shard, call);
+    }
+
+    private CompletableFuture<Void> here(ShardId shard, NodeId node) {
         Optional<ShardReplica> local = replication.replica(shard).filter(ShardReplica::isLeader);
         if (local.isPresent()) {
             return local.get().transferLeadership(node);
         }
-        Optional<String> leader = leaderOf(shard).filter(each -> !each.equals(self.value()));
-        if (leader.isEmpty() || Forwarded.isCurrent()) {
-            return CompletableFuture.failedFuture(new ReplicationException(
-                    leader.map(each -> notLeader(shard, each)).orElseGet(() -> noLeader(shard))));
-        }
-        return forward(leader.get(), shard, node);
+        Optional<NodeId> leader = peers.locations()
+                .leaders()
+                .leaderOf(shard)
+                .filter(each -> !each.equals(peers.locations().self()));
+        return CompletableFuture.failedFuture(new ReplicationException(
+                leader.map(each -> notLeader(shard, each.value())).orElseGet(() -> noLeader(shard))));
     }
 
-    private Optional<String> leaderOf(ShardId shard) {
-        Optional<String> known =
-                replication.replica(shard).flatMap(ShardReplica::leader).map(NodeId::value);
-        return known.isPresent() ? known : gossipedLeader.apply(shard.group());
-    }
-
-    private CompletableFuture<Void> forward(String leader, ShardId shard, NodeId node) {
-        Optional<ManagedChannel> channel = peers.to(new NodeId(leader));
-        if (channel.isEmpty()) {
-            return CompletableFuture.failedFuture(new ReplicationException(noLeader(shard)));
-        }
+    private CompletableFuture<Void> forward(Peer leader, ShardId shard, NodeId node) {
         TransferLeadershipRequest request = TransferLeadershipRequest.newBuilder()
                 .setNamespace(shard.namespace())
                 .setShard(shard.number())
                 .setNode(node.value())
                 .build();
-        return Forwarded.<TransferLeadershipResponse>call(
-                        channel.get(), self, (stub, out) -> stub.transferLeadership(request, out))
+        return leader.forward(
+                        AdminGrpc.getTransferLeadershipMethod(),
+                        request,
+                        peers.locations().self())
                 .thenApply(done -> null);
     }
 

@@ -16,6 +16,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.cluster.status.ClusterView;
 import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.wire.Errors;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -88,7 +89,7 @@ final class NodeRemoval {
         return control.propose(ControlCommand.newBuilder()
                         .setRemoveNode(RemoveNode.newBuilder().setNode(node)))
                 .thenApply(gone -> REMOVED)
-                .exceptionallyCompose(failure -> ControlPlane.errorOf(failure).getReason() == Reason.REASON_NOT_FOUND
+                .exceptionallyCompose(failure -> PeerErrors.ofWrite(failure).getReason() == Reason.REASON_NOT_FOUND
                         ? CompletableFuture.completedFuture(REMOVED)
                         : CompletableFuture.failedFuture(failure));
     }

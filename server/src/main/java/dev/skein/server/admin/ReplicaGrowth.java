@@ -9,6 +9,7 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.SmallCluster;
 import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerErrors;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,7 +64,7 @@ public final class ReplicaGrowth implements Runnable {
             log.info("namespace {} is being replicated as its survival goal asks", spec.getName());
             return;
         }
-        String cause = ControlPlane.errorOf(failure).getText();
+        String cause = PeerErrors.ofWrite(failure).getText();
         if (!cause.equals(lastFailure)) {
             lastFailure = cause;
             log.warn("namespace {} cannot meet its survival goal yet: {}", spec.getName(), cause);

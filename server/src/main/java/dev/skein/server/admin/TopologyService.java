@@ -26,6 +26,7 @@ import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.Topology;
 import dev.skein.server.cluster.status.ClusterView;
 import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Reply;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -93,7 +94,7 @@ public final class TopologyService extends TopologyGrpc.TopologyImplBase {
         RemoveRegion.Builder removal =
                 RemoveRegion.newBuilder().setRegion(request.getName()).setHomeRegion(request.getHomeRegion());
         return propose(ControlCommand.newBuilder().setRemoveRegion(removal))
-                .exceptionallyCompose(failure -> ControlPlane.errorOf(failure).getReason() == Reason.REASON_NOT_FOUND
+                .exceptionallyCompose(failure -> PeerErrors.ofWrite(failure).getReason() == Reason.REASON_NOT_FOUND
                         ? CompletableFuture.completedFuture(null)
                         : CompletableFuture.failedFuture(failure));
     }

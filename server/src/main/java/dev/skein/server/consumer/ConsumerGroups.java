@@ -71,8 +71,7 @@ public final class ConsumerGroups {
         replication = node.replication();
         local = new LocalShards(replication);
         links = new LeaderLinks(self, local, messaging.peers(), messaging.loops(), node.time());
-        inspector = new ShardInspector(
-                messaging.publishing().leaders(), links, messaging.loops().of(0), node.time());
+        inspector = new ShardInspector(messaging.calls(), local);
         metrics = new GroupMetrics(node.metrics(), this::describeLedShards);
         node.metrics().gauge("group.workers", () -> workers::size);
         replication.onControl(state -> {

@@ -2,40 +2,33 @@ package dev.skein.server.consumer;
 
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
-import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.InspectShardRequest;
 import dev.skein.proto.node.v1.InspectShardResponse;
-import dev.skein.server.consumer.link.LeaderLinks;
-import dev.skein.server.messaging.publish.Refusals;
-import dev.skein.server.peer.locate.LeaderDirectory;
-import dev.skein.server.runtime.loop.Loop;
+import dev.skein.proto.node.v1.LeasesGrpc;
+import dev.skein.replication.ReplicationException;
+import dev.skein.server.consumer.link.LocalShards;
+import dev.skein.server.peer.PeerCall;
+import dev.skein.server.peer.PeerCalls;
 import dev.skein.wire.Errors;
+import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
 /** Asks a shard's leader about its log or its groups, and retries through an election. Thread-safe; never blocks. */
 final class ShardInspector {
     /** Shorter than one attempt of the Java client, which then gets the reason and not a timeout of its own. */
-    private static final long TIMEOUT_MILLIS = 3_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private static final long PAUSE_MILLIS = 50;
+    private final PeerCalls peers;
+    private final LocalShards local;
 
-    private final LeaderDirectory leaders;
-    private final LeaderLinks links;
-    private final Loop loop;
-    private final TimeSource time;
-
-    ShardInspector(LeaderDirectory leaders, LeaderLinks links, Loop loop, TimeSource time) {
-        this.leaders = leaders;
-        this.links = links;
-        this.loop = loop;
-        this.time = time;
+    ShardInspector(PeerCalls peers, LocalShards local) {
+        this.peers = peers;
+        this.local = local;
     }
 
     /**
@@ -70,9 +63,15 @@ final class ShardInspector {
 
     /** The same with further fields of the request. */
     CompletableFuture<Report> inspect(ShardId shard, List<ConsumerGroup> groups, InspectShardRequest options) {
-        Attempts attempts = new Attempts(shard, groups, options);
-        loop.execute(attempts::next);
-        return attempts.result;
+        InspectShardRequest request =
+                request(shard, groups).toBuilder().mergeFrom(options).build();
+        Inspection inspection = new Inspection(shard, groups);
+        PeerCall<Report> call = PeerCall.read(
+                        TIMEOUT,
+                        leader ->
+                                inspection.at(leader.node(), leader.call(LeasesGrpc.getInspectShardMethod(), request)))
+                .locally(() -> inspection.at(peers.locations().self(), local.inspect(request)));
+        return peers.atLeader(shard, call).exceptionally(incomplete -> inspection.last);
     }
 
     static InspectShardRequest request(ShardId shard, List<ConsumerGroup> groups) {
@@ -84,59 +83,40 @@ final class ShardInspector {
                 .build();
     }
 
-    /** Owned by the loop. */
-    private final class Attempts {
+    /** Fails attempts whose response is incomplete, and keeps the last one. */
+    private static final class Inspection {
         private final ShardId shard;
         private final List<ConsumerGroup> groups;
-        private final InspectShardRequest request;
-        private final long deadlineNanos = time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
-        private final CompletableFuture<Report> result = new CompletableFuture<>();
-        private Report last;
+        private volatile Report last;
 
-        Attempts(ShardId shard, List<ConsumerGroup> groups, InspectShardRequest options) {
-            this.request = request(shard, groups).toBuilder().mergeFrom(options).build();
+        Inspection(ShardId shard, List<ConsumerGroup> groups) {
             this.shard = shard;
             this.groups = groups;
-            this.last = new Report(shard, groups, "", noLeader("shard " + shard + " has no leader"));
+            this.last = noLeader("", "shard " + shard + " has no leader");
         }
 
-        void next() {
-            long millisLeft = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - time.nanoTime());
-            if (millisLeft < PAUSE_MILLIS) {
-                result.complete(last);
-                return;
-            }
-            Optional<NodeId> target = leaders.target(shard);
-            if (target.isEmpty()) {
-                loop.schedule(PAUSE_MILLIS, this::next);
-                return;
-            }
-            links.inspect(target.get(), request, millisLeft)
-                    .whenComplete((response, failure) -> loop.execute(() -> answered(target.get(), response)));
+        CompletableFuture<Report> at(NodeId node, CompletableFuture<InspectShardResponse> attempt) {
+            last = noLeader(node.value(), "node " + node + " did not respond for shard " + shard);
+            return attempt.thenApply(response -> {
+                Report report = new Report(shard, groups, node.value(), response);
+                last = report;
+                if (response.getError().getReason() == Reason.REASON_NOT_LEADER) {
+                    throw new ReplicationException(response.getError());
+                }
+                if (response.hasError() || !IntStream.range(0, groups.size()).allMatch(report::has)) {
+                    throw new ReplicationException(Reason.REASON_STARTING, "the leader does not run the groups yet");
+                }
+                return report;
+            });
         }
 
-        private void answered(NodeId node, @Nullable InspectShardResponse response) {
-            String silence = "node " + node + " did not respond for shard " + shard;
-            last = new Report(shard, groups, node.value(), response == null ? noLeader(silence) : response);
-            boolean complete = !last.response().hasError();
-            for (int place = 0; place < groups.size(); place++) {
-                complete &= last.has(place);
-            }
-            if (complete) {
-                result.complete(last);
-                return;
-            }
-            Error error = last.response().getError();
-            if (response == null || error.getReason() == Reason.REASON_NOT_LEADER) {
-                leaders.refused(shard, node, Refusals.leader(error));
-            }
-            loop.schedule(PAUSE_MILLIS, this::next);
-        }
-
-        private static InspectShardResponse noLeader(String text) {
-            return InspectShardResponse.newBuilder()
-                    .setError(Errors.of(Reason.REASON_NO_LEADER, text))
-                    .build();
+        private Report noLeader(String node, String text) {
+            Error error = Errors.of(Reason.REASON_NO_LEADER, text);
+            return new Report(
+                    shard,
+                    groups,
+                    node,
+                    InspectShardResponse.newBuilder().setError(error).build());
         }
     }
 }

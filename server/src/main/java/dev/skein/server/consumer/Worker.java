@@ -15,7 +15,7 @@ import dev.skein.replication.consumer.AckResult;
 import dev.skein.replication.consumer.Lease;
 import dev.skein.replication.consumer.WorkerListener;
 import dev.skein.replication.control.GroupSpecs;
-import dev.skein.server.messaging.publish.Refusals;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import java.time.Duration;
@@ -406,7 +406,7 @@ public final class Worker {
                 return;
             }
             if (error.getReason() != Reason.REASON_NO_LEADER) {
-                target.ifPresent(refuser -> node.leaders().refused(shard, refuser, Refusals.leader(error)));
+                target.ifPresent(refuser -> node.leaders().refused(shard, refuser, PeerErrors.leader(error)));
             }
             attachLater();
         }

@@ -18,7 +18,7 @@ import dev.skein.server.gateway.console.api.Operator;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.EndlessResponse;
 import dev.skein.server.gateway.http.Targets;
-import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.wire.Errors;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -212,7 +212,7 @@ final class ConsolePages {
         }
         return console.drain()
                 .request(drain, new ConsoleDrain.Sender(operator.actor(), operator.address(), operator.authorization()))
-                .handle((left, failure) -> failure == null ? drained(left) : failed(ControlPlane.errorOf(failure)));
+                .handle((left, failure) -> failure == null ? drained(left) : failed(PeerErrors.ofWrite(failure)));
     }
 
     private static DrainRequest drainRequest(QueryStringDecoder target) {

@@ -7,7 +7,7 @@ import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.Caller;
 import dev.skein.server.messaging.deletion.ChannelDeleter;
-import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.wire.Errors;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ public final class DeletionCalls extends DeletionGrpc.DeletionImplBase {
                 out.onNext(response);
                 out.onCompleted();
             } else {
-                out.onError(Errors.toStatus(ChannelReads.errorOf(failure)));
+                out.onError(Errors.toStatus(PeerErrors.ofRead(failure)));
             }
         });
     }

@@ -14,7 +14,7 @@ import dev.skein.replication.presence.MemberPage;
 import dev.skein.server.access.Caller;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.presence.PresenceDesk;
-import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.runtime.loop.Loops;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -125,7 +125,7 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
                 out.onNext(value);
                 out.onCompleted();
             } else {
-                out.onError(Errors.toStatus(ChannelReads.errorOf(failure)));
+                out.onError(Errors.toStatus(PeerErrors.ofRead(failure)));
             }
         });
     }

@@ -24,6 +24,7 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
@@ -188,7 +189,7 @@ final class UnaryCalls {
                 if (failure == null) {
                     answer(value, out);
                 } else {
-                    out.onError(Errors.toStatus(ChannelReads.errorOf(failure)));
+                    out.onError(Errors.toStatus(PeerErrors.ofRead(failure)));
                 }
             });
         } catch (ReplicationException refused) {

@@ -20,9 +20,12 @@ import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.session.SessionRegistry;
+import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.messaging.source.Sources;
+import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.locate.LeaderDirectory;
+import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.Neighbours;
 import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.peer.locate.ShardMap;
@@ -43,7 +46,8 @@ public final class MessagingServices implements AutoCloseable {
 
     private final Loops loops;
     private final ReaderPool readers;
-    private final ShardMap shards = new ShardMap();
+    private final ShardMap shards;
+    private final PeerCalls calls;
     private final PeerChannels channels;
     private final NodeProposals proposals;
     private final Sources sources;
@@ -69,11 +73,12 @@ public final class MessagingServices implements AutoCloseable {
         this.parts = parts;
         this.loops = loops;
         this.readers = readers;
-        parts.replication.onControl(shards::update);
+        shards = parts.locations.shards();
         var self = parts.self.node();
         channels = new PeerChannels(
-                node -> shards.addressOf(node).or(() -> parts.neighbours.gatewayAddress(node)), parts.channelFactory);
-        LeaderDirectory leaders = new LeaderDirectory(self, parts.replication, parts.neighbours, shards, parts.time);
+                node -> shards.addressOf(node).or(() -> parts.neighbours().gatewayAddress(node)), parts.channelFactory);
+        calls = new PeerCalls(parts.locations, channels, loops.of(0)::schedule, parts.time);
+        LeaderDirectory leaders = parts.locations.leaders();
         PublishMetrics metrics = new PublishMetrics(parts.metrics);
         proposals = new NodeProposals(
                 self,
@@ -87,26 +92,26 @@ public final class MessagingServices implements AutoCloseable {
                 metrics);
         publishing = new Publisher.Parts(
                 new PublishCheck(shards), proposals, leaders, ByteBudget.ofHeap(), parts.time, parts.random, metrics);
-        sources = new Sources(
-                self, parts.replication, shards, parts.neighbours, channels, readers, loops.of(2), parts.time);
+        sources = new Sources(parts.locations, channels, readers, loops.of(2), parts.time);
+        ChannelReads reads = new ChannelReads(sources, calls);
         fanout = new Fanout(
                 parts.self.clusterId(),
                 shards,
                 sources,
+                reads,
                 loops,
                 parts.time,
                 parts.random,
                 parts.fanoutLimits,
                 parts.metrics);
         presence = new PresenceDesk(
-                new PresenceProposals(self, parts.replication, leaders, channels), shards, sources, loops, parts.time);
+                new PresenceProposals(parts.replication, calls), shards, sources, reads, loops, parts.time);
         deleter = new ChannelDeleter(
                 parts.replication,
                 shards,
                 publishing.check(),
-                fanout.reads(),
-                new LeaderRemovals(
-                        self, new LocalRemovals(parts.replication, shards, readers), leaders, channels, loops.of(0)));
+                reads,
+                new LeaderRemovals(new LocalRemovals(parts.replication, shards, readers), calls));
         // Listeners are called in order, so the shard map is up to date by then.
         parts.replication.onControl(state -> {
             proposals.counts().update(state);
@@ -135,6 +140,11 @@ public final class MessagingServices implements AutoCloseable {
         return shards;
     }
 
+    public PeerCalls calls() {
+        return calls;
+    }
+
+    /** For streams. */
     public PeerChannels peers() {
         return channels;
     }
@@ -182,7 +192,7 @@ public final class MessagingServices implements AutoCloseable {
      *
      * @param self who this node is
      * @param replication its replicas and the control state
-     * @param neighbours what gossip knows of the other nodes
+     * @param locations where the other nodes, leaders and replicas are
      * @param channelFactory makes a channel to another node's {@code host:port}, without connecting yet; closed with this
      * @param time the clocks
      * @param random spreads retries and slots
@@ -193,11 +203,15 @@ public final class MessagingServices implements AutoCloseable {
     public record Parts(
             NodeIdentity self,
             Replication replication,
-            Neighbours neighbours,
+            Locations locations,
             Function<String, ManagedChannel> channelFactory,
             TimeSource time,
             RandomGenerator random,
             MetricRegistry metrics,
             SessionLimits sessionLimits,
-            FanoutLimits fanoutLimits) {}
+            FanoutLimits fanoutLimits) {
+        public Neighbours neighbours() {
+            return locations.neighbours();
+        }
+    }
 }

@@ -1,9 +1,7 @@
 package dev.skein.server.peer;
 
 import dev.skein.core.NodeId;
-import dev.skein.proto.admin.v1.AdminGrpc;
-import dev.skein.replication.ReplicationException;
-import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
@@ -11,10 +9,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 
 /** Marks admin calls that one node passes on to another, so that two nodes of different opinion don't pass one to and fro. */
 public final class Forwarded {
@@ -22,7 +16,6 @@ public final class Forwarded {
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of("skein-forwarded", Metadata.ASCII_STRING_MARSHALLER);
     private static final Context.Key<Boolean> MARK = Context.keyWithDefault("skein-forwarded", false);
-    private static final long RPC_MILLIS = 5_000;
 
     private Forwarded() {}
 
@@ -48,16 +41,10 @@ public final class Forwarded {
         return MARK.get();
     }
 
-    /** Makes a call that carries the mark; fails with {@link ReplicationException}. */
-    public static <T> CompletableFuture<T> call(
-            Channel channel, NodeId self, BiConsumer<AdminGrpc.AdminStub, StreamObserver<T>> call) {
+    /** Sets the mark. */
+    static ClientInterceptor mark(NodeId self) {
         Metadata headers = new Metadata();
         headers.put(HEADER, self.value());
-        AdminGrpc.AdminStub stub = AdminGrpc.newStub(channel)
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .withDeadlineAfter(RPC_MILLIS, TimeUnit.MILLISECONDS);
-        return UnaryAnswer.<T>of(out -> call.accept(stub, out)).exceptionally(failure -> {
-            throw new ReplicationException(ControlPlane.errorOf(failure));
-        });
+        return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 }

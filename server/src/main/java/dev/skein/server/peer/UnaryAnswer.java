@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A unary call's answer as a future. */
-public final class UnaryAnswer<T> implements StreamObserver<T> {
+final class UnaryAnswer<T> implements StreamObserver<T> {
 
     private final CompletableFuture<T> future = new CompletableFuture<>();
     private @Nullable T value;
@@ -14,7 +14,7 @@ public final class UnaryAnswer<T> implements StreamObserver<T> {
     private UnaryAnswer() {}
 
     /** Makes the call. The future fails with what the call failed with. */
-    public static <T> CompletableFuture<T> of(Consumer<StreamObserver<T>> call) {
+    static <T> CompletableFuture<T> of(Consumer<StreamObserver<T>> call) {
         UnaryAnswer<T> answer = new UnaryAnswer<>();
         call.accept(answer);
         return answer.future;

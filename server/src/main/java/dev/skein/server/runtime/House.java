@@ -1,9 +1,11 @@
 package dev.skein.server.runtime;
 
 import dev.skein.core.Ticks;
+import dev.skein.server.runtime.loop.Loop;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +54,12 @@ public final class House implements AutoCloseable {
     public void close() {
         timed.shutdownNow();
         dumps.shutdownNow();
+    }
+
+    /** Runs a task once on the timed thread. */
+    public Loop.Timer schedule(long delayMillis, Runnable task) {
+        Future<?> scheduled = timed.schedule(() -> guarded(task), delayMillis, TimeUnit.MILLISECONDS);
+        return () -> scheduled.cancel(false);
     }
 
     private static void guarded(Runnable task) {

@@ -10,6 +10,7 @@ import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
 import dev.skein.server.messaging.session.SessionLimits;
+import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.Neighbours;
 import dev.skein.server.runtime.loop.Loops;
 import io.grpc.BindableService;
@@ -52,7 +53,7 @@ public final class LoopbackNode implements AutoCloseable {
                 new MessagingServices.Parts(
                         new NodeIdentity(id, "us", "a", CLUSTER_ID),
                         replication,
-                        new Silent(),
+                        new Locations(id, replication, new Silent(), TimeSource.system()),
                         address -> NettyChannelBuilder.forTarget(address)
                                 .usePlaintext()
                                 .build(),
@@ -118,7 +119,7 @@ public final class LoopbackNode implements AutoCloseable {
     }
 
     /** Gossip that knows nothing. */
-    static final class Silent implements Neighbours {
+    public static final class Silent implements Neighbours {
 
         @Override
         public Optional<NodeId> leaderOf(ShardId shard) {

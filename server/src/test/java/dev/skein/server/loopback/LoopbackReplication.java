@@ -28,7 +28,7 @@ public final class LoopbackReplication implements Replication {
         this.shards = shards;
     }
 
-    void control(ControlState newer) {
+    public void control(ControlState newer) {
         state = newer;
         listeners.forEach(listener -> listener.accept(newer));
     }

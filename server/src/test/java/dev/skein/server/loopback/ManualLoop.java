@@ -10,6 +10,7 @@ import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.source.ReaderPool;
+import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
 import io.grpc.netty.NettyChannelBuilder;
@@ -46,7 +47,7 @@ public final class ManualLoop implements Loop, TimeSource {
         MessagingServices.Parts parts = new MessagingServices.Parts(
                 new NodeIdentity(self, "us", "a", "cluster"),
                 replication,
-                new LoopbackNode.Silent(),
+                new Locations(self, replication, new LoopbackNode.Silent(), this),
                 address -> NettyChannelBuilder.forTarget(address).usePlaintext().build(),
                 this,
                 new Random(5),

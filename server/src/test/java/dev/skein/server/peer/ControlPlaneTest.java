@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
-import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
@@ -16,6 +15,9 @@ import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
+import dev.skein.server.loopback.LoopbackNode;
+import dev.skein.server.loopback.ManualLoop;
+import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.wire.Errors;
 import io.grpc.BindableService;
@@ -27,33 +29,26 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ControlPlaneTest {
 
     private static final NodeId SELF = new NodeId("us-a");
 
-    private final ScheduledExecutorService house = Executors.newSingleThreadScheduledExecutor();
+    private final ManualLoop loop = new ManualLoop();
     private final LeadingReplication replication = new LeadingReplication();
     private final ControlPlane control = new ControlPlane(
-            SELF,
             replication,
-            new PeerChannels(node -> Optional.empty(), address -> {
-                throw new AssertionError("nobody else is to be asked");
-            }),
-            group -> Optional.empty(),
-            house,
-            TimeSource.system(),
+            new PeerCalls(
+                    new Locations(SELF, replication, new LoopbackNode.Silent(), loop),
+                    new PeerChannels(node -> Optional.empty(), address -> {
+                        throw new AssertionError("nobody else is to be asked");
+                    }),
+                    loop::schedule,
+                    loop),
+            loop,
             new Random(7));
-
-    @AfterEach
-    void stop() {
-        house.shutdownNow();
-    }
 
     @Test
     void completesWhenThisNodeKnowsTheChange() {
@@ -82,7 +77,7 @@ class ControlPlaneTest {
         replication.refuseNext(Reason.REASON_NOT_LEADER);
         replication.learn(100);
 
-        control.propose(command()).join();
+        proposeAndWait();
 
         assertEquals(3, replication.proposed.size());
         assertEquals(replication.proposed.get(0), replication.proposed.get(2));
@@ -92,8 +87,7 @@ class ControlPlaneTest {
     void passesOnWhatWillNeverBeTaken() {
         replication.refuseNext(Reason.REASON_SURVIVAL_GOAL_UNMET);
 
-        CompletionException failed = assertThrows(
-                CompletionException.class, () -> control.propose(command()).join());
+        CompletionException failed = assertThrows(CompletionException.class, () -> proposeAndWait());
 
         assertEquals(
                 Reason.REASON_SURVIVAL_GOAL_UNMET,
@@ -107,7 +101,7 @@ class ControlPlaneTest {
         replication.refuseNext(Reason.REASON_ALREADY_EXISTS);
         replication.learn(5);
 
-        control.propose(command()).join();
+        proposeAndWait();
 
         assertEquals(2, replication.proposed.size());
     }
@@ -116,7 +110,14 @@ class ControlPlaneTest {
     void whatExistsAtTheFirstTryIsRefused() {
         replication.refuseNext(Reason.REASON_ALREADY_EXISTS);
 
-        assertThrows(CompletionException.class, () -> control.propose(command()).join());
+        assertThrows(CompletionException.class, () -> proposeAndWait());
+    }
+
+    private void proposeAndWait() {
+        CompletableFuture<Void> proposal = control.propose(command());
+        loop.advance(10_000);
+        assertTrue(proposal.isDone());
+        proposal.join();
     }
 
     private static ControlCommand.Builder command() {

@@ -15,6 +15,7 @@ import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.source.ReaderPool;
+import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.Neighbours;
 import dev.skein.server.runtime.loop.Loops;
 import io.grpc.BindableService;
@@ -91,7 +92,7 @@ final class SimulatedNode implements Replication, Neighbours {
         MessagingServices.Parts parts = new MessagingServices.Parts(
                 new NodeIdentity(id, id.value(), "a", CLUSTER_ID),
                 this,
-                this,
+                new Locations(id, this, this, time),
                 address -> network.channel(id.value(), fresh, address),
                 time,
                 new Random(random.nextLong()),

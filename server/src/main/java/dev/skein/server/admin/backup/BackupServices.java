@@ -20,9 +20,8 @@ import dev.skein.proto.backup.v1.ImportResponse;
 import dev.skein.replication.Replication;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Reply;
-import dev.skein.server.peer.locate.Neighbours;
-import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.runtime.NodeContext;
 import io.grpc.BindableService;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -41,17 +40,12 @@ public final class BackupServices implements AutoCloseable {
     private final KeyCopies keys;
     private final GroupCopies groups;
 
-    public BackupServices(
-            NodeContext context,
-            Replication replication,
-            ControlPlane control,
-            PeerChannels peers,
-            Neighbours neighbours) {
+    public BackupServices(NodeContext context, Replication replication, ControlPlane control, PeerCalls peers) {
         this.context = context;
         this.replication = replication;
-        Replicas replicas = new Replicas(context.self().id(), replication, peers, neighbours);
-        this.exports = new ShardExports(replicas);
-        this.imports = new ShardImports(replication, replicas);
+        Replicas replicas = new Replicas(context.self().id(), replication);
+        this.exports = new ShardExports(replicas, peers);
+        this.imports = new ShardImports(replication, replicas, peers);
         this.groups = new GroupCopies(
                 replication, control, context.config().node().webhooks().allow(), context.time());
         this.restores = new Restores(context.config().cluster().regions(), replication, control, groups);

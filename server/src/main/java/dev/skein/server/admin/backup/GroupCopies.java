@@ -21,6 +21,7 @@ import dev.skein.replication.control.GroupRules;
 import dev.skein.server.access.Caller;
 import dev.skein.server.admin.groups.GroupsService;
 import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,7 @@ final class GroupCopies {
         try {
             ControlCommand.Builder command = ControlCommand.newBuilder().setCreateGroup(accepted(group, namespace));
             return control.propose(command).exceptionally(failure -> {
-                Error error = ControlPlane.errorOf(failure);
+                Error error = PeerErrors.ofWrite(failure);
                 if (Errors.retryClass(error.getReason()) != RetryClass.RETRY_CLASS_NEVER) {
                     throw new CompletionException(new ReplicationException(error));
                 }

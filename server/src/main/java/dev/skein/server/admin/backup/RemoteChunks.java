@@ -5,6 +5,7 @@ import dev.skein.proto.backup.v1.ExportRequest;
 import dev.skein.proto.backup.v1.ExportResponse;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
+import dev.skein.server.peer.Peer;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.Objects;
@@ -24,9 +25,9 @@ final class RemoteChunks implements ChunkSource, ClientResponseObserver<ExportRe
 
     private RemoteChunks() {}
 
-    static RemoteChunks open(BackupPeerGrpc.BackupPeerStub node, ExportRequest request) {
+    static RemoteChunks open(Peer replica, ExportRequest request) {
         RemoteChunks chunks = new RemoteChunks();
-        node.export(request, chunks);
+        BackupPeerGrpc.newStub(replica.channel()).export(request, chunks);
         return chunks;
     }
 

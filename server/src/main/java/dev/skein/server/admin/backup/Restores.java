@@ -21,6 +21,7 @@ import dev.skein.replication.control.NamespaceRules;
 import dev.skein.replication.control.Topology;
 import dev.skein.server.admin.NamespaceChecks;
 import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerErrors;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -50,7 +51,7 @@ final class Restores {
                         && NamespaceRules.permits(wanted, wanted.getHomeRegion()));
         NamespaceSpec spec = NamespaceChecks.accepted(
                 foreignHome ? wanted.toBuilder().clearHomeRegion().build() : wanted, regions);
-        NamespaceRules.requireLevel(
+        FeatureGate.require(
                 replication.control(),
                 ControlCommand.newBuilder().setCreateNamespace(spec).build());
         if (Replicas.find(replication.control(), spec.getName()).isPresent() || request.getGroupsCount() > 0) {
@@ -99,7 +100,7 @@ final class Restores {
                     : spec.toBuilder()
                             .setSurvivalGoal(SurvivalGoal.SURVIVAL_GOAL_ZONE)
                             .build();
-            boolean unmet = ControlPlane.errorOf(failure).getReason() == Reason.REASON_SURVIVAL_GOAL_UNMET;
+            boolean unmet = PeerErrors.ofWrite(failure).getReason() == Reason.REASON_SURVIVAL_GOAL_UNMET;
             return unmet && request.getAdaptSurvivalGoal() && !modest.equals(spec)
                     ? create(modest, request)
                     : CompletableFuture.failedFuture(failure);

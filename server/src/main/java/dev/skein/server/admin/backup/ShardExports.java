@@ -1,21 +1,25 @@
 package dev.skein.server.admin.backup;
 
 import dev.skein.core.Checks;
-import dev.skein.core.NodeId;
+import dev.skein.core.ShardId;
 import dev.skein.core.text.Durations;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.ExportRequest;
 import dev.skein.proto.backup.v1.ExportResponse;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
+import dev.skein.server.peer.Peer;
+import dev.skein.server.peer.PeerCall;
+import dev.skein.server.peer.PeerCalls;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The export streams of this node, and the threads that read for them. Thread-safe. */
 final class ShardExports implements AutoCloseable {
@@ -28,11 +32,16 @@ final class ShardExports implements AutoCloseable {
     /** A view of the store keeps compaction from freeing space. A client that wakes up opens the export again. */
     private static final Duration STALL_MAX = Duration.ofMinutes(10);
 
+    /** No further replica is tried after this long. */
+    private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
+
     private final Replicas replicas;
+    private final PeerCalls peers;
     private final Set<ExportCall> open = ConcurrentHashMap.newKeySet();
     private final ScheduledThreadPoolExecutor readers;
 
-    ShardExports(Replicas replicas) {
+    ShardExports(Replicas replicas, PeerCalls peers) {
+        this.peers = peers;
         this.replicas = replicas;
         this.readers = new ScheduledThreadPoolExecutor(
                 READER_THREADS, new DefaultThreadFactory("skein-export-" + replicas.self(), true));
@@ -50,10 +59,14 @@ final class ShardExports implements AutoCloseable {
                         Reason.REASON_OVERLOADED, Checks.text("open exports", open.size(), "at most " + OPEN_MAX));
             }
             Namespace namespace = namespace(request);
-            List<NodeId> nodes =
-                    mayForward ? replicas.nearest(namespace, request.getShard()) : List.of(replicas.self());
-            Replicas.firstAnswer(nodes, node -> call.tryFrom(source(node, namespace, request)))
-                    .whenComplete(call::deliver);
+            Supplier<CompletableFuture<ExportResponse>> local =
+                    () -> Replicas.refusing(() -> call.tryFrom(localChunks(namespace, request)));
+            PeerCall<ExportResponse> firstChunk = PeerCall.read(
+                            OPEN_TIMEOUT, replica -> call.tryFrom(remoteChunks(replica, request)))
+                    .locally(local)
+                    .oncePerNode();
+            ShardId shard = new ShardId(request.getNamespace(), request.getShard());
+            (mayForward ? peers.atReplica(shard, firstChunk) : local.get()).whenComplete(call::deliver);
         } catch (RuntimeException refused) {
             call.fail(refused);
         }
@@ -77,10 +90,16 @@ final class ShardExports implements AutoCloseable {
         return namespace;
     }
 
-    private ChunkSource source(NodeId node, Namespace namespace, ExportRequest request) {
-        return node.equals(replicas.self())
-                ? new LocalChunks(replicas.local(namespace, request.getShard()), request, node, readers)
-                : RemoteChunks.open(replicas.at(node), request);
+    private ChunkSource localChunks(Namespace namespace, ExportRequest request) {
+        return new LocalChunks(replicas.local(namespace, request.getShard()), request, replicas.self(), readers);
+    }
+
+    /** A stream waits long for its first chunk, so none is opened to a node that gossip suspects. */
+    private ChunkSource remoteChunks(Peer replica, ExportRequest request) {
+        if (!peers.locations().neighbours().reachable(replica.node())) {
+            throw new ReplicationException(Reason.REASON_NO_REPLICA, "no replica of the shard is reachable");
+        }
+        return RemoteChunks.open(replica, request);
     }
 
     private void endStalled() {

@@ -3,8 +3,9 @@ package dev.skein.server.admin.backup;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
-import dev.skein.core.NodeId;
+import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.backup.v1.BackupPeerGrpc;
 import dev.skein.proto.backup.v1.ImportRequest;
 import dev.skein.proto.backup.v1.ImportResponse;
 import dev.skein.proto.error.v1.Reason;
@@ -14,29 +15,38 @@ import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
-import dev.skein.server.peer.UnaryAnswer;
+import dev.skein.server.peer.Peer;
+import dev.skein.server.peer.PeerCall;
+import dev.skein.server.peer.PeerCalls;
 import dev.skein.wire.ChannelHash;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Checks the batches of a restore, and carries them to the shard's leader. Thread-safe. */
 final class ShardImports {
 
-    private static final long FORWARD_SECONDS_MAX = 30;
+    /** An election ends within it. */
+    private static final Duration RETRY_TIME = Duration.ofSeconds(3);
+
+    private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(30);
 
     private final Replication replication;
     private final Replicas replicas;
+    private final PeerCalls peers;
 
-    ShardImports(Replication replication, Replicas replicas) {
+    ShardImports(Replication replication, Replicas replicas, PeerCalls peers) {
+        this.peers = peers;
         this.replication = replication;
         this.replicas = replicas;
     }
 
     CompletableFuture<ImportResponse> atLeader(ImportRequest request) {
-        return Replicas.firstAnswer(
-                replicas.leaders(namespace(request), request.getShard()),
-                node -> node.equals(replicas.self()) ? here(request) : forward(node, request));
+        ShardId shard = new ShardId(namespace(request).getSpec().getName(), request.getShard());
+        PeerCall<ImportResponse> call = PeerCall.write(RETRY_TIME, leader -> forward(leader, request))
+                .locally(() -> Replicas.refusing(() -> here(request)))
+                .attemptTimeout(FORWARD_TIMEOUT);
+        return peers.atLeader(shard, call);
     }
 
     CompletableFuture<ImportResponse> here(ImportRequest request) {
@@ -52,12 +62,10 @@ final class ShardImports {
                         ImportResponse.newBuilder().setThrough(through).build());
     }
 
-    private CompletableFuture<ImportResponse> forward(NodeId node, ImportRequest request) {
-        var stub = replicas.at(node).withDeadlineAfter(FORWARD_SECONDS_MAX, TimeUnit.SECONDS);
-        return UnaryAnswer.<ImportResponse>of(answer -> stub.import_(request, answer))
-                .exceptionally(failure -> {
-                    throw Replicas.ofPeer(failure);
-                });
+    private static CompletableFuture<ImportResponse> forward(Peer leader, ImportRequest request) {
+        return leader.call(BackupPeerGrpc.getImportMethod(), request).exceptionally(failure -> {
+            throw Replicas.ofPeer(failure);
+        });
     }
 
     private Namespace namespace(ImportRequest request) {

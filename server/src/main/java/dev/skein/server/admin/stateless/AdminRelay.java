@@ -9,8 +9,8 @@ import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.RelayFrame;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.AdminRpc;
-import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.ControlWatch;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.RelayHeaders;
 import dev.skein.server.peer.RelayedCredential;
 import io.grpc.CallOptions;
@@ -96,7 +96,7 @@ public final class AdminRelay extends HandlerRegistry {
         return new RelayedCredential(authorization, address)
                 .call(storageNode(), AdminGrpc.getDrainMethod(), request, DRAIN_TIMEOUT)
                 .exceptionally(failure -> {
-                    throw new ReplicationException(ControlPlane.errorOf(failure));
+                    throw new ReplicationException(PeerErrors.ofWrite(failure));
                 });
     }
 

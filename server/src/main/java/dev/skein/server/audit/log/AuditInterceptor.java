@@ -8,8 +8,8 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.AdminRpc;
 import dev.skein.server.access.Caller;
 import dev.skein.server.audit.Audit;
-import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.Forwarded;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Reply;
 import dev.skein.wire.Errors;
 import io.grpc.Context;
@@ -172,7 +172,7 @@ public final class AuditInterceptor implements ServerInterceptor {
         private CompletableFuture<Void> end(Audit.Action action, Status status, Metadata trailers) {
             AuditRecord record = begun;
             if (!status.isOk()) {
-                Error error = ControlPlane.errorOf(status.asRuntimeException(trailers));
+                Error error = PeerErrors.ofWrite(status.asRuntimeException(trailers));
                 polled = null;
                 return (record == null ? log.begin(action) : CompletableFuture.completedFuture(record))
                         .thenCompose(known -> log.failed(known, error));

@@ -18,9 +18,9 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.audit.Audit;
-import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerCalls;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Reply;
-import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.wire.Errors;
 import io.grpc.BindableService;
@@ -66,7 +66,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     private long denialHour;
     private int denials;
 
-    public AuditLog(NodeContext context, Replication replication, PeerChannels peers) {
+    public AuditLog(NodeContext context, Replication replication, PeerCalls peers) {
         this.self = context.id();
         this.gateway = context.config().node().isGateway();
         this.time = context.time();
@@ -119,7 +119,7 @@ public final class AuditLog implements Audit, AutoCloseable {
                                     begun,
                                     "",
                                     value instanceof Message response ? MessageText.ofResponse(response) : "")
-                            : failed(begun, ControlPlane.errorOf(failure)))
+                            : failed(begun, PeerErrors.ofWrite(failure)))
                     .thenCompose(written -> written)
                     .thenCompose(written -> result);
         });

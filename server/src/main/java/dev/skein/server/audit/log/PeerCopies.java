@@ -5,12 +5,11 @@ import dev.skein.proto.admin.v1.AuditCopiesGrpc;
 import dev.skein.proto.admin.v1.AuditEntry;
 import dev.skein.proto.admin.v1.SyncAuditRequest;
 import dev.skein.proto.admin.v1.SyncAuditResponse;
+import dev.skein.server.peer.PeerCall;
+import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Reply;
-import dev.skein.server.peer.UnaryAnswer;
-import dev.skein.server.peer.locate.PeerChannels;
-import io.grpc.Context;
-import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,15 +28,15 @@ final class PeerCopies extends AuditCopiesGrpc.AuditCopiesImplBase {
     private static final long RPC_MILLIS = 2_000;
 
     private final LocalCopy local;
-    private final PeerChannels channels;
+    private final PeerCalls peers;
     private final Supplier<List<NodeId>> others;
     private final AtomicBoolean pulling = new AtomicBoolean();
     private final AtomicInteger turn = new AtomicInteger();
 
     /** @param others all members of the cluster but this node */
-    PeerCopies(LocalCopy local, PeerChannels channels, Supplier<List<NodeId>> others) {
+    PeerCopies(LocalCopy local, PeerCalls peers, Supplier<List<NodeId>> others) {
         this.local = local;
-        this.channels = channels;
+        this.peers = peers;
         this.others = others;
     }
 
@@ -112,18 +111,10 @@ final class PeerCopies extends AuditCopiesGrpc.AuditCopiesImplBase {
     }
 
     private CompletableFuture<SyncAuditResponse> call(NodeId node, SyncAuditRequest request) {
-        Optional<ManagedChannel> channel = channels.to(node);
-        if (channel.isEmpty()) {
-            return CompletableFuture.failedFuture(new IllegalStateException("the address of " + node + " is unknown"));
-        }
-        // The copy must outlive the call that is being audited.
-        Context previous = Context.ROOT.attach();
-        try {
-            return UnaryAnswer.of(out -> AuditCopiesGrpc.newStub(channel.get())
-                    .withDeadlineAfter(RPC_MILLIS, TimeUnit.MILLISECONDS)
-                    .syncAudit(request, out));
-        } finally {
-            Context.ROOT.detach(previous);
-        }
+        return peers.atNode(
+                node,
+                PeerCall.write(
+                        Duration.ofMillis(RPC_MILLIS),
+                        peer -> peer.call(AuditCopiesGrpc.getSyncAuditMethod(), request)));
     }
 }

@@ -2,12 +2,10 @@ package dev.skein.server.cluster.home;
 
 import com.codahale.metrics.Meter;
 import dev.skein.core.FeatureLevel;
-import dev.skein.core.NodeId;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.MoveShards;
 import dev.skein.proto.replication.v1.NetworkState;
-import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.NodeSurveyGrpc;
 import dev.skein.proto.replication.v1.PublishCount;
 import dev.skein.proto.replication.v1.SurveyRequest;
@@ -16,16 +14,14 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.balance.home.HomeAdvisor;
 import dev.skein.replication.balance.home.NetworkTracker;
 import dev.skein.router.RouterNode;
-import dev.skein.server.peer.UnaryAnswer;
-import dev.skein.server.peer.locate.PeerChannels;
+import dev.skein.server.peer.PeerCall;
+import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.runtime.NodeContext;
-import io.grpc.ManagedChannel;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -41,13 +37,13 @@ public final class HomeLoop implements Runnable {
 
     public static final long SURVEY_MILLIS = 5_000;
 
-    private static final long DEADLINE_MILLIS = 3_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Logger log = LoggerFactory.getLogger(HomeLoop.class);
 
     private final NodeContext context;
     private final Replication replication;
     private final RouterNode router;
-    private final PeerChannels peers;
+    private final PeerCalls peers;
     private final SurveyService local;
     private final Executor house;
     private final Meter homeChanges;
@@ -61,7 +57,7 @@ public final class HomeLoop implements Runnable {
             NodeContext context,
             Replication replication,
             RouterNode router,
-            PeerChannels peers,
+            PeerCalls peers,
             SurveyService local,
             Executor house) {
         this.context = context;
@@ -97,26 +93,11 @@ public final class HomeLoop implements Runnable {
 
     /** The responses by node. A node that fails to respond is left out. */
     private CompletableFuture<Map<String, SurveyResponse>> survey() {
-        Map<String, SurveyResponse> responses = new ConcurrentHashMap<>();
-        List<CompletableFuture<?>> calls = new ArrayList<>();
-        for (NodeRecord record : replication.control().getNodesList()) {
-            NodeId node = new NodeId(record.getNode());
-            if (node.equals(context.id())) {
-                responses.put(node.value(), local.report());
-            } else {
-                peers.to(node)
-                        .ifPresent(channel -> calls.add(call(channel)
-                                .thenAccept(response -> responses.put(node.value(), response))
-                                .exceptionally(unreachable -> null)));
-            }
-        }
-        return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> responses);
-    }
-
-    private static CompletableFuture<SurveyResponse> call(ManagedChannel channel) {
-        var stub = NodeSurveyGrpc.newStub(channel).withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
-        return UnaryAnswer.of(out -> stub.survey(SurveyRequest.getDefaultInstance(), out));
+        PeerCall<SurveyResponse> call = PeerCall.read(
+                        TIMEOUT,
+                        node -> node.call(NodeSurveyGrpc.getSurveyMethod(), SurveyRequest.getDefaultInstance()))
+                .locally(() -> CompletableFuture.completedFuture(local.report()));
+        return peers.atEach(PeerCalls.members(replication.control()), call).thenApply(PeerCalls.Responses::byNode);
     }
 
     private void decide(Map<String, SurveyResponse> responses) {

@@ -3,22 +3,17 @@ package dev.skein.server.consumer.letters;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.skein.core.Checks;
-import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.DeadLetterRelayGrpc;
 import dev.skein.proto.replication.v1.LetterCommand;
 import dev.skein.proto.replication.v1.ProposeLettersRequest;
-import dev.skein.proto.replication.v1.ProposeLettersResponse;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.messaging.MessagingServices;
-import dev.skein.server.messaging.publish.Refusals;
-import dev.skein.server.messaging.source.ChannelReads;
-import dev.skein.server.peer.UnaryAnswer;
-import dev.skein.server.peer.locate.LeaderDirectory;
+import dev.skein.server.peer.PeerCall;
 import dev.skein.wire.ChannelHash;
-import io.grpc.Context;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,9 +42,7 @@ public final class LetterCommands {
     /** Completes when the shard of a channel has applied the command. */
     public CompletableFuture<Void> send(Namespace namespace, String channel, LetterCommand.Builder command) {
         ShardId shard = shardOf(namespace, channel);
-        LeaderDirectory leaders = messaging.publishing().leaders();
-        NodeId leader = leaders.target(shard).orElse(null);
-        if (leader == null || stalled.getIfPresent(shard) != null) {
+        if (stalled.getIfPresent(shard) != null) {
             return unavailable(shard.group());
         }
         ProposeLettersRequest request = ProposeLettersRequest.newBuilder()
@@ -57,14 +50,18 @@ public final class LetterCommands {
                 .setNamespaceEpoch(namespace.getEpoch())
                 .setCommand(command)
                 .build();
-        return (leader.equals(messaging.parts().self().node()) ? proposeHere(request) : forward(leader, request))
+        PeerCall<Void> call = PeerCall.write(Duration.ofSeconds(TIMEOUT_SECONDS + 1), leader -> leader.call(
+                                DeadLetterRelayGrpc.getProposeLettersMethod(), request)
+                        .thenAccept(applied -> {}))
+                .locally(() -> proposeHere(request))
+                .once();
+        return messaging
+                .calls()
+                .atLeader(shard, call)
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .whenComplete((applied, failure) -> {
                     if (failure instanceof TimeoutException) {
                         stalled.put(shard, true);
-                    }
-                    if (failure != null) {
-                        leaders.refused(shard, leader, Refusals.leader(ChannelReads.errorOf(failure)));
                     }
                 });
     }
@@ -107,18 +104,6 @@ public final class LetterCommands {
         return new ShardId(
                 namespace.getSpec().getName(),
                 ChannelHash.shardOf(channel, namespace.getSpec().getShards()));
-    }
-
-    private CompletableFuture<Void> forward(NodeId leader, ProposeLettersRequest request) {
-        return messaging
-                .peers()
-                .to(leader)
-                .map(channel -> UnaryAnswer.<ProposeLettersResponse>of(
-                                out -> Context.ROOT.run(() -> DeadLetterRelayGrpc.newStub(channel)
-                                        .withDeadlineAfter(TIMEOUT_SECONDS + 1, TimeUnit.SECONDS)
-                                        .proposeLetters(request, out)))
-                        .thenAccept(applied -> {}))
-                .orElseGet(() -> unavailable(request.getGroup()));
     }
 
     private static CompletableFuture<Void> unavailable(String shard) {

@@ -8,25 +8,19 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.DeadLetterRelayGrpc;
 import dev.skein.proto.replication.v1.LetterRoute;
-import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.SettleLettersRequest;
 import dev.skein.proto.replication.v1.SettleLettersResponse;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.consumer.LetterFormat;
-import dev.skein.server.peer.UnaryAnswer;
-import dev.skein.server.peer.locate.PeerChannels;
-import io.grpc.Context;
-import io.grpc.ManagedChannel;
+import dev.skein.server.peer.PeerCall;
+import dev.skein.server.peer.PeerCalls;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -34,9 +28,9 @@ import java.util.stream.Stream;
  * Has leaders finish their work on a namespace's dead letters. It needs only the namespace's own shards, those of its
  * groups' dead-letter channels, and those of which a replica holds such letters. Thread-safe, and never blocks.
  */
-public record LetterSurvey(Replication replication, PeerChannels peers) {
+public record LetterSurvey(Replication replication, PeerCalls peers) {
 
-    private static final long TIMEOUT_SECONDS = 10;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * The first round ends publishes in flight and registers restored letters, the second retracts those, and the third
@@ -75,28 +69,21 @@ public record LetterSurvey(Replication replication, PeerChannels peers) {
     /** @param silent nodes that are not worth waiting for */
     private CompletableFuture<Result> rounds(String namespace, int left, Set<String> silent) {
         ControlState state = replication.control();
-        Map<String, SettleLettersResponse> responses = new ConcurrentHashMap<>();
-        Set<String> nodes =
-                state.getNodesList().stream().map(NodeRecord::getNode).collect(Collectors.toSet());
-        return CompletableFuture.allOf(Sets.difference(nodes, silent).stream()
-                        .flatMap(node -> peers.to(new NodeId(node)).stream().map(channel -> ask(channel, namespace)
-                                .thenAccept(response -> responses.put(node, response))))
-                        .toArray(CompletableFuture[]::new))
-                .handle((all, failure) -> merge(state, namespace, responses.values()))
-                .thenCompose(result -> left == 1
-                        ? CompletableFuture.completedFuture(result)
-                        : rounds(namespace, left - 1, Sets.difference(nodes, responses.keySet())));
-    }
-
-    /** The call outlives the request that started it. */
-    private static CompletableFuture<SettleLettersResponse> ask(ManagedChannel node, String namespace) {
-        return UnaryAnswer.of(out -> Context.ROOT.run(() -> DeadLetterRelayGrpc.newStub(node)
-                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .settleLetters(
-                        SettleLettersRequest.newBuilder()
-                                .setNamespace(namespace)
-                                .build(),
-                        out)));
+        List<NodeId> nodes = PeerCalls.members(state).stream()
+                .filter(node -> !silent.contains(node.value()))
+                .toList();
+        SettleLettersRequest request =
+                SettleLettersRequest.newBuilder().setNamespace(namespace).build();
+        return peers.atEach(
+                        nodes,
+                        PeerCall.write(
+                                TIMEOUT, node -> node.call(DeadLetterRelayGrpc.getSettleLettersMethod(), request)))
+                .thenCompose(responses -> {
+                    Result result = merge(state, namespace, responses.byNode().values());
+                    return left == 1
+                            ? CompletableFuture.completedFuture(result)
+                            : rounds(namespace, left - 1, Sets.union(silent, Set.copyOf(responses.unreached())));
+                });
     }
 
     /** A node that has not learned of the latest deletion of a namespace does not count. */

@@ -4,20 +4,14 @@ import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.node.v1.AttachWorker;
-import dev.skein.proto.node.v1.InspectShardRequest;
-import dev.skein.proto.node.v1.InspectShardResponse;
-import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.replication.consumer.ShardWorker;
 import dev.skein.replication.consumer.WorkerListener;
-import dev.skein.server.peer.UnaryAnswer;
 import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.runtime.loop.Loops;
 import io.grpc.ManagedChannel;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Reaches the consumer groups of a shard at a given node, which may be this one. Thread-safe; never blocks. */
 public final class LeaderLinks {
@@ -49,17 +43,6 @@ public final class LeaderLinks {
                 .setWorker(worker)
                 .build();
         return channels.to(node).flatMap(channel -> link(node, channel).attach(request, listener));
-    }
-
-    /** Asks a node about a shard. Fails if the node does not respond in time. */
-    public CompletableFuture<InspectShardResponse> inspect(NodeId node, InspectShardRequest request, long millis) {
-        if (node.equals(self)) {
-            return local.inspect(request).orTimeout(millis, TimeUnit.MILLISECONDS);
-        }
-        return channels.to(node)
-                .map(channel -> LeasesGrpc.newStub(channel).withDeadlineAfter(millis, TimeUnit.MILLISECONDS))
-                .map(stub -> UnaryAnswer.<InspectShardResponse>of(out -> stub.inspectShard(request, out)))
-                .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("its address is unknown")));
     }
 
     private synchronized LeaderLink link(NodeId node, ManagedChannel channel) {

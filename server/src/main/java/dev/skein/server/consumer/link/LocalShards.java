@@ -14,7 +14,7 @@ import dev.skein.replication.ShardReplica;
 import dev.skein.replication.consumer.GroupStatus;
 import dev.skein.replication.consumer.ShardWorker;
 import dev.skein.replication.consumer.WorkerListener;
-import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ public final class LocalShards {
         return leading(shard)
                 .map(replica -> respond(replica, request))
                 .orElseGet(() -> CompletableFuture.completedFuture(refused(notLeader(shard))))
-                .exceptionally(failure -> refused(ChannelReads.errorOf(failure)));
+                .exceptionally(failure -> refused(PeerErrors.ofRead(failure)));
     }
 
     /** Empty unless this node leads the shard. */

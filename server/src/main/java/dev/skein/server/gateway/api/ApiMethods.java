@@ -30,7 +30,7 @@ import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
-import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.peer.PeerErrors;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -121,7 +121,7 @@ final class ApiMethods {
                 .handleAsync(
                         (done, failure) -> failure == null
                                 ? new ApiAnswer.Result(ApiHistoryRemoveResult.getDefaultInstance())
-                                : new ApiAnswer.Refused(Refusal.of(ChannelReads.errorOf(failure))),
+                                : new ApiAnswer.Refused(Refusal.of(PeerErrors.ofRead(failure))),
                         parts.loops().here(0)::execute);
     }
 

@@ -127,7 +127,7 @@ final class ApiSteering {
     CompletableFuture<ApiAnswer> info() {
         return steering.describe(DescribeEdgeRequest.getDefaultInstance()).thenApply(all -> {
             ApiInfoResult.Builder result = ApiInfoResult.newBuilder().addAllUnreached(all.unreached());
-            all.answers().forEach((node, edge) -> {
+            all.byNode().forEach((node, edge) -> {
                 if (edge.getOpen()) {
                     result.addNodes(ApiNode.newBuilder()
                             .setUid(node)
@@ -151,9 +151,9 @@ final class ApiSteering {
                 .build();
         return steering.describe(asked).thenApply(all -> {
             Map<String, Integer> clients = new TreeMap<>();
-            all.answers().values().forEach(edge -> edge.getChannelsList()
+            all.byNode().values().forEach(edge -> edge.getChannelsList()
                     .forEach(each -> clients.merge(each.getName(), each.getSessions(), Integer::sum)));
-            if (all.answers().values().stream().anyMatch(edge -> edge.getCut())) {
+            if (all.byNode().values().stream().anyMatch(edge -> edge.getCut())) {
                 return new ApiAnswer.Refused(Refusal.BAD_REQUEST.error("pattern: matches more than "
                         + EdgeLimits.CHANNELS_TOLD_MAX + " channels on one node (expected: a narrower pattern)"));
             }

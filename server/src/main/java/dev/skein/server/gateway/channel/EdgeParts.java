@@ -9,8 +9,8 @@ import dev.skein.server.messaging.deletion.ChannelDeleter;
 import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.locate.Neighbours;
-import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loops;
 import java.util.Optional;
@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
  */
 public record EdgeParts(
         String node,
-        PeerChannels peers,
+        PeerCalls peers,
         Neighbours neighbours,
         Optional<AccessControl> access,
         Hooks hooks,
@@ -56,7 +56,7 @@ public record EdgeParts(
     public EdgeParts(MessagingServices messaging, Optional<AccessControl> access, Audit audit, Hooks hooks) {
         this(
                 messaging.parts().self().node().value(),
-                messaging.peers(),
+                messaging.calls(),
                 messaging.parts().neighbours(),
                 access,
                 hooks,

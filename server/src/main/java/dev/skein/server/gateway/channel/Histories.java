@@ -16,6 +16,7 @@ import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.Positions;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.locate.ShardMap;
 import java.util.List;
 import java.util.OptionalLong;
@@ -57,7 +58,7 @@ public final class Histories {
         return beforeFirst
                 ? refused(Refusal.BAD_REQUEST.error("since.offset: 0 (expected: 1 or more, with reverse)"))
                 : read(request, channel.name(), channel.shard())
-                        .exceptionally(failure -> new Answer.Refused(Refusal.of(ChannelReads.errorOf(failure))));
+                        .exceptionally(failure -> new Answer.Refused(Refusal.of(PeerErrors.ofRead(failure))));
     }
 
     private CompletableFuture<Answer> read(HistoryRequest request, ChannelName channel, ShardId shard) {

@@ -12,7 +12,7 @@ import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.MemberPushes;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.presence.PresenceDesk;
-import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.peer.PeerErrors;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,7 +44,7 @@ public final class MemberReads {
     }
 
     private static Reply.Builder failed(Throwable failure) {
-        var error = ChannelReads.errorOf(failure);
+        var error = PeerErrors.ofRead(failure);
         return refused(
                 error.getReason() == Reason.REASON_PRESENCE_OFF ? Refusal.NOT_AVAILABLE.error() : Refusal.of(error));
     }

@@ -3,15 +3,14 @@ package dev.skein.server.gateway.transport;
 import dev.skein.core.NodeId;
 import dev.skein.proto.edge.v1.EmulationRequest;
 import dev.skein.proto.node.v1.EmulateRequest;
-import dev.skein.proto.node.v1.EmulateResponse;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.server.gateway.session.EdgeSessions;
-import dev.skein.server.peer.UnaryAnswer;
-import io.grpc.ManagedChannel;
+import dev.skein.server.peer.PeerCall;
+import dev.skein.server.peer.PeerCalls;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,20 +29,23 @@ public final class Emulation {
             return CompletableFuture.completedFuture(
                     sessions.emulate(asked.getSession(), asked.getData().toByteArray()));
         }
-        return peer(sessions, asked.getNode())
-                .map(there -> forward(there, asked))
+        return peer(asked.getNode())
+                .map(there -> forward(sessions.parts().peers(), there, asked))
                 .orElse(CompletableFuture.completedFuture(false));
     }
 
     /** The session is another node's: a balancer stands before the nodes. */
-    private static CompletableFuture<Boolean> forward(ManagedChannel there, EmulationRequest asked) {
+    private static CompletableFuture<Boolean> forward(PeerCalls peers, NodeId there, EmulationRequest asked) {
 
         EmulateRequest forwarded = EmulateRequest.newBuilder()
                 .setSession(asked.getSession())
                 .setFrame(asked.getData())
                 .build();
-        var stub = NodeServiceGrpc.newStub(there).withDeadlineAfter(FORWARD_SECONDS_MAX, TimeUnit.SECONDS);
-        return UnaryAnswer.<EmulateResponse>of(out -> stub.emulate(forwarded, out))
+        return peers.atNode(
+                        there,
+                        PeerCall.write(
+                                Duration.ofSeconds(FORWARD_SECONDS_MAX),
+                                node -> node.call(NodeServiceGrpc.getEmulateMethod(), forwarded)))
                 .handle((answer, failure) -> {
                     if (failure != null) {
                         log.debug("{} was not reached: {}", asked.getNode(), failure.toString());
@@ -52,9 +54,9 @@ public final class Emulation {
                 });
     }
 
-    private static Optional<ManagedChannel> peer(EdgeSessions sessions, String node) {
+    private static Optional<NodeId> peer(String node) {
         try {
-            return sessions.parts().peers().to(new NodeId(node));
+            return Optional.of(new NodeId(node));
         } catch (IllegalArgumentException noName) {
             return Optional.empty();
         }

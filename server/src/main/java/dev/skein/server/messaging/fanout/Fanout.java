@@ -30,6 +30,7 @@ public final class Fanout implements AutoCloseable {
             String clusterId,
             ShardMap shards,
             Sources sources,
+            ChannelReads reads,
             Loops loops,
             TimeSource time,
             RandomGenerator random,
@@ -37,7 +38,7 @@ public final class Fanout implements AutoCloseable {
             MetricRegistry registry) {
         this.shards = shards;
         tails = new ChannelTails(sources, loops, time, random, limits);
-        reads = new ChannelReads(sources, loops.of(0), time);
+        this.reads = reads;
 
         StartResolver starts = new StartResolver(reads, clusterId);
         parts = new Subscription.Parts(tails, reads, starts, limits, new FanoutMetrics(registry, time));

@@ -8,7 +8,7 @@ import dev.skein.proto.client.v1.SubscribePatternRequest;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.node.v1.ScanShardRequest;
 import dev.skein.proto.node.v1.ScanShardResponse;
-import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
@@ -187,7 +187,7 @@ public final class PatternSubscription {
     }
 
     private void failed(Shard shard, Error error) {
-        if (ChannelReads.isFinal(error)) {
+        if (PeerErrors.isFinal(error)) {
             end(error);
             return;
         }
@@ -218,7 +218,7 @@ public final class PatternSubscription {
                     if (!closed && failure == null) {
                         onPage.accept(page);
                     } else if (!closed) {
-                        onError.accept(ChannelReads.errorOf(failure));
+                        onError.accept(PeerErrors.ofRead(failure));
                     }
                 }));
     }

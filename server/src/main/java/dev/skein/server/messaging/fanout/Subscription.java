@@ -18,6 +18,7 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.Positions;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
@@ -209,7 +210,7 @@ public final class Subscription {
 
     private void begin(@Nullable StartPoint point, @Nullable Throwable failure) {
         if (point == null) {
-            end(ChannelReads.errorOf(Objects.requireNonNull(failure)));
+            end(PeerErrors.ofRead(Objects.requireNonNull(failure)));
             return;
         }
         phase = Phase.LIVE;

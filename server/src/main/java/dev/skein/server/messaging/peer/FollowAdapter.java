@@ -15,8 +15,8 @@ import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.ShardReplica.TailListener;
 import dev.skein.replication.TailBatch;
 import dev.skein.replication.TailMessage;
-import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.ReaderPool;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
@@ -154,7 +154,7 @@ final class FollowAdapter implements StreamObserver<FollowRequest> {
         }
         if (following == null) {
             remove(entry.id);
-            enqueue(ended(entry.id, ChannelReads.errorOf(Objects.requireNonNull(failure))));
+            enqueue(ended(entry.id, PeerErrors.ofRead(Objects.requireNonNull(failure))));
         } else if (unwanted) {
             following.close();
         }

@@ -43,9 +43,9 @@ import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.messaging.deletion.LocalRemovals;
 import dev.skein.server.messaging.publish.PublisherCounts;
-import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.messaging.source.ShardPoll;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.runtime.loop.Loops;
 import dev.skein.wire.Errors;
@@ -262,7 +262,7 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
     private static <T extends MessageLite> void respond(
             CompletableFuture<T> answer, Function<Error, T> refusal, StreamObserver<T> out) {
         answer.whenComplete((value, failure) -> {
-            out.onNext(failure == null ? value : refusal.apply(ChannelReads.errorOf(failure)));
+            out.onNext(failure == null ? value : refusal.apply(PeerErrors.ofRead(failure)));
             out.onCompleted();
         });
     }

@@ -53,9 +53,15 @@ public final class PresenceDesk implements AutoCloseable {
     // Keyed by shards that exist, so their number is limited.
     private final Map<ShardId, ShardDesk> desks = new ConcurrentHashMap<>();
 
-    public PresenceDesk(PresenceProposals proposals, ShardMap shards, Sources sources, Loops loops, TimeSource time) {
+    public PresenceDesk(
+            PresenceProposals proposals,
+            ShardMap shards,
+            Sources sources,
+            ChannelReads reads,
+            Loops loops,
+            TimeSource time) {
         this.proposals = proposals;
-        this.reads = new ChannelReads(sources, loops.of(0), time);
+        this.reads = reads;
         this.feeds = new MemberFeeds(sources, loops);
         this.shards = shards;
         this.loops = loops;

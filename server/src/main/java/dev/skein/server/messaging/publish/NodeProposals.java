@@ -8,6 +8,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ShardReplica;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.locate.LeaderDirectory;
 import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.peer.locate.ShardMap;
@@ -185,7 +186,7 @@ public final class NodeProposals implements Proposals, AutoCloseable {
         if (outcome instanceof PublishOutcome.Accepted) {
             leaders.hinted(shard, node);
         } else if (outcome instanceof PublishOutcome.Refused refused) {
-            Refusals.leader(refused.error()).ifPresent(leader -> leaders.hinted(shard, leader));
+            PeerErrors.leader(refused.error()).ifPresent(leader -> leaders.hinted(shard, leader));
         }
     }
 

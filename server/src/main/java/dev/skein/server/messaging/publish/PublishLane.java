@@ -10,6 +10,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.PublishOutcome.Accepted;
 import dev.skein.replication.PublishOutcome.Refused;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.locate.LeaderDirectory;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
@@ -185,7 +186,7 @@ final class PublishLane {
         if (!Refusals.wrongNode(error.getReason())) {
             return false;
         }
-        Optional<NodeId> leader = Refusals.leader(error);
+        Optional<NodeId> leader = PeerErrors.leader(error);
         leaders.refused(shard, target, leader);
         return leader.filter(node -> !node.equals(target)).isPresent();
     }

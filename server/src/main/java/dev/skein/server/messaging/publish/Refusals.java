@@ -1,14 +1,9 @@
 package dev.skein.server.messaging.publish;
 
-import dev.skein.core.NodeId;
-import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
-import java.util.Optional;
 
 /** What a refusal tells a lane. */
 public final class Refusals {
-
-    private static final String LEADER_KEY = "leader";
 
     private Refusals() {}
 
@@ -42,11 +37,5 @@ public final class Refusals {
     /** Whether the node refused because it doesn't lead, rather than because it is busy. */
     static boolean wrongNode(Reason reason) {
         return notProposed(reason) && reason != Reason.REASON_OVERLOADED;
-    }
-
-    /** The node that the refusal names as leader. */
-    public static Optional<NodeId> leader(Error error) {
-        String leader = error.getMetadataOrDefault(LEADER_KEY, "");
-        return leader.isEmpty() ? Optional.empty() : Optional.of(new NodeId(leader));
     }
 }

@@ -3,7 +3,6 @@ package dev.skein.server.messaging.source;
 import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
 import dev.skein.proto.client.v1.StoredMessage;
-import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.node.v1.ChannelHeadRequest;
 import dev.skein.proto.node.v1.ChannelHeadResponse;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
@@ -16,40 +15,32 @@ import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
-import dev.skein.replication.ReplicationException;
 import dev.skein.replication.TailMessage;
 import dev.skein.replication.presence.MemberCounts;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.ShardPresence;
-import dev.skein.server.peer.UnaryAnswer;
+import dev.skein.server.peer.Peer;
 import dev.skein.server.runtime.loop.Loop;
-import io.grpc.ManagedChannel;
-import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** A replica on another node: pages by unary calls, the tail over the one follow stream to that node. */
 final class RemoteSource implements ChannelSource {
 
     /** A node that takes longer is given up for this read. */
-    private static final long CALL_TIMEOUT_MILLIS = 1_500;
+    static final Duration CALL_TIMEOUT = Duration.ofMillis(1_500);
 
-    private final NodeId node;
-    private final ManagedChannel channel;
+    private final Peer peer;
     private final FollowLink link;
 
-    RemoteSource(NodeId node, ManagedChannel channel, FollowLink link) {
-        this.node = node;
-        this.channel = channel;
+    RemoteSource(Peer peer, FollowLink link) {
+        this.peer = peer;
         this.link = link;
     }
 
     @Override
     public NodeId node() {
-        return node;
+        return peer.node();
     }
 
     @Override
@@ -63,17 +54,14 @@ final class RemoteSource implements ChannelSource {
                 .setBytesMax(query.bytesMax())
                 .setLinearizable(linearizable);
         query.sinceMillis().ifPresent(request::setSinceMs);
-        return call(
-                        out -> stub().readChannel(request.build(), out),
-                        (ReadChannelResponse it) -> it.hasError() ? it.getError() : null)
+        return peer.call(NodeServiceGrpc.getReadChannelMethod(), request.build(), ReadChannelResponse::getError)
                 .thenApply(RemoteSource::page);
     }
 
     @Override
     public CompletableFuture<ScanShardResponse> scan(ScanShardRequest request, Loop loop) {
-        NodeServiceGrpc.NodeServiceStub stub = NodeServiceGrpc.newStub(channel)
-                .withDeadlineAfter(request.getWaitMs() + CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-        return call(out -> stub.scanShard(request, out), response -> response.hasError() ? response.getError() : null);
+        return new Peer(peer.node(), peer.channel(), peer.timeout().plusMillis(request.getWaitMs()))
+                .call(NodeServiceGrpc.getScanShardMethod(), request, ScanShardResponse::getError);
     }
 
     @Override
@@ -82,9 +70,7 @@ final class RemoteSource implements ChannelSource {
                 .setChannel(name)
                 .setLinearizable(linearizable)
                 .build();
-        return call(
-                        out -> stub().channelHead(request, out),
-                        (ChannelHeadResponse it) -> it.hasError() ? it.getError() : null)
+        return peer.call(NodeServiceGrpc.getChannelHeadMethod(), request, ChannelHeadResponse::getError)
                 .thenApply(RemoteSource::extent);
     }
 
@@ -111,13 +97,12 @@ final class RemoteSource implements ChannelSource {
                 .setMax(max)
                 .setLinearizable(true)
                 .build();
-        return call(
-                out -> stub().readMembers(request, out), response -> response.hasError() ? response.getError() : null);
+        return peer.call(NodeServiceGrpc.getReadMembersMethod(), request, ReadMembersResponse::getError);
     }
 
     @Override
     public Follow watch(String name, ShardPresence.Listener listener) {
-        return MemberWatch.open(channel, name, listener);
+        return MemberWatch.open(peer.channel(), name, listener);
     }
 
     @Override
@@ -128,10 +113,6 @@ final class RemoteSource implements ChannelSource {
     @Override
     public CompletableFuture<Void> confirm(String name) {
         return head(name, true).thenCompose(confirmed -> link.flush());
-    }
-
-    private NodeServiceGrpc.NodeServiceStub stub() {
-        return NodeServiceGrpc.newStub(channel).withDeadlineAfter(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static ChannelPage page(ReadChannelResponse response) {
@@ -155,16 +136,5 @@ final class RemoteSource implements ChannelSource {
     static TailMessage message(StoredMessage stored, ByteString encoded) {
         long expires = TailMessage.expiry(stored.getTimeMs(), stored.getBody().getTtlMs());
         return new TailMessage(stored.getSerial(), stored.getTimeMs(), stored.getEphemeral(), encoded, expires);
-    }
-
-    private static <T> CompletableFuture<T> call(
-            Consumer<StreamObserver<T>> call, Function<T, @Nullable Error> errorOf) {
-        return UnaryAnswer.of(call).thenApply(answer -> {
-            Error error = errorOf.apply(answer);
-            if (error != null) {
-                throw new ReplicationException(error);
-            }
-            return answer;
-        });
     }
 }

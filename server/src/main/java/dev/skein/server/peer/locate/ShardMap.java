@@ -24,7 +24,6 @@ import dev.skein.wire.SectionView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,17 +35,17 @@ import org.jspecify.annotations.Nullable;
 /** The control state as this node knows it, arranged for look-ups. Thread-safe: readers get one immutable snapshot. */
 public final class ShardMap {
 
-    private volatile Snapshot now = new Snapshot(false, FeatureLevel.INITIAL, Map.of(), Set.of(), Map.of(), Map.of());
+    private volatile Snapshot now = new Snapshot(false, FeatureLevel.INITIAL, Map.of(), Map.of(), Map.of(), Map.of());
 
     /** Takes over a newer control state. */
     public void update(ControlState state) {
         Map<String, NamespaceFacts> namespaces = new HashMap<>();
         Map<String, NamespaceSpec> specs = new HashMap<>();
-        Set<String> restoring = new HashSet<>();
+        Map<String, NamespaceFacts> restoring = new HashMap<>();
         for (Namespace each : state.getNamespacesList()) {
             String name = each.getSpec().getName();
             if (each.getRestoring()) {
-                restoring.add(name);
+                restoring.put(name, facts(each));
             } else {
                 namespaces.put(name, facts(each));
                 specs.put(name, each.getSpec());
@@ -60,7 +59,7 @@ public final class ShardMap {
                 state.getVersion() > 0,
                 FeatureLevel.of(state.getFeatureLevel()),
                 Map.copyOf(namespaces),
-                Set.copyOf(restoring),
+                Map.copyOf(restoring),
                 Collections.unmodifiableMap(nodes),
                 Map.copyOf(specs));
     }
@@ -153,7 +152,7 @@ public final class ShardMap {
 
     /** The refusal for a namespace that is not in this map. */
     public Error unknown(String namespace) {
-        if (now.restoring.contains(namespace)) {
+        if (now.restoring.containsKey(namespace)) {
             return Errors.of(
                     Reason.REASON_NAMESPACE_RESTORING,
                     Checks.text("namespace", namespace, "one whose restore has finished"));
@@ -165,7 +164,7 @@ public final class ShardMap {
                 : Errors.of(Reason.REASON_STARTING, "the node is starting and has not received the namespaces yet");
     }
 
-    /** Nodes that should hold a replica of the shard, voters first. */
+    /** Nodes that should hold a replica of the shard, voters first; also while its namespace is being restored. */
     public List<NodeId> replicas(ShardId shard) {
         Placement placement = placement(shard);
         return Stream.concat(placement.voters().stream(), placement.learners().stream())
@@ -196,7 +195,9 @@ public final class ShardMap {
     }
 
     private Placement placement(ShardId shard) {
-        NamespaceFacts facts = now.namespaces.get(shard.namespace());
+        Snapshot snapshot = now;
+        NamespaceFacts facts =
+                snapshot.namespaces.getOrDefault(shard.namespace(), snapshot.restoring.get(shard.namespace()));
         return facts == null || shard.number() >= facts.placements().size()
                 ? Placement.NONE
                 : facts.placements().get(shard.number());
@@ -237,7 +238,7 @@ public final class ShardMap {
             boolean known,
             int featureLevel,
             Map<String, NamespaceFacts> namespaces,
-            Set<String> restoring,
+            Map<String, NamespaceFacts> restoring,
             Map<NodeId, NodeRecord> nodes,
             Map<String, NamespaceSpec> specs) {}
 }
