@@ -28,6 +28,7 @@ import dev.skein.server.consumer.letters.ResidencyGuard;
 import dev.skein.server.gateway.console.ConsoleDrain;
 import dev.skein.server.peer.Forwarded;
 import dev.skein.server.runtime.NodeContext;
+import dev.skein.server.runtime.rpc.LevelGuard;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -82,6 +83,8 @@ final class StorageServices implements RoleServices {
         clientServices.add(new ErasureService(node, shared.peers()).bindService());
         clientServices.add(shared.audit().clientService().bindService());
         clientServices.add(backup.forClients().bindService());
+        LevelGuard level = new LevelGuard(node::control);
+        clientServices.replaceAll(service -> ServerInterceptors.intercept(service, level));
         forClients = shared.access().guarded(clientServices, shared.auditInterceptor());
 
         node.services().stream().map(BindableService::bindService).forEach(forPeers::add);
@@ -89,7 +92,8 @@ final class StorageServices implements RoleServices {
         forPeers.add(survey.bindService());
         forPeers.add(shared.groups().peerService().bindService());
         forPeers.add(backup.forPeers().bindService());
-        forPeers.add(ServerInterceptors.intercept(admin, new AuditInterceptor(shared.audit(), context.time(), true)));
+        forPeers.add(
+                ServerInterceptors.intercept(admin, level, new AuditInterceptor(shared.audit(), context.time(), true)));
         forPeers.add(new GatewaysService(feed, node, forClients).bindService());
     }
 

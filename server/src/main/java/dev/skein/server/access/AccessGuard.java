@@ -6,6 +6,8 @@ import dev.skein.proto.client.v1.PatternsGrpc;
 import dev.skein.proto.client.v1.PresenceGrpc;
 import dev.skein.proto.edge.v1.ServerApiGrpc;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.server.runtime.rpc.RpcPolicies;
+import dev.skein.server.runtime.rpc.RpcPolicy;
 import dev.skein.wire.Errors;
 import io.grpc.Attributes;
 import io.grpc.Context;
@@ -96,7 +98,7 @@ public final class AccessGuard implements ServerInterceptor {
         }
         Usage connection = Objects.requireNonNull(call.getAttributes().get(CONNECTION), "the port counts connections");
         Caller caller = access.caller(((AccessVerdict.Granted) verdict).grant(), connection, !gateway);
-        Optional<AdminRpc> admin = AdminRpc.of(call.getMethodDescriptor());
+        Optional<RpcPolicy> admin = RpcPolicies.ofAdmin(call.getMethodDescriptor());
         Error denied = admin.isPresent() ? caller.mayOperate(admin.get().anyOf()) : null;
         if (denied == null) {
             return start(caller, call, headers, next);

@@ -2,7 +2,6 @@ package dev.skein.server.admin;
 
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.AdminGrpc;
@@ -45,7 +44,6 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.RevocationRules;
 import dev.skein.replication.control.Topology;
 import dev.skein.replication.control.revocation.Revocations;
@@ -137,7 +135,6 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     public void deleteNamespace(DeleteNamespaceRequest request, StreamObserver<DeleteNamespaceResponse> caller) {
         Reply.async(caller, () -> {
             ChannelName.checkNamespace(request.getName());
-            FeatureGate.require(replication.control(), FeatureLevel.DELETION, "deleting a namespace");
             Namespace namespace = namespace(request.getName());
             if (request.getDryRun()) {
                 return size.of(namespace);

@@ -1,6 +1,5 @@
 package dev.skein.server.admin;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.BalancerGrpc;
 import dev.skein.proto.admin.v1.BalancerStatus;
 import dev.skein.proto.admin.v1.ConfigureBalancerRequest;
@@ -11,7 +10,6 @@ import dev.skein.replication.Balancing;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.balance.BalancerRules;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.Reply;
 import io.grpc.stub.StreamObserver;
@@ -37,7 +35,6 @@ public final class BalancerService extends BalancerGrpc.BalancerImplBase {
         Reply.async(caller, () -> {
             BalancerRules.check(request);
             Balancing balancing = balancing();
-            FeatureGate.require(replication.control(), FeatureLevel.ELASTIC, "the balancer");
             return control.propose(ControlCommand.newBuilder().setConfigureBalancer(request))
                     .thenApply(committed -> balancing.status());
         });

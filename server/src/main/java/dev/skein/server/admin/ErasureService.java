@@ -3,7 +3,6 @@ package dev.skein.server.admin;
 import com.google.common.cache.CacheBuilder;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.EraseRequest;
 import dev.skein.proto.admin.v1.EraseResponse;
@@ -18,7 +17,6 @@ import dev.skein.proto.replication.v1.EraseOnNodeResponse;
 import dev.skein.proto.replication.v1.NodeErasureGrpc;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.access.Caller;
 import dev.skein.server.consumer.letters.LetterSurvey;
 import dev.skein.server.peer.PeerCall;
@@ -69,7 +67,6 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
         Reply.async(caller, () -> {
             authorize(request);
             ControlState state = replication.control();
-            FeatureGate.require(state, FeatureLevel.DELETION, "erasure");
             EraseOnNodeRequest forNodes = forNodes(request, state);
             CompletableFuture<EraseResponse> own = askAll(state, forNodes);
             return letters.isNeeded() ? withLetters(state, forNodes, own) : own;

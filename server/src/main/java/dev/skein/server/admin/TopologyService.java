@@ -1,6 +1,5 @@
 package dev.skein.server.admin;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.AddRegionRequest;
 import dev.skein.proto.admin.v1.AddRegionResponse;
@@ -22,7 +21,6 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.proto.replication.v1.RemoveRegion;
 import dev.skein.proto.replication.v1.SetLeaving;
 import dev.skein.replication.Replication;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.Topology;
 import dev.skein.server.cluster.status.ClusterView;
 import dev.skein.server.peer.ControlPlane;
@@ -64,7 +62,7 @@ public final class TopologyService extends TopologyGrpc.TopologyImplBase {
     public void addRegion(AddRegionRequest request, StreamObserver<AddRegionResponse> caller) {
         Reply.async(caller, () -> {
             Topology.checkName("region", request.getName());
-            return propose(ControlCommand.newBuilder()
+            return control.propose(ControlCommand.newBuilder()
                             .setAddRegion(AddRegion.newBuilder().setRegion(request.getName())))
                     .thenApply(added -> AddRegionResponse.getDefaultInstance());
         });
@@ -77,7 +75,7 @@ public final class TopologyService extends TopologyGrpc.TopologyImplBase {
 
     @Override
     public void cancelNodeRemoval(CancelNodeRemovalRequest request, StreamObserver<CancelNodeRemovalResponse> caller) {
-        Reply.async(caller, () -> propose(ControlCommand.newBuilder()
+        Reply.async(caller, () -> control.propose(ControlCommand.newBuilder()
                         .setSetLeaving(SetLeaving.newBuilder().setNode(new NodeId(request.getNode()).value())))
                 .thenApply(kept -> CancelNodeRemovalResponse.getDefaultInstance()));
     }
@@ -93,16 +91,10 @@ public final class TopologyService extends TopologyGrpc.TopologyImplBase {
         }
         RemoveRegion.Builder removal =
                 RemoveRegion.newBuilder().setRegion(request.getName()).setHomeRegion(request.getHomeRegion());
-        return propose(ControlCommand.newBuilder().setRemoveRegion(removal))
+        return control.propose(ControlCommand.newBuilder().setRemoveRegion(removal))
                 .exceptionallyCompose(failure -> PeerErrors.ofWrite(failure).getReason() == Reason.REASON_NOT_FOUND
                         ? CompletableFuture.completedFuture(null)
                         : CompletableFuture.failedFuture(failure));
-    }
-
-    /** Checks the level here too: a leader of an earlier release would only say that the command is unknown. */
-    private CompletableFuture<Void> propose(ControlCommand.Builder command) {
-        FeatureGate.require(replication.control(), FeatureLevel.ELASTIC, "changing the topology");
-        return control.propose(command);
     }
 
     private RemoveRegionResponse progress(String region) {

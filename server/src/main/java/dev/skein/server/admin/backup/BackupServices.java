@@ -1,6 +1,5 @@
 package dev.skein.server.admin.backup;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.backup.v1.BackupGrpc;
 import dev.skein.proto.backup.v1.BackupPeerGrpc;
 import dev.skein.proto.backup.v1.BeginBackupRequest;
@@ -18,7 +17,6 @@ import dev.skein.proto.backup.v1.ImportKeysResponse;
 import dev.skein.proto.backup.v1.ImportRequest;
 import dev.skein.proto.backup.v1.ImportResponse;
 import dev.skein.replication.Replication;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Reply;
@@ -27,7 +25,6 @@ import io.grpc.BindableService;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** Serves backups and restores: all calls on the client port, and the forwarded ones on the peer port. */
 public final class BackupServices implements AutoCloseable {
@@ -65,13 +62,6 @@ public final class BackupServices implements AutoCloseable {
         exports.close();
     }
 
-    private <T> void reply(StreamObserver<T> caller, Supplier<CompletableFuture<T>> answer) {
-        Reply.async(caller, () -> {
-            FeatureGate.require(replication.control(), FeatureLevel.DELETION, "backup and restore");
-            return answer.get();
-        });
-    }
-
     private BeginBackupResponse describe(BeginBackupRequest request) {
         BeginBackupResponse.Builder response = BeginBackupResponse.newBuilder()
                 .setClusterId(context.clusterId())
@@ -88,7 +78,7 @@ public final class BackupServices implements AutoCloseable {
 
         @Override
         public void beginBackup(BeginBackupRequest request, StreamObserver<BeginBackupResponse> caller) {
-            reply(caller, () -> CompletableFuture.completedFuture(describe(request)));
+            Reply.async(caller, () -> CompletableFuture.completedFuture(describe(request)));
         }
 
         @Override
@@ -98,27 +88,27 @@ public final class BackupServices implements AutoCloseable {
 
         @Override
         public void exportKeys(ExportKeysRequest request, StreamObserver<ExportKeysResponse> caller) {
-            reply(caller, () -> CompletableFuture.completedFuture(keys.export(request)));
+            Reply.async(caller, () -> CompletableFuture.completedFuture(keys.export(request)));
         }
 
         @Override
         public void beginRestore(BeginRestoreRequest request, StreamObserver<BeginRestoreResponse> caller) {
-            reply(caller, () -> restores.begin(request));
+            Reply.async(caller, () -> restores.begin(request));
         }
 
         @Override
         public void import_(ImportRequest request, StreamObserver<ImportResponse> caller) {
-            reply(caller, () -> imports.atLeader(request));
+            Reply.async(caller, () -> imports.atLeader(request));
         }
 
         @Override
         public void finishRestore(FinishRestoreRequest request, StreamObserver<FinishRestoreResponse> caller) {
-            reply(caller, () -> restores.finish(request));
+            Reply.async(caller, () -> restores.finish(request));
         }
 
         @Override
         public void importKeys(ImportKeysRequest request, StreamObserver<ImportKeysResponse> caller) {
-            reply(caller, () -> keys.add(request.getKeys()));
+            Reply.async(caller, () -> keys.add(request.getKeys()));
         }
     }
 

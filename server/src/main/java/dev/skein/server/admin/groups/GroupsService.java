@@ -174,7 +174,6 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
     }
 
     private ControlCommand.Builder update(ConsumerGroup group, GroupUpdate wanted) {
-        FeatureGate.require(groups.state(), FeatureLevel.COMBINED, "changing a group's settings");
         GroupUpdate.Builder known = wanted.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
         if (wanted.hasWebhook()) {
             requireWebhook(group.getSpec());

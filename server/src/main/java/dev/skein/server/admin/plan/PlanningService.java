@@ -1,6 +1,5 @@
 package dev.skein.server.admin.plan;
 
-import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.PlanRequest;
 import dev.skein.proto.admin.v1.PlanResponse;
 import dev.skein.proto.admin.v1.PlanningGrpc;
@@ -8,7 +7,6 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.Balancing;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
-import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.peer.Reply;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -38,7 +36,6 @@ public final class PlanningService extends PlanningGrpc.PlanningImplBase {
                     .balancing()
                     .orElseThrow(() -> new ReplicationException(
                             Reason.REASON_NO_REPLICA, "this node runs no replicas; ask another node"));
-            FeatureGate.require(replication.control(), FeatureLevel.ELASTIC, "planning");
             return balancing
                     .load()
                     .thenApplyAsync(load -> DryRun.run(request, replication.control(), founding, load), work);

@@ -8,11 +8,11 @@ import dev.skein.proto.admin.v1.DrainResponse;
 import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.RelayFrame;
 import dev.skein.replication.ReplicationException;
-import dev.skein.server.access.AdminRpc;
 import dev.skein.server.peer.ControlWatch;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.RelayHeaders;
 import dev.skein.server.peer.RelayedCredential;
+import dev.skein.server.runtime.rpc.RpcPolicies;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -82,7 +82,7 @@ public final class AdminRelay extends HandlerRegistry {
                 .setFullMethodName(name)
                 .build();
         String service = method.getServiceName();
-        if (service == null || AdminRpc.of(method).isEmpty()) {
+        if (service == null || RpcPolicies.ofAdmin(method).isEmpty()) {
             return null;
         }
         return guard.apply(ServerServiceDefinition.builder(service)

@@ -5,8 +5,8 @@ import dev.skein.core.Checks;
 import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.RelayFrame;
 import dev.skein.replication.Replication;
-import dev.skein.server.access.AdminRpc;
 import dev.skein.server.peer.RelayHeaders;
+import dev.skein.server.runtime.rpc.RpcPolicies;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Grpc;
@@ -39,7 +39,8 @@ public final class GatewaysService implements BindableService {
         this.replication = replication;
         guarded.stream()
                 .flatMap(service -> service.getMethods().stream())
-                .filter(method -> AdminRpc.of(method.getMethodDescriptor()).isPresent())
+                .filter(method ->
+                        RpcPolicies.ofAdmin(method.getMethodDescriptor()).isPresent())
                 .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
     }
 

@@ -5,12 +5,13 @@ import com.google.protobuf.Message;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.AuditRecord;
 import dev.skein.proto.error.v1.Error;
-import dev.skein.server.access.AdminRpc;
 import dev.skein.server.access.Caller;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.peer.Forwarded;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Reply;
+import dev.skein.server.runtime.rpc.RpcPolicies;
+import dev.skein.server.runtime.rpc.RpcPolicy;
 import dev.skein.wire.Errors;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -34,7 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the calls that {@link AdminRpc} names as actions, except dry runs. The handler starts once the beginning is
+ * Records the calls that {@link RpcPolicy} names as actions, except dry runs. The handler starts once the beginning is
  * recorded, and the caller gets the response once the outcome is. Thread-safe.
  */
 public final class AuditInterceptor implements ServerInterceptor {
@@ -61,7 +62,7 @@ public final class AuditInterceptor implements ServerInterceptor {
     public List<ServerServiceDefinition> audited(List<ServerServiceDefinition> services) {
         return services.stream()
                 .map(service -> service.getServiceDescriptor().getMethods().stream()
-                                .anyMatch(method -> AdminRpc.of(method).isPresent())
+                                .anyMatch(method -> RpcPolicies.ofAdmin(method).isPresent())
                         ? ServerInterceptors.intercept(service, this)
                         : service)
                 .toList();
@@ -69,8 +70,8 @@ public final class AuditInterceptor implements ServerInterceptor {
 
     /** Records a call that the access guard refused. */
     public void denied(ServerCall<?, ?> call, Caller caller, Error error) {
-        AdminRpc.of(call.getMethodDescriptor())
-                .filter(AdminRpc::isAudited)
+        RpcPolicies.ofAdmin(call.getMethodDescriptor())
+                .filter(RpcPolicy::isAudited)
                 .ifPresent(rpc ->
                         log.denied(new Audit.Action(caller.holder(), address(call), rpc.action(), "", ""), error));
     }
@@ -78,7 +79,8 @@ public final class AuditInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Optional<AdminRpc> rpc = AdminRpc.of(call.getMethodDescriptor()).filter(AdminRpc::isAudited);
+        Optional<RpcPolicy> rpc =
+                RpcPolicies.ofAdmin(call.getMethodDescriptor()).filter(RpcPolicy::isAudited);
         if (rpc.isEmpty() || (peerPort && Forwarded.isMarked(headers))) {
             return next.startCall(call, headers);
         }
@@ -113,7 +115,7 @@ public final class AuditInterceptor implements ServerInterceptor {
     /** One call. Its steps follow each other, on whatever threads. */
     private final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-        private final AdminRpc rpc;
+        private final RpcPolicy rpc;
         private final @Nullable Caller caller = Caller.ofCall();
         /** Null: the call is not an action. */
         private volatile @Nullable Message request;
@@ -121,7 +123,7 @@ public final class AuditInterceptor implements ServerInterceptor {
         private volatile @Nullable AuditRecord begun;
         private volatile @Nullable A response;
 
-        AuditedCall(ServerCall<Q, A> call, AdminRpc rpc) {
+        AuditedCall(ServerCall<Q, A> call, RpcPolicy rpc) {
             super(call);
             this.rpc = rpc;
         }

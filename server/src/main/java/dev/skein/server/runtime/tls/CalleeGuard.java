@@ -26,11 +26,10 @@ final class CalleeGuard implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         ClientCall<Q, A> call = next.newCall(method, options);
-        PeerRpc rpc = PeerRpcs.of(method).orElse(PeerRpc.ANONYMOUS);
         return new SimpleForwardingClientCall<>(call) {
             @Override
             public void start(Listener<A> listener, Metadata headers) {
-                super.start(new ClaimListener<>(this, listener, method, rpc), headers);
+                super.start(new ClaimListener<>(this, listener, method), headers);
             }
         };
     }
@@ -39,18 +38,15 @@ final class CalleeGuard implements ClientInterceptor {
 
         private final ClientCall<?, A> call;
         private final MethodDescriptor<?, A> method;
-        private final PeerRpc rpc;
         /** Whom the certificate names; known once the headers have arrived. */
         private Optional<PeerIdentity> peer = Optional.empty();
 
         private boolean over;
 
-        ClaimListener(
-                ClientCall<?, A> call, ClientCall.Listener<A> caller, MethodDescriptor<?, A> method, PeerRpc rpc) {
+        ClaimListener(ClientCall<?, A> call, ClientCall.Listener<A> caller, MethodDescriptor<?, A> method) {
             super(caller);
             this.method = method;
             this.call = call;
-            this.rpc = rpc;
         }
 
         @Override
@@ -80,10 +76,7 @@ final class CalleeGuard implements ClientInterceptor {
             if (beyondGossip.isPresent()) {
                 return beyondGossip;
             }
-            if (rpc.responses() == PeerRpc.Says.NOTHING) {
-                return Optional.empty();
-            }
-            return rpc.responses().in(message).stream()
+            return Claim.in(message).stream()
                     .flatMap(claim ->
                             peer
                                     .map(claim::problem)

@@ -2,6 +2,8 @@ package dev.skein.server.runtime.tls;
 
 import dev.skein.core.tls.PeerIdentity;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.runtime.rpc.RpcPolicies;
+import dev.skein.server.runtime.rpc.RpcPolicy;
 import dev.skein.wire.Errors;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCallListener;
@@ -49,37 +51,34 @@ final class PeerGuard implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Optional<PeerIdentity> peer = peer(call.getAttributes());
-        Optional<PeerRpc> rpc = PeerRpcs.of(call.getMethodDescriptor());
         boolean gateway = peer.filter(PeerGuard::isGateway).isPresent();
         Optional<String> problem = gateway
                 ? rules.problemAsNode(peer.orElseThrow())
                         .or(() -> GatewayRules.problemCalling(call.getMethodDescriptor()))
-                : problem(peer, rpc, call.getMethodDescriptor());
+                : problem(peer, call.getMethodDescriptor());
         if (problem.isPresent()) {
             refuse(call, peer, problem.get());
             return new ServerCall.Listener<>() {};
         }
-        return new ClaimListener<>(
-                call, next.startCall(call, headers), peer.orElseThrow(), rpc.orElse(PeerRpc.ANONYMOUS));
+        return new ClaimListener<>(call, next.startCall(call, headers), peer.orElseThrow());
     }
 
     static boolean isGateway(PeerIdentity peer) {
         return peer.role() == PeerIdentity.Role.GATEWAY;
     }
 
-    private Optional<String> problem(
-            Optional<PeerIdentity> peer, Optional<PeerRpc> rpc, MethodDescriptor<?, ?> method) {
+    private Optional<String> problem(Optional<PeerIdentity> peer, MethodDescriptor<?, ?> method) {
         if (peer.isEmpty()) {
             return Optional.of("certificate: none (expected: one of a node of this cluster)");
         }
         if (RouterRules.isRouter(peer.get())) {
             return rules.problemAsNode(peer.get()).or(() -> RouterRules.problemWith(method));
         }
-        if (rpc.isEmpty()) {
+        if (!RpcPolicies.mayCall(RpcPolicy.Role.STORAGE, method)) {
             return Optional.of("RPC: unknown (expected: one of the peer port)");
         }
         return rules.problemAsNode(peer.get())
-                .or(() -> rpc.get().open() || rules.isMember(peer.get())
+                .or(() -> RpcPolicies.mayCall(RpcPolicy.Role.JOINING, method) || rules.isMember(peer.get())
                         ? Optional.empty()
                         : Optional.of("node: " + peer.get().name() + " (expected: a member of the cluster)"));
     }
@@ -98,15 +97,13 @@ final class PeerGuard implements ServerInterceptor {
         private final ServerCall<Q, A> call;
         private final ServerCall.Listener<Q> service;
         private final PeerIdentity peer;
-        private final PeerRpc rpc;
         /** The service has been told that the call is over; nothing more reaches it. */
         private boolean over;
 
-        ClaimListener(ServerCall<Q, A> call, ServerCall.Listener<Q> service, PeerIdentity peer, PeerRpc rpc) {
+        ClaimListener(ServerCall<Q, A> call, ServerCall.Listener<Q> service, PeerIdentity peer) {
             this.call = call;
             this.service = service;
             this.peer = peer;
-            this.rpc = rpc;
         }
 
         @Override
@@ -130,7 +127,7 @@ final class PeerGuard implements ServerInterceptor {
             if (isGateway(peer)) {
                 return GatewayRules.problemWith(message, peer, rules.members());
             }
-            return rpc.requests().in(message).stream()
+            return Claim.in(message).stream()
                     .flatMap(claim -> claim.problem(peer).stream())
                     .findFirst()
                     .or(() -> RouterRules.isRouter(peer)

@@ -3,7 +3,8 @@ package dev.skein.server.runtime.tls;
 import dev.skein.core.Checks;
 import dev.skein.core.tls.PeerIdentity;
 import dev.skein.proto.gossip.v1.ExchangeRequest;
-import dev.skein.proto.gossip.v1.GossipGrpc;
+import dev.skein.server.runtime.rpc.RpcPolicies;
+import dev.skein.server.runtime.rpc.RpcPolicy;
 import io.grpc.MethodDescriptor;
 import java.util.Optional;
 
@@ -18,7 +19,7 @@ final class RouterRules {
 
     /** For calls in both directions. */
     static Optional<String> problemWith(MethodDescriptor<?, ?> method) {
-        return GossipGrpc.SERVICE_NAME.equals(method.getServiceName())
+        return RpcPolicies.mayCall(RpcPolicy.Role.ROUTER, method) && RpcPolicies.mayServe(RpcPolicy.Role.ROUTER, method)
                 ? Optional.empty()
                 : Optional.of(Checks.text("role", "router", "node"));
     }
