@@ -1,5 +1,6 @@
 package dev.skein.cli.operate;
 
+import dev.skein.cli.output.Json;
 import dev.skein.client.admin.EdgeOptions;
 import dev.skein.client.admin.FsyncMode;
 import dev.skein.client.admin.NamespaceChange;
@@ -15,6 +16,7 @@ import dev.skein.core.text.Sizes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -102,32 +104,80 @@ final class NamespaceOptions {
         ALL
     }
 
-    PlacementOptions placement() {
-        return placement;
+    /** The options of a namespace, for {@code --json}. */
+    static Map<String, Object> json(NamespaceSpec spec) {
+        return Json.of(
+                "name",
+                spec.name(),
+                "shards",
+                spec.shards(),
+                "survivalGoal",
+                spec.survivalGoal().name(),
+                "homeRegion",
+                spec.homeRegion(),
+                "autoHome",
+                spec.autoHome(),
+                "regions",
+                spec.regions(),
+                "voters",
+                spec.voters(),
+                "fsync",
+                spec.fsync().name(),
+                "retentionAgeMs",
+                spec.retention().age().toMillis(),
+                "retentionBytesPerChannel",
+                spec.retention().bytesPerChannel(),
+                "retentionMessagesPerChannel",
+                spec.retention().messagesPerChannel(),
+                "retentionForgetChannelsAfterMs",
+                spec.retention().forgetChannelsAfter().toMillis(),
+                "retentionLatestPerKey",
+                spec.retention().latestPerKey(),
+                "dedupWindowMs",
+                spec.dedupWindow().toMillis(),
+                "messageBytesMax",
+                spec.messageBytesMax(),
+                "presence",
+                spec.presence().enabled(),
+                "presenceLeaseMs",
+                spec.presence().lease().toMillis(),
+                "membersMax",
+                spec.presence().membersMax(),
+                "joinLeave",
+                spec.presence().joinLeave(),
+                "forceJoinLeave",
+                spec.presence().forceJoinLeave(),
+                "edge",
+                EdgePolicy.json(spec.edge()),
+                "payload",
+                (spec.payload() == PayloadFormat.DEFAULT ? PayloadFormat.ANY : spec.payload()).name());
     }
 
-    PayloadFormat payload() {
-        return payload;
-    }
-
-    Optional<FsyncMode> fsync() {
-        return Optional.ofNullable(fsync);
+    /** A new namespace with the given options. */
+    NamespaceSpec.Builder spec(String name) {
+        NamespaceSpec.Builder spec = NamespaceSpec.builder(name).payload(payload);
+        placement.goal().ifPresent(spec::survivalGoal);
+        placement.home().ifPresent(spec::homeRegion);
+        placement.regions().ifPresent(spec::regions);
+        Optional.ofNullable(fsync).ifPresent(spec::fsync);
+        retention().ifPresent(spec::retention);
+        dedup().ifPresent(spec::dedupWindow);
+        messageBytes().ifPresent(spec::messageBytesMax);
+        presence().ifPresent(spec::presence);
+        return spec;
     }
 
     /** The given options, except retention and presence. */
     NamespaceChange change(String name, EdgeOptions edge) {
-        return new NamespaceChange(
-                name,
-                placement.goal(),
-                placement.home(),
-                fsync(),
-                Optional.empty(),
-                dedup(),
-                messageBytes(),
-                Optional.empty(),
-                edge,
-                payload,
-                placement.regions());
+        NamespaceChange.Builder change =
+                NamespaceChange.builder(name).edge(edge).payload(payload);
+        placement.goal().ifPresent(change::survivalGoal);
+        placement.home().ifPresent(change::homeRegion);
+        placement.regions().ifPresent(change::regions);
+        Optional.ofNullable(fsync).ifPresent(change::fsync);
+        dedup().ifPresent(change::dedupWindow);
+        messageBytes().ifPresent(change::messageBytesMax);
+        return change.build();
     }
 
     PresenceChange presenceChange() {
@@ -203,11 +253,11 @@ final class NamespaceOptions {
         }
     }
 
-    Optional<Duration> dedup() {
+    private Optional<Duration> dedup() {
         return Optional.ofNullable(dedup).map(text -> Durations.parse("--dedup-window", text));
     }
 
-    OptionalLong messageBytes() {
+    private OptionalLong messageBytes() {
         return messageBytes == null
                 ? OptionalLong.empty()
                 : OptionalLong.of(Sizes.parse("--message-bytes-max", messageBytes));

@@ -5,17 +5,14 @@ import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.SkeinClient;
-import dev.skein.client.admin.FsyncMode;
 import dev.skein.client.admin.Namespace;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.NamespaceSpec;
-import dev.skein.client.admin.PayloadFormat;
-import dev.skein.client.admin.Presence;
 import dev.skein.client.admin.Retention;
-import dev.skein.client.admin.SurvivalGoal;
 import dev.skein.core.text.Durations;
 import dev.skein.core.text.Sizes;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -75,21 +72,11 @@ public final class NamespacesCommand implements Runnable {
                             defaultValue = "0",
                             description = "3 or 5; default: as the nodes allow.")
                     int voters) {
-        NamespaceSpec spec = new NamespaceSpec(
-                name,
-                shards,
-                policy.placement().goal().orElse(SurvivalGoal.DEFAULT),
-                policy.placement().home().orElse(""),
-                voters,
-                policy.fsync().orElse(FsyncMode.DEFAULT),
-                policy.retention().orElse(Retention.unlimited()),
-                policy.dedup().orElse(Duration.ZERO),
-                policy.messageBytes().orElse(0),
-                policy.presence().orElse(Presence.off()),
-                edge.options(),
-                policy.payload(),
-                policy.placement().regions().orElse(List.of()),
-                false);
+        NamespaceSpec spec = policy.spec(name)
+                .shards(shards)
+                .voters(voters)
+                .edge(edge.options())
+                .build();
         try (SkeinClient client = cluster.connect()) {
             print(cluster.output(), List.of(BlockingClient.await(client.admin().createNamespace(spec))));
         }
@@ -186,51 +173,8 @@ public final class NamespacesCommand implements Runnable {
 
     private static Map<String, Object> json(Namespace namespace) {
         NamespaceSpec spec = namespace.spec();
-        return Json.of(
-                "name",
-                spec.name(),
-                "shards",
-                spec.shards(),
-                "survivalGoal",
-                spec.survivalGoal().name(),
-                "homeRegion",
-                spec.homeRegion(),
-                "autoHome",
-                spec.autoHome(),
-                "regions",
-                spec.regions(),
-                "voters",
-                spec.voters(),
-                "fsync",
-                spec.fsync().name(),
-                "retentionAgeMs",
-                spec.retention().age().toMillis(),
-                "retentionBytesPerChannel",
-                spec.retention().bytesPerChannel(),
-                "retentionMessagesPerChannel",
-                spec.retention().messagesPerChannel(),
-                "retentionForgetChannelsAfterMs",
-                spec.retention().forgetChannelsAfter().toMillis(),
-                "retentionLatestPerKey",
-                spec.retention().latestPerKey(),
-                "dedupWindowMs",
-                spec.dedupWindow().toMillis(),
-                "messageBytesMax",
-                spec.messageBytesMax(),
-                "presence",
-                spec.presence().enabled(),
-                "presenceLeaseMs",
-                spec.presence().lease().toMillis(),
-                "membersMax",
-                spec.presence().membersMax(),
-                "joinLeave",
-                spec.presence().joinLeave(),
-                "forceJoinLeave",
-                spec.presence().forceJoinLeave(),
-                "edge",
-                EdgePolicy.json(spec.edge()),
-                "payload",
-                (spec.payload() == PayloadFormat.DEFAULT ? PayloadFormat.ANY : spec.payload()).name(),
+        Map<String, Object> json = new LinkedHashMap<>(NamespaceOptions.json(spec));
+        json.putAll(Json.of(
                 "version",
                 namespace.version(),
                 "epoch",
@@ -248,6 +192,7 @@ public final class NamespacesCommand implements Runnable {
                                 at.learners(),
                                 "homeRegion",
                                 at.homeRegion().isEmpty() ? spec.homeRegion() : at.homeRegion()))
-                        .toList());
+                        .toList()));
+        return json;
     }
 }

@@ -40,4 +40,66 @@ public record EdgeOptions(
                 EdgePayload.DEFAULT,
                 Optional.empty());
     }
+
+    /** A copy that says who may subscribe. */
+    public EdgeOptions withSubscribe(EdgeClients subscribe) {
+        return new EdgeOptions(
+                subscribe, publish, presence, history, positioning, recovery, differences, payload, userLimited);
+    }
+
+    /** A copy that says who may publish. */
+    public EdgeOptions withPublish(EdgeClients publish) {
+        return new EdgeOptions(
+                subscribe, publish, presence, history, positioning, recovery, differences, payload, userLimited);
+    }
+
+    /** A copy that says who may see members. */
+    public EdgeOptions withPresence(EdgeClients presence) {
+        return new EdgeOptions(
+                subscribe, publish, presence, history, positioning, recovery, differences, payload, userLimited);
+    }
+
+    /** A copy that says who may read history. */
+    public EdgeOptions withHistory(EdgeClients history) {
+        return new EdgeOptions(
+                subscribe, publish, presence, history, positioning, recovery, differences, payload, userLimited);
+    }
+
+    /** A copy that says whether subscriptions have positions. */
+    public EdgeOptions withPositioning(EdgeGrant positioning) {
+        return new EdgeOptions(
+                subscribe, publish, presence, history, positioning, recovery, differences, payload, userLimited);
+    }
+
+    /** A copy that says whether subscriptions recover missed messages. */
+    public EdgeOptions withRecovery(EdgeGrant recovery) {
+        return new EdgeOptions(
+                subscribe, publish, presence, history, positioning, recovery, differences, payload, userLimited);
+    }
+
+    /** A copy that says whether clients can get delta compression. */
+    public EdgeOptions withDifferences(EdgeGrant differences) {
+        return new EdgeOptions(
+                subscribe, publish, presence, history, positioning, recovery, differences, payload, userLimited);
+    }
+
+    /** A copy that says what clients may publish. */
+    public EdgeOptions withPayload(EdgePayload payload) {
+        return new EdgeOptions(
+                subscribe, publish, presence, history, positioning, recovery, differences, payload, userLimited);
+    }
+
+    /** A copy that says whether {@code name#u1,u2} is for those users only. */
+    public EdgeOptions withUserLimited(boolean userLimited) {
+        return new EdgeOptions(
+                subscribe,
+                publish,
+                presence,
+                history,
+                positioning,
+                recovery,
+                differences,
+                payload,
+                Optional.of(userLimited));
+    }
 }

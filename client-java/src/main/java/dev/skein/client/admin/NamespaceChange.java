@@ -122,182 +122,190 @@ public record NamespaceChange(
 
     /** No change yet. */
     public static NamespaceChange of(String name) {
-        return new NamespaceChange(
-                name,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                EdgeOptions.defaults());
+        return builder(name).build();
+    }
+
+    /** A builder that starts with no change. */
+    public static Builder builder(String name) {
+        return new Builder(name);
+    }
+
+    /** A builder that starts with these values. */
+    public Builder toBuilder() {
+        Builder copy = new Builder(name);
+        copy.survivalGoal = survivalGoal;
+        copy.homeRegion = homeRegion;
+        copy.fsync = fsync;
+        copy.retention = retention;
+        copy.dedupWindow = dedupWindow;
+        copy.messageBytesMax = messageBytesMax;
+        copy.presence = presence;
+        copy.edge = edge;
+        copy.payload = payload;
+        copy.regions = regions;
+        copy.retentionChange = retentionChange;
+        copy.presenceChange = presenceChange;
+        return copy;
     }
 
     /** To this home region. */
     public NamespaceChange withHomeRegion(String region) {
-        return new NamespaceChange(
-                name,
-                survivalGoal,
-                Optional.of(region),
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                retentionChange,
-                presenceChange);
+        return toBuilder().homeRegion(region).build();
     }
 
     /** To this goal. */
     public NamespaceChange withSurvivalGoal(SurvivalGoal goal) {
-        return new NamespaceChange(
-                name,
-                Optional.of(goal),
-                homeRegion,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                retentionChange,
-                presenceChange);
+        return toBuilder().survivalGoal(goal).build();
     }
 
     /** Changes the named retention settings and keeps the others. Needs feature level 7. */
     public NamespaceChange withRetentionChange(RetentionChange change) {
-        return new NamespaceChange(
-                name,
-                survivalGoal,
-                homeRegion,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                change,
-                presenceChange);
+        return toBuilder().retentionChange(change).build();
     }
 
     /** Changes the named presence settings and keeps the others. Needs feature level 7. */
     public NamespaceChange withPresenceChange(PresenceChange change) {
-        return new NamespaceChange(
-                name,
-                survivalGoal,
-                homeRegion,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                retentionChange,
-                change);
+        return toBuilder().presenceChange(change).build();
     }
 
     /** Replaces all retention settings. To keep some, use {@link #withRetentionChange}. */
     public NamespaceChange withRetention(Retention retention) {
-        return new NamespaceChange(
-                name,
-                survivalGoal,
-                homeRegion,
-                fsync,
-                Optional.of(retention),
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                retentionChange,
-                presenceChange);
+        return toBuilder().retention(retention).build();
     }
 
     /** Replaces all presence settings. To keep some, use {@link #withPresenceChange}. */
     public NamespaceChange withPresence(Presence presence) {
-        return new NamespaceChange(
-                name,
-                survivalGoal,
-                homeRegion,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                Optional.of(presence),
-                edge,
-                payload,
-                regions,
-                retentionChange,
-                presenceChange);
+        return toBuilder().presence(presence).build();
     }
 
     /** With this changed of what clients of the edge may do. */
     public NamespaceChange withEdge(EdgeOptions edge) {
-        return new NamespaceChange(
-                name,
-                survivalGoal,
-                homeRegion,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                retentionChange,
-                presenceChange);
+        return toBuilder().edge(edge).build();
     }
 
     /** With this payload format for every publisher. */
     public NamespaceChange withPayload(PayloadFormat payload) {
-        return new NamespaceChange(
-                name,
-                survivalGoal,
-                homeRegion,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                retentionChange,
-                presenceChange);
+        return toBuilder().payload(payload).build();
     }
 
     /** To these regions only; empty: to all. Replicas elsewhere move and are then deleted. Needs feature level 5. */
     public NamespaceChange withRegions(List<String> regions) {
-        return new NamespaceChange(
-                name,
-                survivalGoal,
-                homeRegion,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                Optional.of(regions),
-                retentionChange,
-                presenceChange);
+        return toBuilder().regions(regions).build();
     }
 
     /** To leaders that follow the publishers. {@link #withHomeRegion} ends that. Needs feature level 5. */
     public NamespaceChange withAutoHome() {
         return withHomeRegion("auto");
+    }
+
+    /** Sets options by name. Not thread-safe. */
+    public static final class Builder {
+        private final String name;
+        private Optional<SurvivalGoal> survivalGoal = Optional.empty();
+        private Optional<String> homeRegion = Optional.empty();
+        private Optional<FsyncMode> fsync = Optional.empty();
+        private Optional<Retention> retention = Optional.empty();
+        private Optional<Duration> dedupWindow = Optional.empty();
+        private OptionalLong messageBytesMax = OptionalLong.empty();
+        private Optional<Presence> presence = Optional.empty();
+        private EdgeOptions edge = EdgeOptions.defaults();
+        private PayloadFormat payload = PayloadFormat.DEFAULT;
+        private Optional<List<String>> regions = Optional.empty();
+        private RetentionChange retentionChange = RetentionChange.none();
+        private PresenceChange presenceChange = PresenceChange.none();
+
+        private Builder(String name) {
+            this.name = name;
+        }
+
+        /** What its messages must outlive. */
+        public Builder survivalGoal(SurvivalGoal survivalGoal) {
+            this.survivalGoal = Optional.of(survivalGoal);
+            return this;
+        }
+
+        /** Where its leaders prefer to be, or {@code auto} for leaders that follow the publishers. */
+        public Builder homeRegion(String homeRegion) {
+            this.homeRegion = Optional.of(homeRegion);
+            return this;
+        }
+
+        /** When an acknowledged message is on disk. */
+        public Builder fsync(FsyncMode fsync) {
+            this.fsync = Optional.of(fsync);
+            return this;
+        }
+
+        /** Replaces all retention settings. */
+        public Builder retention(Retention retention) {
+            this.retention = Optional.of(retention);
+            return this;
+        }
+
+        /** How long a message id is remembered. */
+        public Builder dedupWindow(Duration dedupWindow) {
+            this.dedupWindow = Optional.of(dedupWindow);
+            return this;
+        }
+
+        /** The size of the largest message. */
+        public Builder messageBytesMax(long messageBytesMax) {
+            this.messageBytesMax = OptionalLong.of(messageBytesMax);
+            return this;
+        }
+
+        /** Replaces all presence settings. */
+        public Builder presence(Presence presence) {
+            this.presence = Optional.of(presence);
+            return this;
+        }
+
+        /** Changes the named gateway options and keeps the others. */
+        public Builder edge(EdgeOptions edge) {
+            this.edge = edge;
+            return this;
+        }
+
+        /** What every publisher must send from now on. */
+        public Builder payload(PayloadFormat payload) {
+            this.payload = payload;
+            return this;
+        }
+
+        /** The only regions that may store it; empty for all. */
+        public Builder regions(List<String> regions) {
+            this.regions = Optional.of(regions);
+            return this;
+        }
+
+        /** Changes the named retention settings and keeps the others. */
+        public Builder retentionChange(RetentionChange retentionChange) {
+            this.retentionChange = retentionChange;
+            return this;
+        }
+
+        /** Changes the named presence settings and keeps the others. */
+        public Builder presenceChange(PresenceChange presenceChange) {
+            this.presenceChange = presenceChange;
+            return this;
+        }
+
+        /** Returns the options that are set. The cluster validates them. */
+        public NamespaceChange build() {
+            return new NamespaceChange(
+                    name,
+                    survivalGoal,
+                    homeRegion,
+                    fsync,
+                    retention,
+                    dedupWindow,
+                    messageBytesMax,
+                    presence,
+                    edge,
+                    payload,
+                    regions,
+                    retentionChange,
+                    presenceChange);
+        }
     }
 }

@@ -102,188 +102,194 @@ public record NamespaceSpec(
 
     /** A namespace with the cluster's defaults. */
     public static NamespaceSpec named(String name) {
-        return new NamespaceSpec(
-                name,
-                0,
-                SurvivalGoal.DEFAULT,
-                "",
-                0,
-                FsyncMode.DEFAULT,
-                Retention.unlimited(),
-                Duration.ZERO,
-                0,
-                Presence.off(),
-                EdgeOptions.defaults());
+        return builder(name).build();
+    }
+
+    /** A builder that starts with the cluster's defaults. */
+    public static Builder builder(String name) {
+        return new Builder(name);
+    }
+
+    /** A builder that starts with these values. */
+    public Builder toBuilder() {
+        Builder copy = new Builder(name);
+        copy.shards = shards;
+        copy.survivalGoal = survivalGoal;
+        copy.homeRegion = homeRegion;
+        copy.voters = voters;
+        copy.fsync = fsync;
+        copy.retention = retention;
+        copy.dedupWindow = dedupWindow;
+        copy.messageBytesMax = messageBytesMax;
+        copy.presence = presence;
+        copy.edge = edge;
+        copy.payload = payload;
+        copy.regions = regions;
+        copy.autoHome = autoHome;
+        return copy;
     }
 
     /** With this many shards. */
     public NamespaceSpec withShards(int shards) {
-        return new NamespaceSpec(
-                name,
-                shards,
-                survivalGoal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                autoHome);
+        return toBuilder().shards(shards).build();
     }
 
     /** With this goal. */
     public NamespaceSpec withSurvivalGoal(SurvivalGoal goal) {
-        return new NamespaceSpec(
-                name,
-                shards,
-                goal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                autoHome);
+        return toBuilder().survivalGoal(goal).build();
     }
 
     /** With this home region. */
     public NamespaceSpec withHomeRegion(String region) {
-        return new NamespaceSpec(
-                name,
-                shards,
-                survivalGoal,
-                region,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                autoHome);
+        return toBuilder().homeRegion(region).build();
     }
 
     /** With this retention. */
     public NamespaceSpec withRetention(Retention retention) {
-        return new NamespaceSpec(
-                name,
-                shards,
-                survivalGoal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                autoHome);
+        return toBuilder().retention(retention).build();
     }
 
     /** With this presence. */
     public NamespaceSpec withPresence(Presence presence) {
-        return new NamespaceSpec(
-                name,
-                shards,
-                survivalGoal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                autoHome);
+        return toBuilder().presence(presence).build();
     }
 
     /** With these options for clients of the edge. */
     public NamespaceSpec withEdge(EdgeOptions edge) {
-        return new NamespaceSpec(
-                name,
-                shards,
-                survivalGoal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                autoHome);
+        return toBuilder().edge(edge).build();
     }
 
     /** With this payload format for every publisher. */
     public NamespaceSpec withPayload(PayloadFormat payload) {
-        return new NamespaceSpec(
-                name,
-                shards,
-                survivalGoal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                autoHome);
+        return toBuilder().payload(payload).build();
     }
 
     /** Stored in these regions only; empty: in all. Needs feature level 5. */
     public NamespaceSpec withRegions(List<String> regions) {
-        return new NamespaceSpec(
-                name,
-                shards,
-                survivalGoal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                autoHome);
+        return toBuilder().regions(regions).build();
     }
 
     /** With leaders that follow the publishers, or not. Needs feature level 5. */
     public NamespaceSpec withAutoHome(boolean autoHome) {
-        return new NamespaceSpec(
-                name,
-                shards,
-                survivalGoal,
-                homeRegion,
-                voters,
-                fsync,
-                retention,
-                dedupWindow,
-                messageBytesMax,
-                presence,
-                edge,
-                payload,
-                regions,
-                autoHome);
+        return toBuilder().autoHome(autoHome).build();
+    }
+
+    /** Sets options by name. Not thread-safe. */
+    public static final class Builder {
+        private final String name;
+        private int shards;
+        private SurvivalGoal survivalGoal = SurvivalGoal.DEFAULT;
+        private String homeRegion = "";
+        private int voters;
+        private FsyncMode fsync = FsyncMode.DEFAULT;
+        private Retention retention = Retention.unlimited();
+        private Duration dedupWindow = Duration.ZERO;
+        private long messageBytesMax;
+        private Presence presence = Presence.off();
+        private EdgeOptions edge = EdgeOptions.defaults();
+        private PayloadFormat payload = PayloadFormat.DEFAULT;
+        private List<String> regions = List.of();
+        private boolean autoHome;
+
+        private Builder(String name) {
+            this.name = name;
+        }
+
+        /** The number of shards, 1 to 1,024. It cannot be changed later. */
+        public Builder shards(int shards) {
+            this.shards = shards;
+            return this;
+        }
+
+        /** What its messages must outlive. */
+        public Builder survivalGoal(SurvivalGoal survivalGoal) {
+            this.survivalGoal = survivalGoal;
+            return this;
+        }
+
+        /** Where its leaders prefer to be. */
+        public Builder homeRegion(String homeRegion) {
+            this.homeRegion = homeRegion;
+            return this;
+        }
+
+        /** The voters of each shard, 3 or 5. */
+        public Builder voters(int voters) {
+            this.voters = voters;
+            return this;
+        }
+
+        /** When an acknowledged message is on disk. */
+        public Builder fsync(FsyncMode fsync) {
+            this.fsync = fsync;
+            return this;
+        }
+
+        /** How long messages are kept. */
+        public Builder retention(Retention retention) {
+            this.retention = retention;
+            return this;
+        }
+
+        /** How long a message id is remembered. */
+        public Builder dedupWindow(Duration dedupWindow) {
+            this.dedupWindow = dedupWindow;
+            return this;
+        }
+
+        /** The size of the largest message. */
+        public Builder messageBytesMax(long messageBytesMax) {
+            this.messageBytesMax = messageBytesMax;
+            return this;
+        }
+
+        /** Whether and how channels track their members. */
+        public Builder presence(Presence presence) {
+            this.presence = presence;
+            return this;
+        }
+
+        /** What gateway clients may do. */
+        public Builder edge(EdgeOptions edge) {
+            this.edge = edge;
+            return this;
+        }
+
+        /** What every publisher must send. */
+        public Builder payload(PayloadFormat payload) {
+            this.payload = payload;
+            return this;
+        }
+
+        /** The only regions that may store it; empty for all. */
+        public Builder regions(List<String> regions) {
+            this.regions = regions;
+            return this;
+        }
+
+        /** Whether each shard's leader follows its publishers. */
+        public Builder autoHome(boolean autoHome) {
+            this.autoHome = autoHome;
+            return this;
+        }
+
+        /** Returns the options that are set. The cluster validates them. */
+        public NamespaceSpec build() {
+            return new NamespaceSpec(
+                    name,
+                    shards,
+                    survivalGoal,
+                    homeRegion,
+                    voters,
+                    fsync,
+                    retention,
+                    dedupWindow,
+                    messageBytesMax,
+                    presence,
+                    edge,
+                    payload,
+                    regions,
+                    autoHome);
+        }
     }
 }

@@ -22,4 +22,24 @@ public record Presence(boolean enabled, Duration lease, int membersMax, boolean 
     public static Presence on() {
         return new Presence(true, Duration.ZERO, 0, false, false);
     }
+
+    /** A copy that says how long the members of a failed node stay listed. */
+    public Presence withLease(Duration lease) {
+        return new Presence(enabled, lease, membersMax, joinLeave, forceJoinLeave);
+    }
+
+    /** A copy that says how many members a channel may have. */
+    public Presence withMembersMax(int membersMax) {
+        return new Presence(enabled, lease, membersMax, joinLeave, forceJoinLeave);
+    }
+
+    /** A copy that says whether subscribers can ask for join and leave events. */
+    public Presence withJoinLeave(boolean joinLeave) {
+        return new Presence(enabled, lease, membersMax, joinLeave, forceJoinLeave);
+    }
+
+    /** A copy that says whether all subscribers get join and leave events. */
+    public Presence withForceJoinLeave(boolean forceJoinLeave) {
+        return new Presence(enabled, lease, membersMax, joinLeave, forceJoinLeave);
+    }
 }

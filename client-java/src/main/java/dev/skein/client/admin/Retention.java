@@ -39,4 +39,24 @@ public record Retention(
     public Retention withLatestPerKey() {
         return new Retention(age, bytesPerChannel, messagesPerChannel, forgetChannelsAfter, true);
     }
+
+    /** A copy that says how long messages are kept. */
+    public Retention withAge(Duration age) {
+        return new Retention(age, bytesPerChannel, messagesPerChannel, forgetChannelsAfter, latestPerKey);
+    }
+
+    /** A copy with this size limit of a channel. */
+    public Retention withBytesPerChannel(long bytesPerChannel) {
+        return new Retention(age, bytesPerChannel, messagesPerChannel, forgetChannelsAfter, latestPerKey);
+    }
+
+    /** A copy that says how many messages a channel keeps. */
+    public Retention withMessagesPerChannel(long messagesPerChannel) {
+        return new Retention(age, bytesPerChannel, messagesPerChannel, forgetChannelsAfter, latestPerKey);
+    }
+
+    /** A copy with this idle time after which an empty channel is deleted. */
+    public Retention withForgetChannelsAfter(Duration forgetChannelsAfter) {
+        return new Retention(age, bytesPerChannel, messagesPerChannel, forgetChannelsAfter, latestPerKey);
+    }
 }

@@ -56,7 +56,6 @@ final class CommandPlanner {
         }
         try {
             FeatureGate.require(machine.state(), wanted);
-
         } catch (ReplicationException tooLow) {
             return CompletableFuture.failedFuture(tooLow);
         }

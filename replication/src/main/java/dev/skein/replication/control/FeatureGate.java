@@ -3,11 +3,7 @@ package dev.skein.replication.control;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
-import dev.skein.proto.admin.v1.AlterNamespaceRequest;
-import dev.skein.proto.admin.v1.NamespaceSpec;
-import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Permission;
-import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
@@ -79,7 +75,7 @@ public final class FeatureGate {
 
     /** Refuses a command that the committed level does not allow; see {@link #require(ControlState, int, String)}. */
     public static void require(ControlState state, ControlCommand command) {
-        requireNamespaceOptions(state, command);
+        NamespaceRules.levels(command, (option, level) -> require(state, level, option));
         requirePermissions(state, command);
         if (hasExtendedPattern(command)) {
             require(state, FeatureLevel.COMBINED, "these characters in a pattern");
@@ -101,31 +97,6 @@ public final class FeatureGate {
             require(state, FeatureLevel.COMBINED, "changing a group's settings");
         } else if (command.hasCreateGroup() || command.hasChangeGroup()) {
             require(state, FeatureLevel.CONSUMER_GROUPS, "consumer groups");
-        }
-    }
-
-    private static void requireNamespaceOptions(ControlState state, ControlCommand command) {
-        NamespaceSpec spec = command.getCreateNamespace();
-        AlterNamespaceRequest change = command.getAlterNamespace();
-        if (spec.getRegionsCount() > 0 || change.getResidency().getRegionsCount() > 0) {
-            require(state, FeatureLevel.ELASTIC, "data residency");
-        }
-        if (change.hasRetentionChange() || change.hasPresenceChange()) {
-            require(state, FeatureLevel.COMBINED, "changing single retention or presence settings");
-        }
-        if (spec.getAutoHome() || change.getAutoHome()) {
-            require(state, FeatureLevel.ELASTIC, "an automatic home region");
-        }
-        Retention retention = command.hasCreateNamespace() ? spec.getRetention() : change.getRetention();
-        if (retention.getForgetChannelsAfterMs() != 0) {
-            require(state, FeatureLevel.BOUNDED_STATE, "forgetting idle channels");
-        }
-        if (retention.getLatestPerKey()) {
-            require(state, FeatureLevel.DELETION, "retention by key");
-        }
-        PayloadFormat payload = command.hasCreateNamespace() ? spec.getPayload() : change.getPayload();
-        if (payload != PayloadFormat.PAYLOAD_FORMAT_UNSPECIFIED && payload != PayloadFormat.PAYLOAD_FORMAT_ANY) {
-            require(state, FeatureLevel.PAYLOAD_FORMAT, "the namespace option payload");
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.skein.server.admin;
 
 import dev.skein.core.Backoff;
+import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
@@ -9,7 +10,6 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.replication.control.SmallCluster;
 import dev.skein.server.config.ClusterConfig;
-import dev.skein.server.config.NamespaceConfig;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.wire.Errors;
@@ -76,7 +76,7 @@ public final class Bootstrap {
     }
 
     private void step() {
-        Optional<NamespaceConfig> missing = missingNamespace(replication.control());
+        Optional<NamespaceSpec> missing = missingNamespace(replication.control());
         if (missing.isEmpty()) {
             warnOfMissingReplicas(replication.control());
             complete.countDown();
@@ -103,11 +103,11 @@ public final class Bootstrap {
         return FeatureGate.isAboutToRise(replication.control()) && levelWaits++ < LEVEL_WAITS_MAX;
     }
 
-    private void create(NamespaceConfig namespace) {
-        control.propose(ControlCommand.newBuilder().setCreateNamespace(namespace.toSpec()))
+    private void create(NamespaceSpec namespace) {
+        control.propose(ControlCommand.newBuilder().setCreateNamespace(namespace))
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) {
-                        log.info("created namespace {}", namespace.name());
+                        log.info("created namespace {}", namespace.getName());
                         backoff.reset();
                         again(0);
                     } else {
@@ -116,9 +116,9 @@ public final class Bootstrap {
                 });
     }
 
-    private void failed(NamespaceConfig namespace, Error error) {
+    private void failed(NamespaceSpec namespace, Error error) {
         if (error.getReason() != Reason.REASON_ALREADY_EXISTS) {
-            tell("namespace " + namespace.name() + " cannot be created yet: " + Errors.shortName(error.getReason())
+            tell("namespace " + namespace.getName() + " cannot be created yet: " + Errors.shortName(error.getReason())
                     + ": " + error.getText());
         }
         again(backoff.next().toMillis());
@@ -140,7 +140,7 @@ public final class Bootstrap {
         }
     }
 
-    private Optional<NamespaceConfig> missingNamespace(ControlState state) {
+    private Optional<NamespaceSpec> missingNamespace(ControlState state) {
         if (state.getNamespaceDeletions() > 0) {
             // The file describes a new cluster. It must not bring back a namespace that was deleted.
             return Optional.empty();
@@ -149,7 +149,7 @@ public final class Bootstrap {
                 .map(namespace -> namespace.getSpec().getName())
                 .collect(Collectors.toSet());
         return cluster.namespaces().stream()
-                .filter(namespace -> !present.contains(namespace.name()))
+                .filter(namespace -> !present.contains(namespace.getName()))
                 .findFirst();
     }
 }

@@ -10,7 +10,7 @@ import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.replication.control.EdgeRules;
-import dev.skein.server.messaging.publish.PublishCheck;
+import dev.skein.server.config.NamespaceBounds;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -23,11 +23,6 @@ public final class NamespaceChecks {
 
     /** Status and gossip call the control group so. */
     private static final String RESERVED = "control";
-
-    /** So long a publish may be tried, again and again under its messages' ids. */
-    private static final long DEDUP_WINDOW_MS_MIN = PublishCheck.TIMEOUT_MILLIS_MAX;
-
-    private static final long DEDUP_WINDOW_MS_MAX = 7L * 24 * 3_600_000;
 
     /** As a home region it asks for an automatic home, unless a region has this name. */
     private static final String AUTO = "auto";
@@ -61,11 +56,7 @@ public final class NamespaceChecks {
         ChannelName.checkNamespace(spec.getName());
         Checks.check(
                 !spec.getName().equals(RESERVED), "name", RESERVED, "another name; the control group has this one");
-        Checks.check(
-                spec.getShards() >= 0 && spec.getShards() <= Limits.SHARDS_MAX,
-                "shards",
-                Integer.toUnsignedString(spec.getShards()),
-                "1 to " + Limits.SHARDS_MAX + ", or 0 for " + Limits.SHARDS_DEFAULT);
+        NamespaceBounds.SHARDS.check("shards", Integer.toUnsignedLong(spec.getShards()), Limits.SHARDS_DEFAULT);
         known("survival_goal", spec.getSurvivalGoal() != SurvivalGoal.UNRECOGNIZED, spec.getSurvivalGoalValue());
         known("fsync", spec.getFsync() != FsyncMode.UNRECOGNIZED, spec.getFsyncValue());
         known("payload", spec.getPayload() != PayloadFormat.UNRECOGNIZED, spec.getPayloadValue());
@@ -123,7 +114,7 @@ public final class NamespaceChecks {
         int voters = spec.getVoters();
         boolean zone = spec.getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_ZONE;
         Checks.check(
-                voters == 0 || voters == 3 || (voters == 5 && !zone),
+                NamespaceBounds.allowsVoters(spec.getSurvivalGoal(), voters),
                 "voters",
                 Integer.toUnsignedString(voters),
                 zone ? "3 for survival goal ZONE, or 0" : "3, 5, or 0 for what the goal suggests");
@@ -145,34 +136,16 @@ public final class NamespaceChecks {
     }
 
     private static void dedupWindow(long millis) {
-        Checks.check(
-                millis == 0 || (millis >= DEDUP_WINDOW_MS_MIN && millis <= DEDUP_WINDOW_MS_MAX),
-                "dedup_window_ms",
-                Long.toUnsignedString(millis),
-                DEDUP_WINDOW_MS_MIN + " to " + DEDUP_WINDOW_MS_MAX + ", or 0 for the default");
+        NamespaceBounds.DEDUP_WINDOW_MS.check("dedup_window_ms", millis, "the default");
     }
 
     private static void messageBytes(long bytes) {
-        Checks.check(
-                bytes >= 0 && bytes <= Limits.MESSAGE_BYTES_CEILING,
-                "message_bytes_max",
-                Long.toUnsignedString(bytes),
-                "1 to " + Limits.MESSAGE_BYTES_CEILING + ", or 0 for " + Limits.MESSAGE_BYTES_DEFAULT);
+        NamespaceBounds.MESSAGE_BYTES.check("message_bytes_max", bytes, Limits.MESSAGE_BYTES_DEFAULT);
     }
 
     private static void presence(Presence presence) {
-        long lease = presence.getLeaseMs();
-        Checks.check(
-                lease == 0 || lease >= Limits.PRESENCE_LEASE_MS_MIN && lease <= Limits.PRESENCE_LEASE_MS_MAX,
-                "presence.lease_ms",
-                Long.toUnsignedString(lease),
-                Limits.PRESENCE_LEASE_MS_MIN + " to " + Limits.PRESENCE_LEASE_MS_MAX + ", or 0 for "
-                        + Limits.PRESENCE_LEASE_MS_DEFAULT);
-        int members = presence.getMembersMax();
-        Checks.check(
-                members >= 0 && members <= Limits.MEMBERS_CEILING,
-                "presence.members_max",
-                Integer.toUnsignedString(members),
-                "1 to " + Limits.MEMBERS_CEILING + ", or 0 for " + Limits.MEMBERS_DEFAULT);
+        NamespaceBounds.LEASE_MS.check("presence.lease_ms", presence.getLeaseMs(), Limits.PRESENCE_LEASE_MS_DEFAULT);
+        NamespaceBounds.MEMBERS.check(
+                "presence.members_max", Integer.toUnsignedLong(presence.getMembersMax()), Limits.MEMBERS_DEFAULT);
     }
 }

@@ -3,6 +3,8 @@ package dev.skein.server.config;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Limits;
 import dev.skein.core.NodeId;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.SurvivalGoal;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +33,7 @@ public record ClusterConfig(
         List<String> regions,
         Timing timing,
         List<NodeEntry> nodes,
-        List<NamespaceConfig> namespaces,
+        List<NamespaceSpec> namespaces,
         List<String> seeds,
         List<String> founders,
         Optional<String> foundingHash) {
@@ -57,7 +59,7 @@ public record ClusterConfig(
         Timing timing = section.has(Options.TIMING) || founds ? Timing.read(section) : Timing.Preset.AUTO.timing;
         List<Section> nodes = section.sections(Options.NODES);
         List<Section> namespaces = section.has(Options.NAMESPACES) || founds ? namespaces(section) : List.of();
-        Function<Section, NamespaceConfig> namespace = each -> NamespaceConfig.read(each, regions);
+        Function<Section, NamespaceSpec> namespace = each -> NamespaceKeys.read(each, regions);
         ClusterConfig cluster = new ClusterConfig(
                 name,
                 regions,
@@ -84,7 +86,7 @@ public record ClusterConfig(
         section.print(list, "[]");
         return section.has(list)
                 ? section.sections(list)
-                : section.sectionsOf(list, Options.NAMESPACE, ChannelName.DEFAULT_NAMESPACE);
+                : section.sectionsOf(list, NamespaceKeys.NAMESPACE, ChannelName.DEFAULT_NAMESPACE);
     }
 
     /** The founding member of that id. */
@@ -178,14 +180,14 @@ public record ClusterConfig(
                 ? Math.min(regions.size(), founders.isEmpty() ? REGIONS_MAX : founders.size())
                 : nodes.stream().map(NodeEntry::region).distinct().count();
         for (int i = 0; i < namespaces.size(); i++) {
-            NamespaceConfig namespace = namespaces.get(i);
-            refuseSecond(sections.get(i), names, namespace.name(), Options.NAMESPACE);
-            long usable = namespace.regions().isEmpty()
+            NamespaceSpec namespace = namespaces.get(i);
+            refuseSecond(sections.get(i), names, namespace.getName(), NamespaceKeys.NAMESPACE);
+            long usable = namespace.getRegionsList().isEmpty()
                     ? regionsWithNodes
-                    : Math.min(regionsWithNodes, namespace.regions().size());
-            if (namespace.survivalGoal() == NamespaceConfig.Goal.REGION && usable < 3) {
+                    : Math.min(regionsWithNodes, namespace.getRegionsList().size());
+            if (namespace.getSurvivalGoal() == SurvivalGoal.SURVIVAL_GOAL_REGION && usable < 3) {
                 String expected = "nodes in at least 3 regions, have " + usable;
-                sections.get(i).refuse(Options.SURVIVAL_GOAL, "region", expected);
+                sections.get(i).refuse(NamespaceKeys.SURVIVAL_GOAL, "region", expected);
             }
         }
     }

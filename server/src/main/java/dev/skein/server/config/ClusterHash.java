@@ -1,6 +1,11 @@
 package dev.skein.server.config;
 
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.MessageOrBuilder;
 import dev.skein.proto.admin.v1.EdgeOptions;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.admin.v1.Presence;
+import dev.skein.proto.admin.v1.Retention;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -48,7 +53,7 @@ final class ClusterHash {
         timing(out, cluster.timing());
         cluster.nodes().stream().sorted(Comparator.comparing(NodeEntry::id)).forEach(node -> node(out, node));
         cluster.namespaces().stream()
-                .sorted(Comparator.comparing(NamespaceConfig::name))
+                .sorted(Comparator.comparing(NamespaceSpec::getName))
                 .forEach(namespace -> namespace(out, namespace));
         return out.toString();
     }
@@ -68,53 +73,62 @@ final class ClusterHash {
         line(out, "node", node.id(), node.region(), node.zone(), node.peer(), node.client());
     }
 
-    private static void namespace(StringBuilder out, NamespaceConfig namespace) {
+    private static void namespace(StringBuilder out, NamespaceSpec namespace) {
+        Retention retention = namespace.getRetention();
         line(
                 out,
                 "namespace",
-                namespace.name(),
-                namespace.shards(),
-                namespace.survivalGoal(),
-                namespace.homeRegion(),
-                namespace.voters(),
-                namespace.fsync(),
-                namespace.retentionAge().toMillis(),
-                namespace.retentionBytes(),
-                namespace.retentionMessages(),
-                namespace.dedupWindow().toMillis(),
-                namespace.messageSizeMax());
+                namespace.getName(),
+                namespace.getShards(),
+                word(namespace.getSurvivalGoal().getValueDescriptor()),
+                namespace.getHomeRegion(),
+                namespace.getVoters(),
+                word(namespace.getFsync().getValueDescriptor()),
+                retention.getAgeMs(),
+                retention.getBytesPerChannel(),
+                retention.getMessagesPerChannel(),
+                namespace.getDedupWindowMs(),
+                namespace.getMessageBytesMax());
         // Only where they say something: a cluster that was there before they could be said keeps its hash.
-        if (!namespace.forgetChannelsAfter().isZero()) {
-            line(out, "forgetChannelsAfter", namespace.forgetChannelsAfter().toMillis());
+        if (retention.getForgetChannelsAfterMs() != 0) {
+            line(out, "forgetChannelsAfter", retention.getForgetChannelsAfterMs());
         }
-        if (namespace.latestPerKey()) {
-            line(out, "latestPerKey", true);
-        }
-        if (namespace.payload() != NamespaceConfig.Payload.ANY) {
-            line(out, "payload", namespace.payload());
-        }
-        if (namespace.autoHome()) {
-            line(out, "autoHome", true);
-        }
-        namespace.regions().forEach(region -> line(out, "residency", region));
-        PresenceConfig presence = namespace.presence();
-        if (!presence.equals(PresenceConfig.OFF)) {
+        laterFields(out, retention, Retention.LATEST_PER_KEY_FIELD_NUMBER);
+        laterFields(out, namespace.toBuilder().clearRegions(), NamespaceSpec.PAYLOAD_FIELD_NUMBER);
+        namespace.getRegionsList().forEach(region -> line(out, "residency", region));
+        if (namespace.hasPresence()) {
+            Presence presence = namespace.getPresence();
+            String asked = presence.getJoinLeave() ? "ASKED" : "NONE";
             line(
                     out,
                     "presence",
-                    presence.enabled(),
-                    presence.lease().toMillis(),
-                    presence.membersMax(),
-                    presence.joinLeave());
+                    presence.getEnabled(),
+                    presence.getLeaseMs(),
+                    presence.getMembersMax(),
+                    presence.getForceJoinLeave() ? "ALL" : asked);
         }
-        if (!namespace.edge().equals(EdgeOptions.getDefaultInstance())) {
+        if (!namespace.getEdge().equals(EdgeOptions.getDefaultInstance())) {
             Map<String, Object> defaults = EdgeRuleWords.print(EdgeOptions.getDefaultInstance());
-            EdgeRuleWords.print(namespace.edge()).forEach((key, value) -> {
+            EdgeRuleWords.print(namespace.getEdge()).forEach((key, value) -> {
                 if (FIRST_EDGE_KEYS.contains(key) || !value.equals(defaults.get(key))) {
                     line(out, "edge", key, value);
                 }
             });
         }
+    }
+
+    /** One line for each field from this number on that is set, in the order of their numbers. */
+    private static void laterFields(StringBuilder out, MessageOrBuilder settings, int firstNumber) {
+        settings.getAllFields().forEach((field, value) -> {
+            if (field.getNumber() >= firstNumber) {
+                line(out, field.getJsonName(), value instanceof EnumValueDescriptor constant ? word(constant) : value);
+            }
+        });
+    }
+
+    private static String word(EnumValueDescriptor constant) {
+        int prefix = constant.getType().getValues().get(0).getName().length() - "UNSPECIFIED".length();
+        return constant.getName().substring(prefix);
     }
 
     /** No value can hold a space, so that the line is unambiguous. */

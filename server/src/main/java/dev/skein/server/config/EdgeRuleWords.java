@@ -3,7 +3,6 @@ package dev.skein.server.config;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.skein.proto.admin.v1.EdgeOptions;
-import dev.skein.replication.control.EdgeRules;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,28 +18,6 @@ final class EdgeRuleWords {
             EdgeOptions.getDescriptor().getFields();
 
     private EdgeRuleWords() {}
-
-    static EdgeOptions read(Section section) {
-        EdgeOptions.Builder options = EdgeOptions.newBuilder();
-        for (Option<?> option : Options.EDGE_RULES.children) {
-            FieldDescriptor field = field(option.key);
-            Object value = section.get(option);
-            if (!value.equals(option.fallback)) {
-                options.setField(
-                        field,
-                        value instanceof String word
-                                ? field.getEnumType()
-                                        .findValueByNumber(words(field).indexOf(word) + 1)
-                                : value);
-            }
-        }
-        String problem = EdgeRules.problem(options.build());
-        if (problem != null) {
-            // It begins with "edge.", as the section's name ends.
-            section.problems().add(section.name(problem.substring(problem.indexOf('.') + 1)));
-        }
-        return options.build();
-    }
 
     /** All options and what holds, defaults too. */
     static Map<String, Object> print(EdgeOptions options) {

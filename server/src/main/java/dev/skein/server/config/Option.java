@@ -84,6 +84,10 @@ final class Option<T> {
                 ValueType.word(List.of(byDefault.getDeclaringClass().getEnumConstants())));
     }
 
+    <E extends Enum<E>> Option<E> constant(String key, E byDefault) {
+        return value(key, byDefault, ValueType.constant(byDefault.getDeclaringClass()));
+    }
+
     Option<T> list() {
         list = true;
         return this;

@@ -1,6 +1,6 @@
 package dev.skein.server.config;
 
-import static java.time.Duration.ZERO;
+import static dev.skein.server.config.ValueType.matching;
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
@@ -8,21 +8,15 @@ import static java.time.Duration.ofSeconds;
 
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
-import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.replication.CatchUpRate;
 import dev.skein.replication.DiskRules;
 import dev.skein.replication.ScrubConfig;
 import dev.skein.replication.control.ReplicaBudget;
-import dev.skein.server.config.NamespaceConfig.Fsync;
-import dev.skein.server.config.NamespaceConfig.Goal;
-import dev.skein.server.config.NamespaceConfig.Payload;
-import dev.skein.server.config.PresenceConfig.JoinLeave;
 import dev.skein.server.config.Timing.Preset;
 import dev.skein.server.config.TransportConfig.ClientCertificates;
 import dev.skein.server.config.allow.AllowList;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.regex.Pattern;
 
 /**
@@ -35,14 +29,11 @@ import java.util.regex.Pattern;
 final class Options {
 
     private static final ValueType<String> NODE_NAME =
-            name("[a-z][a-z0-9-]{0,62}", "1 to 63 lower-case letters, digits or '-', starting with a letter");
+            matching("[a-z][a-z0-9-]{0,62}", "1 to 63 lower-case letters, digits or '-', starting with a letter");
     private static final ValueType<String> PLACE = ValueType.text(NodeEntry.PLACE, NodeEntry.PLACE_EXPECTED);
     private static final ValueType<String> ADDRESS = ValueType.text(Address::isReachable, Address.REACHABLE);
     private static final ValueType<String> CLUSTER_NAME =
-            name("[a-z][a-z0-9-]{0,31}", "1 to 32 lower-case letters, digits or '-', starting with a letter");
-    private static final ValueType<String> NAMESPACE_NAME = name(
-            "(?!control$)[a-z][a-z0-9_-]{0,63}",
-            "1 to 64 lower-case letters, digits, '-' or '_', starting with a letter, not control");
+            matching("[a-z][a-z0-9-]{0,31}", "1 to 32 lower-case letters, digits or '-', starting with a letter");
     private static final long TIB = 1L << 40;
     private static final String PEM = "a PEM file";
     private static final ValueType<String> LISTEN_ADDRESS = ValueType.text(Address::isValid, Address.EXPECTED);
@@ -66,7 +57,7 @@ final class Options {
     private static final ValueType<String> URL_PREFIX = ValueType.text(AllowList::isEntry, AllowList.EXPECTED);
     private static final ValueType<String> CHANNELS =
             ValueType.text(HookConfig::isChannelPattern, "namespace:name, namespace:prefix* or *");
-    private static final ValueType<String> METHODS = name("[^*]{1,255}\\*?|\\*", "a method, or a prefix and *");
+    private static final ValueType<String> METHODS = matching("[^*]{1,255}\\*?|\\*", "a method, or a prefix and *");
     private static final ValueType<String> HEADER_NAME = ValueType.text(
             HookConfig::isHeaderName, "a header name other than Host, Content-Type and those of the connection");
     private static final ValueType<String> HEADER_VALUE =
@@ -120,88 +111,7 @@ final class Options {
     static final Option<String> FOUNDER_CLIENT = NODES.text("client", ADDRESS).required()
             .details("Where clients reach it.");
 
-    static final Option<String> NAMESPACES = CLUSTER.mapping("namespaces").list().byDefault("`[{name: default}]`")
-            .help("Created when the cluster first starts; changed later at run time only.");
-    static final Option<String> NAMESPACE = NAMESPACES.text("name", NAMESPACE_NAME).required()
-            .details("The part of a channel's name before the colon.");
-    static final Option<Long> SHARDS = NAMESPACES.number("shards", 24, 1, Limits.SHARDS_MAX)
-            .help("Raft groups, fixed for ever. Higher: spreads load wider, costs idle load and memory.");
-    static final Option<Goal> SURVIVAL_GOAL = NAMESPACES.word("survivalGoal", Goal.ZONE)
-            .byDefault("`region` with three or more regions, otherwise `zone`")
-            .help("region or zone: what acknowledged messages outlive. Region costs a round trip between regions.");
-    static final Option<String> HOME_REGION = NAMESPACES.text("homeRegion", PLACE)
-            .values("one of `cluster.regions`, or `auto` for the first with `autoHome`").byDefault("the first")
-            .help("Where leaders prefer to be: publishing is fastest there.");
-    static final Option<Boolean> AUTO_HOME = NAMESPACES.value("autoHome", false, ValueType.FLAG)
-            .help("Each shard's leader follows its publishers, starting in the home region.");
-    static final Option<String> RESIDENCY = NAMESPACES.text("regions", PLACE).list().values("one of `cluster.regions`")
-            .byDefault("all, also those added later")
-            .help("Data residency: the only regions that may store the namespace.");
-    static final Option<Long> VOTERS = NAMESPACES.number("voters", 0, 0, 5).values("0, 3, or 5 with the goal `region`")
-            .help("3 or 5; 0: what goal and nodes suggest. More: survives more, costs disk and traffic.");
-    static final Option<Fsync> FSYNC = NAMESPACES.word("fsync", Fsync.ALWAYS)
-            .help("always: on disk before the acknowledgement.")
-            .help("interval: faster, lost if a quorum loses power at once.");
-
-    static final Option<String> RETENTION = NAMESPACES.mapping("retention")
-            .help("How long messages are kept, per channel; 0 means without limit. Higher costs disk.");
-    static final Option<Duration> AGE = RETENTION.duration("age", ZERO, ZERO, ofDays(3_650))
-            .comment("In log time.").details("Messages older than this, in log time, are removed.");
-    static final Option<Long> BYTES = RETENTION.size("bytes", 0, 0, 1L << 50)
-            .comment("Of message bodies.").details("A channel keeps at least this many bytes of its newest messages.");
-    static final Option<Long> MESSAGES = RETENTION.number("messages", 0, 0, Long.MAX_VALUE)
-            .comment("Messages.").details("A channel keeps at least this many of its newest messages.");
-    static final Option<Duration> FORGET_CHANNELS = RETENTION.duration("forgetChannelsAfter", ZERO, ZERO, ofDays(3_650))
-            .help("Empty channels idle for this long are deleted; new channels then start above serial 1.")
-            .details("Set `age` too, because only it empties a channel. Do not forget channels that serve as locks.");
-
-    static final Option<Boolean> LATEST_PER_KEY = RETENTION.value("latestPerKey", false, ValueType.FLAG)
-            .help("A message with a key replaces the earlier one with that key in its channel.");
-
-    /** The minimum covers the longest time for which a publish is retried. */
-    static final Option<Duration> DEDUP_WINDOW =
-            NAMESPACES.duration("dedupWindow", ofMinutes(10), ofMillis(Limits.PUBLISH_TIMEOUT_MS_MAX), ofDays(7))
-            .help("How long message ids are remembered. Higher: later retries are caught, costs memory and disk.");
-
-    static final Option<Long> MESSAGE_SIZE =
-            NAMESPACES.size("messageSizeMax", 256 << 10, 1, Limits.MESSAGE_BYTES_CEILING)
-            .help("Largest message. Higher: others wait longer behind it.");
-    static final Option<Payload> PAYLOAD = NAMESPACES.word("payload", Payload.ANY)
-            .help("any, json or json_object: what every publisher must send. Choose json where browsers subscribe.")
-            .details("A payload that is not JSON disconnects a JSON client. Needs feature level 3.");
-
-    static final Option<String> PRESENCE = NAMESPACES.mapping("presence").help("Whether channels track their members.");
-    static final Option<Boolean> ENABLED = PRESENCE.value("enabled", false, ValueType.FLAG)
-            .byDefault("`true` if the `presence` mapping is present")
-            .help("Joins and leaves are written to the log.");
-    static final Option<Duration> LEASE = PRESENCE.duration("lease", ofSeconds(15),
-                    ofMillis(Limits.PRESENCE_LEASE_MS_MIN), ofMillis(Limits.PRESENCE_LEASE_MS_MAX))
-            .help("How long members of a failed node stay listed. Lower: short outages remove them.");
-    static final Option<Long> MEMBERS_MAX = PRESENCE.number("membersMax", 50_000, 1, Limits.MEMBERS_CEILING)
-            .comment("In one channel. Higher: costs memory.").details("Members of a channel. Higher: more memory.");
-    static final Option<JoinLeave> JOIN_LEAVE = PRESENCE.word("joinLeave", JoinLeave.NONE)
-            .help("none, asked or all: subscribers that get join and leave events. Costly in large channels.");
-
-    /** The keys are the fields of {@link EdgeOptions}. */
-    static final Option<String> EDGE_RULES = NAMESPACES.mapping("edge")
-            .help("What gateway clients may do, if their credentials also allow it.");
-
-    static {
-        String clients = "anyone, users, subscribers, subscribed_users, nobody";
-        edge("subscribe", "anyone, users, nobody").details("Who may subscribe without a subscription token.");
-        edge("publish", clients).details("Who may publish.");
-        edge("presence", clients).details("Who may see members, joins and leaves.");
-        edge("history", clients + ", off")
-                .details("Who may read history. `off` also applies to the server API, and turns recovery off.");
-        edge("positioning", "asked, always, never")
-                .details("Whether subscriptions get positions. `never` needs recovery `never` or history `off`.");
-        edge("recovery", "asked, always, never")
-                .details("Whether a subscription resumes after a reconnection. `never` also refuses `/poll`.")
-                .details("A subscriber that recovers can read all retained messages, whatever `history` says.");
-        edge("differences", "asked, never").alias("delta").details("Whether clients can get delta compression.");
-        edge("payload", "any, json, json_object").details("What gateway clients may publish.");
-        EDGE_RULES.value("userLimited", false, ValueType.FLAG).details("Whether `name#u1,u2` is for those users only.");
-    }
+    static final Option<String> NAMESPACES = CLUSTER.add(NamespaceKeys.NAMESPACES);
 
     static final Option<String> NODE = Option.group("node").required().help("Settings of this node.");
     static final Option<String> ID = NODE.text("id", NODE_NAME).required()
@@ -386,7 +296,7 @@ final class Options {
     static final Option<Long> HOOK_STATUS_CODE = HOOK_STATUSES.number("code", 400, 100, 4_999).required()
             .details("The client's error code. A code from 3000 on disconnects it.");
     static final Option<String> HOOK_STATUS_MESSAGE =
-            HOOK_STATUSES.value("message", "refused", name("[ -~]{1,123}", "1 to 123 printable ASCII characters"))
+            HOOK_STATUSES.value("message", "refused", matching("[ -~]{1,123}", "1 to 123 printable ASCII characters"))
             .details("The error's message, or the reason of the disconnect.");
     static final Option<Boolean> HOOK_STATUS_TEMPORARY = HOOK_STATUSES.value("temporary", false, ValueType.FLAG)
             .details("Whether the SDK tries again after the error.");
@@ -471,18 +381,9 @@ final class Options {
 
     private Options() {}
 
-    private static ValueType<String> name(String pattern, String expected) {
-        return ValueType.text(Pattern.compile(pattern).asMatchPredicate(), expected);
-    }
-
     private static Option<Duration> election(String key, long millisMin) {
         return TIMING.duration(key, ofMillis(millisMin), ofMillis(millisMin), ofSeconds(60))
                 .byDefault("the preset's");
-    }
-
-    private static Option<String> edge(String key, String values) {
-        List<String> words = EdgeRuleWords.words(EdgeRuleWords.field(key));
-        return EDGE_RULES.value(key, words.get(0), ValueType.word(words)).values("one of " + values);
     }
 
     private static Option<String> place(String key, ValueType<String> type) {

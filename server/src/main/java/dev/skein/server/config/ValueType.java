@@ -73,14 +73,30 @@ record ValueType<T>(String values, String expected, Parser<T> parser, Function<T
         return scalar(expected, expected, (name, text) -> require(valid, name, text, expected), ConfigPrinter::quote);
     }
 
+    static ValueType<String> matching(String pattern, String expected) {
+        return text(Pattern.compile(pattern).asMatchPredicate(), expected);
+    }
+
+    /** The constants of a protobuf enum, written without their common prefix. */
+    static <E extends Enum<E>> ValueType<E> constant(Class<E> type) {
+        List<E> all = List.of(type.getEnumConstants());
+        int prefix = all.get(0).name().length() - "UNSPECIFIED".length();
+        // The last constant is UNRECOGNIZED.
+        return word(all.subList(1, all.size() - 1), value -> value.name().substring(prefix));
+    }
+
     /** One of some values, each written as its name in any case. */
     static <T> ValueType<T> word(List<T> choices) {
+        return word(choices, String::valueOf);
+    }
+
+    private static <T> ValueType<T> word(List<T> choices, Function<T, String> naming) {
         Function<Object, String> lower = value -> value.toString().toLowerCase(Locale.ROOT);
-        List<String> words = choices.stream().map(lower).toList();
+        List<String> words = choices.stream().map(naming).map(lower).toList();
         String expected = "one of " + String.join(", ", words);
         BiFunction<String, String, T> parser = (name, text) -> choices.get(
                 words.indexOf(lower.apply(require(word -> words.contains(lower.apply(word)), name, text, expected))));
-        return scalar(expected, expected, parser, lower::apply);
+        return scalar(expected, expected, parser, naming.andThen(lower));
     }
 
     /** A file or directory, as an absolute path. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,6 +118,28 @@ class ClusterHashTest {
     @Test
     void aConfigurationThatSetsEveryKeyKeepsItsReleasedHash() {
         assertEquals("f3249b4da5e4eacbd199a8bbfb8b297652b0a96532575e29b546ce934c42c3de", hash(ConfigText.RICH));
+    }
+
+    @Test
+    void laterOptionsKeepTheirLinesAndTheirOrder() {
+        String namespace = "  namespaces: [{name: a, regions: [us, eu], autoHome: true, payload: json_object,"
+                + " retention: {latestPerKey: true, forgetChannelsAfter: 1h}, presence: {joinLeave: all}}]\nnode:";
+        String text = ConfigText.GOOD.replaceAll("(?s)  namespaces:.*\nnode:", namespace);
+
+        assertEquals(
+                List.of(
+                        "forgetChannelsAfter 3600000",
+                        "latestPerKey true",
+                        "payload JSON_OBJECT",
+                        "autoHome true",
+                        "residency us",
+                        "residency eu",
+                        "presence true 15000 50000 ALL"),
+                ClusterHash.canonical(SkeinConfig.parse(text, "a").cluster())
+                        .lines()
+                        .dropWhile(line -> !line.startsWith("namespace"))
+                        .skip(1)
+                        .toList());
     }
 
     private static String hash(String text) {

@@ -33,7 +33,7 @@ class PayloadConfigTest {
 
         assertEquals(
                 PayloadFormat.PAYLOAD_FORMAT_JSON_OBJECT,
-                printed.cluster().namespaces().get(0).toSpec().getPayload());
+                printed.cluster().namespaces().get(0).getPayload());
     }
 
     private static SkeinConfig config(String option) {

@@ -12,6 +12,7 @@ import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.FsyncMode;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Presence;
+import dev.skein.proto.admin.v1.SurvivalGoal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,15 +41,15 @@ class SkeinConfigTest {
 
     @Test
     void fillsANamespacesDefaults() {
-        NamespaceConfig chat = SkeinConfig.parse(ConfigText.GOOD, "test.yaml")
+        NamespaceSpec chat = SkeinConfig.parse(ConfigText.GOOD, "test.yaml")
                 .cluster()
                 .namespaces()
                 .get(1);
 
-        assertEquals(24, chat.shards());
-        assertEquals(NamespaceConfig.Goal.REGION, chat.survivalGoal());
-        assertEquals("us", chat.homeRegion());
-        NamespaceSpec spec = chat.toSpec();
+        assertEquals(24, chat.getShards());
+        assertEquals(SurvivalGoal.SURVIVAL_GOAL_REGION, chat.getSurvivalGoal());
+        assertEquals("us", chat.getHomeRegion());
+        NamespaceSpec spec = chat;
         assertEquals(FsyncMode.FSYNC_MODE_INTERVAL, spec.getFsync());
         assertEquals(Duration.ofDays(7).toMillis(), spec.getRetention().getAgeMs());
         assertEquals(64L << 20, spec.getRetention().getBytesPerChannel());
@@ -77,11 +78,11 @@ class SkeinConfigTest {
     void aClusterWithoutNamespacesGetsTheDefaultOne() {
         String text = ConfigText.GOOD.replaceAll("(?s)  namespaces:.*node:", "node:");
 
-        List<NamespaceConfig> namespaces =
+        List<NamespaceSpec> namespaces =
                 SkeinConfig.parse(text, "test.yaml").cluster().namespaces();
 
         assertEquals(1, namespaces.size());
-        assertEquals("default", namespaces.get(0).name());
+        assertEquals("default", namespaces.get(0).getName());
     }
 
     @Test

@@ -28,7 +28,7 @@ public final class LayoutWarnings {
                         .build())
                 .toList();
         return cluster.namespaces().stream()
-                .flatMap(namespace -> warning(namespace.toSpec(), founders, cluster.regions()).stream())
+                .flatMap(namespace -> warning(namespace, founders, cluster.regions()).stream())
                 .toList();
     }
 
