@@ -2,13 +2,11 @@ package dev.skein.server.config;
 
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
-import dev.skein.core.Limits;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.Capability;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.replication.control.AccessRules;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -115,24 +113,5 @@ public final class CapabilityRules {
             }
         }
         return Optional.empty();
-    }
-
-    /** Reads one rule or a list of rules. */
-    static List<Capability> read(Section section, Option<String> option, List<Capability> byDefault) {
-        List<String> rules =
-                section.isText(option) ? section.find(option).stream().toList() : section.texts(option);
-        if (rules.size() > Limits.CAPABILITIES_MAX) {
-            section.refuse(option, rules.size() + " rules", "at most " + Limits.CAPABILITIES_MAX);
-            return List.of();
-        }
-        List<Capability> capabilities = new ArrayList<>(section.has(option) ? List.of() : byDefault);
-        rules.forEach(rule -> section.problems()
-                .attempt(() -> parse(section.name(option), rule))
-                .ifPresent(capabilities::add));
-        section.print(
-                option,
-                ConfigPrinter.quoteAll(
-                        capabilities.stream().map(CapabilityRules::format).toList()));
-        return List.copyOf(capabilities);
     }
 }

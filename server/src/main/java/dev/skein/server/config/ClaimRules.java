@@ -1,12 +1,8 @@
 package dev.skein.server.config;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * What an issuer's tokens must contain.
@@ -30,7 +26,7 @@ public record ClaimRules(
     public static final ClaimRules CENTRIFUGO =
             new ClaimRules(Profile.CENTRIFUGO, Optional.empty(), Optional.empty(), Set.of(), Optional.empty(), "sub");
 
-    private static final Set<String> STRICT_CLAIMS = Set.of("sub", "aud", "iat", "exp");
+    static final Set<String> STRICT_CLAIMS = Set.of("sub", "aud", "iat", "exp");
 
     /** How claims are interpreted, and the defaults of the other rules. */
     public enum Profile {
@@ -48,32 +44,5 @@ public record ClaimRules(
 
     public boolean isCentrifugo() {
         return profile == Profile.CENTRIFUGO;
-    }
-
-    static ClaimRules read(Section section) {
-        Profile profile = section.get(Options.PROFILE);
-        Set<String> required = required(section, profile);
-        section.print(Options.REQUIRED_CLAIMS, new TreeSet<>(required).toString());
-        if (required.contains("aud") && !section.has(Options.AUDIENCE)) {
-            String remedy = "; for tokens without aud, set requiredClaims or profile: centrifugo";
-            section.refuse(Options.AUDIENCE, "missing", Options.AUDIENCE.type.expected() + remedy);
-        }
-        boolean limited = section.has(Options.LIFETIME_MAX) || (profile == Profile.STRICT && required.contains("exp"));
-        Optional<Duration> lifetime = limited ? Optional.of(section.get(Options.LIFETIME_MAX)) : Optional.empty();
-        return new ClaimRules(
-                profile,
-                section.find(Options.AUDIENCE),
-                section.find(Options.ISSUER),
-                required,
-                lifetime,
-                section.get(Options.USER_CLAIM));
-    }
-
-    private static Set<String> required(Section section, Profile profile) {
-        if (!section.has(Options.REQUIRED_CLAIMS)) {
-            return profile == Profile.STRICT ? STRICT_CLAIMS : Set.of();
-        }
-        List<String> claims = section.texts(Options.REQUIRED_CLAIMS);
-        return claims.stream().map(claim -> claim.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
     }
 }

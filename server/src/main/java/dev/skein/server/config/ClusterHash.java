@@ -11,6 +11,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -37,8 +38,8 @@ final class ClusterHash {
 
     private ClusterHash() {}
 
-    static String of(ClusterConfig cluster) {
-        byte[] text = canonical(cluster).getBytes(StandardCharsets.UTF_8);
+    static String of(String canonical) {
+        byte[] text = canonical.getBytes(StandardCharsets.UTF_8);
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
         } catch (NoSuchAlgorithmException impossible) {
@@ -46,13 +47,14 @@ final class ClusterHash {
         }
     }
 
-    static String canonical(ClusterConfig cluster) {
+    static String canonical(
+            String name, List<String> regions, Timing timing, List<NodeEntry> nodes, List<NamespaceSpec> namespaces) {
         StringBuilder out = new StringBuilder("skein cluster 1\n");
-        line(out, "name", cluster.name());
-        cluster.regions().forEach(region -> line(out, "region", region));
-        timing(out, cluster.timing());
-        cluster.nodes().stream().sorted(Comparator.comparing(NodeEntry::id)).forEach(node -> node(out, node));
-        cluster.namespaces().stream()
+        line(out, "name", name);
+        regions.forEach(region -> line(out, "region", region));
+        timing(out, timing);
+        nodes.stream().sorted(Comparator.comparing(NodeEntry::id)).forEach(node -> node(out, node));
+        namespaces.stream()
                 .sorted(Comparator.comparing(NamespaceSpec::getName))
                 .forEach(namespace -> namespace(out, namespace));
         return out.toString();

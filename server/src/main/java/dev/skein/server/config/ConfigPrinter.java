@@ -1,11 +1,7 @@
 package dev.skein.server.config;
 
-import dev.skein.core.text.Printable;
-import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * Writes a configuration as YAML with all defaults filled in; each option's comment says what it does and what higher and lower
@@ -76,22 +72,5 @@ public final class ConfigPrinter {
 
     private void line(String indent, String text) {
         out.append(indent).append(text).append('\n');
-    }
-
-    static String file(Path path) {
-        return yamlString(path.toString().replace("$", "$$"));
-    }
-
-    static String quoteAll(Collection<String> texts) {
-        return texts.stream().map(ConfigPrinter::quote).collect(Collectors.joining(", ", "[", "]"));
-    }
-
-    /** Quoted, because YAML reads some words and numbers as something else. */
-    static String quote(String text) {
-        return yamlString(text.replace("${", "$${"));
-    }
-
-    private static String yamlString(String text) {
-        return "\"" + Printable.escape(text.replace("\\", "\\\\").replace("\"", "\\\"")) + "\"";
     }
 }

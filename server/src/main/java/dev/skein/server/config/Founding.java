@@ -43,7 +43,7 @@ public record Founding(String hash, String text) {
         Problems problems = new Problems();
         JsonNode tree = YamlTree.parse("cluster: " + text, "the founding configuration");
         Section root = Section.root(tree, problems, new Variables(Map.of()));
-        ClusterConfig read = ClusterConfig.read(root.section(Options.CLUSTER));
+        ClusterConfig read = ClusterReader.read(root.section(Options.CLUSTER));
         if (!hash.matches("[0-9a-f]{64}")) {
             problems.add("hash", Printable.excerpt(hash), "64 hexadecimal digits");
         }
@@ -80,11 +80,11 @@ public record Founding(String hash, String text) {
 
     private static Map<String, String> values(NodeEntry node) {
         return Map.of(
-                Options.FOUNDER_ID.key, ConfigPrinter.quote(node.id().value()),
-                Options.FOUNDER_REGION.key, ConfigPrinter.quote(node.region()),
-                Options.FOUNDER_ZONE.key, ConfigPrinter.quote(node.zone()),
-                Options.FOUNDER_PEER.key, ConfigPrinter.quote(node.peer()),
-                Options.FOUNDER_CLIENT.key, ConfigPrinter.quote(node.client()));
+                Options.FOUNDER_ID.key, YamlText.quote(node.id().value()),
+                Options.FOUNDER_REGION.key, YamlText.quote(node.region()),
+                Options.FOUNDER_ZONE.key, YamlText.quote(node.zone()),
+                Options.FOUNDER_PEER.key, YamlText.quote(node.peer()),
+                Options.FOUNDER_CLIENT.key, YamlText.quote(node.client()));
     }
 
     private static String mapping(List<Option<?>> options, Map<?, ?> values) {

@@ -21,14 +21,4 @@ public record NodeEntry(NodeId id, String region, String zone, String peer, Stri
 
     /** Stands in for an id that can't be read. */
     static final NodeId NO_ID = new NodeId("unreadable");
-
-    static NodeEntry read(Section section) {
-        String id = section.get(Options.FOUNDER_ID);
-        return new NodeEntry(
-                id.isEmpty() ? NO_ID : new NodeId(id),
-                section.get(Options.FOUNDER_REGION),
-                section.get(Options.FOUNDER_ZONE),
-                section.get(Options.FOUNDER_PEER),
-                section.get(Options.FOUNDER_CLIENT));
-    }
 }

@@ -44,7 +44,7 @@ final class Options {
             Pattern.compile("[\\w.*-]+|\\[[\\p{XDigit}:.]+]").asMatchPredicate(),
             "a host without scheme and port, such as chat.example.com or *.example.com");
     private static final ValueType<String> SECRET_TEXT =
-            ValueType.text(AccessConfig::isSecret, "1 to " + Secret.LENGTH_MAX + " characters");
+            ValueType.text(Secret::isSecret, "1 to " + Secret.LENGTH_MAX + " characters");
     private static final ValueType<String> URL =
             ValueType.text(IssuerConfig::isHttps, "an https:// URL without user name or password");
     private static final ValueType<String> CLAIM =

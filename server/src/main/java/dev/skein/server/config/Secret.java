@@ -19,4 +19,8 @@ public sealed interface Secret {
 
     /** A file with one line. */
     record InFile(Path file) implements Secret {}
+
+    static boolean isSecret(String text) {
+        return !text.isBlank() && text.length() <= Secret.LENGTH_MAX;
+    }
 }

@@ -123,7 +123,7 @@ final class Section {
         for (int i = 0; i < items.size(); i++) {
             parse(name(option) + "[" + i + "]", items.get(i), option.type).ifPresent(texts::add);
         }
-        print(option, ConfigPrinter.quoteAll(texts));
+        print(option, YamlText.quoteAll(texts));
         return texts;
     }
 

@@ -42,8 +42,8 @@ public record SkeinConfig(ClusterConfig cluster, NodeConfig node, Map<String, ?>
     static SkeinConfig parse(String yaml, String source, Map<String, String> environment) {
         Problems problems = new Problems();
         Section root = Section.root(YamlTree.parse(yaml, source), problems, new Variables(environment));
-        ClusterConfig cluster = ClusterConfig.read(root.section(Options.CLUSTER));
-        NodeConfig node = NodeConfig.read(root.section(Options.NODE), cluster);
+        ClusterConfig cluster = ClusterReader.read(root.section(Options.CLUSTER));
+        NodeConfig node = NodeReader.read(root.section(Options.NODE), cluster);
         root.refuseUnknownKeys();
         problems.refuseIfAny();
         return new SkeinConfig(cluster, node, root.effective());

@@ -45,32 +45,6 @@ public record Timing(Election zone, Election region, int heartbeatDivisor, boole
         }
     }
 
-    /** Reads the key {@code timing}: a preset's name, or a mapping that starts from a preset. */
-    static Timing read(Section cluster) {
-        boolean mapping = cluster.has(Options.TIMING) && !cluster.isText(Options.TIMING);
-        Preset named = mapping ? Options.PRESET.fallback : cluster.get(Options.TIMING);
-        if (named == Preset.AUTO) {
-            return named.timing;
-        }
-        Section section = mapping ? cluster.section(Options.TIMING) : cluster.defaults(Options.TIMING);
-        Timing base = section.get(Options.PRESET, named).timing;
-        if (base.measured) {
-            section.refuse(Options.PRESET, "auto", "lan, close, atlantic or global; or timing: auto without values");
-        }
-        // The values below say all that the preset does.
-        section.effective().clear();
-        return new Timing(
-                new Election(
-                        section.get(Options.ZONE_TIMEOUT, base.zone.timeout),
-                        section.get(Options.ZONE_SPREAD, base.zone.spread)),
-                new Election(
-                        section.get(Options.REGION_TIMEOUT, base.region.timeout),
-                        section.get(Options.REGION_SPREAD, base.region.spread)),
-                section.get(Options.HEARTBEAT_DIVISOR, (long) base.heartbeatDivisor)
-                        .intValue(),
-                false);
-    }
-
     /** Time between heartbeats of groups over several regions. */
     public Duration regionHeartbeat() {
         return region.timeout().dividedBy(heartbeatDivisor);

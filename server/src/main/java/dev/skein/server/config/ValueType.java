@@ -70,7 +70,7 @@ record ValueType<T>(String values, String expected, Parser<T> parser, Function<T
     }
 
     static ValueType<String> text(Predicate<String> valid, String expected) {
-        return scalar(expected, expected, (name, text) -> require(valid, name, text, expected), ConfigPrinter::quote);
+        return scalar(expected, expected, (name, text) -> require(valid, name, text, expected), YamlText::quote);
     }
 
     static ValueType<String> matching(String pattern, String expected) {
@@ -102,7 +102,7 @@ record ValueType<T>(String values, String expected, Parser<T> parser, Function<T
     /** A file or directory, as an absolute path. */
     static ValueType<Path> path(String expected) {
         Parser<Path> parser = (name, written, variables) -> ConfigPaths.resolve(name, written, variables, expected);
-        return new ValueType<>(expected, expected, parser, ConfigPrinter::file);
+        return new ValueType<>(expected, expected, parser, YamlText::file);
     }
 
     /** The same type for values that are safe to print without quotes. */

@@ -18,7 +18,9 @@ import org.yaml.snakeyaml.reader.ReaderException;
 final class YamlSource {
 
     static final int BYTES_MAX = 3 << 20;
-    static final String TOO_DEEP = "nested too deeply (expected: at most " + YamlTree.DEPTH_MAX + " levels)";
+    static final int DEPTH_MAX = 32;
+
+    static final String TOO_DEEP = "nested too deeply (expected: at most " + DEPTH_MAX + " levels)";
 
     static final String NO_BREAK = "a no-break space (U+00A0) beside a key (expected: an ordinary space)";
 

@@ -30,8 +30,6 @@ import org.yaml.snakeyaml.nodes.Tag;
  */
 final class YamlTree {
 
-    static final int DEPTH_MAX = 32;
-
     /** Counted after aliases are expanded, which bounds the work that a small file can cause. */
     private static final int VALUES_MAX = 200_000;
 
@@ -60,7 +58,7 @@ final class YamlTree {
 
     private JsonNode document() {
         LoaderOptions options = new LoaderOptions();
-        options.setNestingDepthLimit(DEPTH_MAX);
+        options.setNestingDepthLimit(YamlSource.DEPTH_MAX);
         options.setMaxAliasesForCollections(VALUES_MAX);
         options.setTagInspector(tag -> true); // Nothing is constructed from a tag, and convert() refuses unknown ones.
         JsonNode tree = MissingNode.getInstance();
@@ -78,7 +76,7 @@ final class YamlTree {
     }
 
     private JsonNode convert(Node node, int depth) {
-        if (depth > DEPTH_MAX) {
+        if (depth > YamlSource.DEPTH_MAX) {
             throw source.refuse(node.getStartMark(), YamlSource.TOO_DEEP);
         }
         if (++values > VALUES_MAX) {

@@ -4,7 +4,8 @@
  *
  * <p>Start with {@link dev.skein.server.config.SkeinConfig}. {@code Options} is the table of all keys. {@code Section}
  * reads the YAML by it and collects what is wrong; {@link dev.skein.server.config.ConfigPrinter} and the reference are
- * written from it. To add a key, add a row to the table and read it in its record.
+ * written from it. To add a key, add a row to the table and read it in the reader of its part. The records are
+ * plain values. {@code NamespaceKeys} has both the rows and the reader of a namespace.
  */
 @NullMarked
 package dev.skein.server.config;

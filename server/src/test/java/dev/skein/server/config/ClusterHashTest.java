@@ -58,7 +58,7 @@ class ClusterHashTest {
         SkeinConfig config =
                 SkeinConfig.parse(ConfigText.GOOD.replaceAll("(?m)^ +(presence|edge): .*\\n", ""), "before.yaml");
 
-        String canonical = ClusterHash.canonical(config.cluster());
+        String canonical = config.cluster().canonical();
 
         assertTrue(canonical.lines().noneMatch(line -> line.startsWith("presence") || line.startsWith("edge")));
     }
@@ -77,8 +77,7 @@ class ClusterHashTest {
     /** A change of the canonical form would keep old and new nodes apart. */
     @Test
     void theCanonicalFormStaysAsItIs() {
-        String canonical =
-                ClusterHash.canonical(SkeinConfig.parse(ConfigText.GOOD, "a").cluster());
+        String canonical = SkeinConfig.parse(ConfigText.GOOD, "a").cluster().canonical();
 
         assertTrue(
                 canonical.startsWith(
@@ -135,7 +134,9 @@ class ClusterHashTest {
                         "residency us",
                         "residency eu",
                         "presence true 15000 50000 ALL"),
-                ClusterHash.canonical(SkeinConfig.parse(text, "a").cluster())
+                SkeinConfig.parse(text, "a")
+                        .cluster()
+                        .canonical()
                         .lines()
                         .dropWhile(line -> !line.startsWith("namespace"))
                         .skip(1)

@@ -24,7 +24,7 @@ class FoundingTest {
                 Founding.of(founder).applyTo(config(SEEDS, STORAGE)).cluster();
 
         assertEquals(founder.cluster().id(), learned.id());
-        assertEquals(ClusterHash.canonical(founder.cluster()), ClusterHash.canonical(learned));
+        assertEquals(founder.cluster().canonical(), learned.canonical());
         assertEquals(founder.cluster().nodes(), learned.nodes());
         assertEquals(List.of("127.0.0.1:1"), learned.seeds());
     }

@@ -21,7 +21,7 @@ class PayloadConfigTest {
 
     @Test
     void theDefaultIsNotPartOfTheClusterHash() {
-        assertFalse(ClusterHash.canonical(config("payload: any").cluster()).contains("payload"));
+        assertFalse(config("payload: any").cluster().canonical().contains("payload"));
         assertNotEquals(
                 config("payload: any").cluster().hash(),
                 config("payload: json").cluster().hash());

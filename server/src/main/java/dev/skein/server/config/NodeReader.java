@@ -1,0 +1,134 @@
+package dev.skein.server.config;
+
+import dev.skein.core.NodeId;
+import dev.skein.core.text.Durations;
+import dev.skein.replication.DiskRules;
+import dev.skein.replication.ScrubConfig;
+import dev.skein.server.config.NodeConfig.Role;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads the {@code node} part. */
+final class NodeReader {
+    private static final String GATEWAY_ZONE = "any";
+
+    private static final int ALLOW_MAX = 256;
+
+    private NodeReader() {}
+
+    static NodeConfig read(Section section, ClusterConfig cluster) {
+        String id = section.get(Options.ID);
+        Optional<NodeEntry> founder = id.isEmpty() ? Optional.empty() : cluster.node(new NodeId(id));
+        Role role = section.get(Options.ROLE);
+        if (role == Role.GATEWAY && (founder.isPresent() || cluster.founders().contains(id))) {
+            section.refuse(Options.ROLE, "gateway", "storage, because " + id + " is a founding node");
+        }
+        NodeEntry self =
+                founder.map(entry -> sameAs(section, entry)).orElseGet(() -> joining(section, id, role, cluster));
+        Section listen = section.section(Options.NODE_LISTEN);
+        String peerListen = listen.get(Options.PEER_LISTEN, self.peer());
+        String clientListen = listen.get(Options.CLIENT_LISTEN, self.client());
+        return new NodeConfig(
+                self,
+                founder.isPresent(),
+                role,
+                peerListen,
+                clientListen,
+                PortReader.transport(section, addresses(self, cluster, peerListen, clientListen)),
+                section.get(Options.COMPRESSION),
+                section.optionalSection(Options.ACCESS).map(AccessReader::read),
+                section.optionalSection(Options.EDGE).map(edge -> PortReader.edge(edge, section.has(Options.ACCESS))),
+                webhooks(section.section(Options.WEBHOOKS)),
+                dataDirectory(section, role),
+                section.find(Options.METRICS),
+                section.get(Options.SNAPSHOT_ENTRIES),
+                section.get(Options.SNAPSHOT_BYTES),
+                section.get(Options.LOG_SEGMENT_BYTES),
+                disk(section),
+                new ScrubConfig(section.get(Options.SCRUB_RATE), section.get(Options.SCRUB_PAUSE)),
+                section.get(Options.CATCH_UP_RATE),
+                section.integer(Options.EVENT_LOOP_THREADS),
+                section.integer(Options.SESSIONS_MAX),
+                shedding(section.section(Options.SHEDDING)),
+                section.integer(Options.FEATURE_LEVEL_MAX),
+                section.integer(Options.REPLICAS_MAX));
+    }
+
+    private static Stream<String> addresses(NodeEntry self, ClusterConfig cluster, String... listen) {
+        Stream<String> advertised = Stream.concat(Stream.of(self), cluster.nodes().stream())
+                .flatMap(entry -> Stream.of(entry.peer(), entry.client()));
+        return Stream.concat(advertised, Stream.concat(Stream.of(listen), cluster.seeds().stream()));
+    }
+
+    private static Path dataDirectory(Section section, Role role) {
+        Option<Path> option = Options.DATA_DIRECTORY;
+        if (!section.has(option) && role == Role.STORAGE) {
+            section.refuse(option, "missing", option.type.expected());
+        }
+        return section.find(option).orElse(option.fallback);
+    }
+
+    private static ShedRules shedding(Section section) {
+        return new ShedRules(
+                section.integer(Options.TAKES_PER_SECOND),
+                section.integer(Options.TOLERANCE),
+                section.get(Options.SETTLED));
+    }
+
+    private static DiskRules disk(Section section) {
+        Duration stall = section.get(Options.DISK_STALL);
+        Duration end = section.get(Options.DISK_STALL_END);
+        long free = section.get(Options.DISK_FREE_MIN);
+        if (!end.isZero() && end.compareTo(stall) <= 0) {
+            section.refuse(Options.DISK_STALL_END, Durations.format(end), "more than diskStall, or 0s");
+            return DiskRules.STANDARD;
+        }
+        return new DiskRules(stall, end, free);
+    }
+
+    /** A founding member may repeat its place and addresses, but not contradict them. */
+    private static NodeEntry sameAs(Section section, NodeEntry founder) {
+        same(section, Options.REGION, founder.region());
+        same(section, Options.ZONE, founder.zone());
+        same(section, Options.PEER, founder.peer());
+        same(section, Options.CLIENT, founder.client());
+        return founder;
+    }
+
+    private static void same(Section section, Option<String> option, String value) {
+        section.get(option.restricted(value::equals, value + ", as in cluster.nodes"), value);
+    }
+
+    private static NodeEntry joining(Section section, String id, Role role, ClusterConfig cluster) {
+        String why = id.isEmpty() || cluster.nodes().isEmpty() ? "" : ", because " + id + " is not in cluster.nodes";
+        List<String> regions = cluster.regions();
+        // Only the cluster knows the regions that were added after its founding.
+        boolean anyRegion = !cluster.seeds().isEmpty() && !cluster.founders().contains(id);
+        Option<String> region = anyRegion
+                ? Options.REGION.restricted(NodeEntry.PLACE, NodeEntry.PLACE_EXPECTED + why)
+                : Options.REGION.restricted(regions::contains, "one of " + String.join(", ", regions) + why);
+        Option<String> zone = Options.ZONE.restricted(NodeEntry.PLACE, NodeEntry.PLACE_EXPECTED + why);
+        return new NodeEntry(
+                id.isEmpty() ? NodeEntry.NO_ID : new NodeId(id),
+                section.get(region.required()),
+                role == Role.GATEWAY ? section.get(zone, GATEWAY_ZONE) : section.get(zone.required()),
+                section.get(Options.PEER
+                        .restricted(Address::isReachable, Address.REACHABLE + why)
+                        .required()),
+                section.get(Options.CLIENT
+                        .restricted(Address::isReachable, Address.REACHABLE + why)
+                        .required()));
+    }
+
+    private static WebhookConfig webhooks(Section section) {
+        List<String> allow = section.texts(Options.WEBHOOK_ALLOW);
+        if (allow.size() > ALLOW_MAX) {
+            section.refuse(Options.WEBHOOK_ALLOW, allow.size() + " entries", "at most " + ALLOW_MAX);
+        }
+        return new WebhookConfig(
+                List.copyOf(allow), section.find(Options.WEBHOOK_TRUST), section.integer(Options.WEBHOOK_CONCURRENCY));
+    }
+}
