@@ -19,7 +19,6 @@ import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.EndlessResponse;
 import dev.skein.server.gateway.http.Targets;
 import dev.skein.server.peer.PeerErrors;
-import dev.skein.wire.Errors;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -168,7 +167,7 @@ final class ConsolePages {
         try {
             operator = operator(context, request);
         } catch (ReplicationException refused) {
-            Answers.send(context, request, HttpResponseStatus.UNAUTHORIZED, text(refused.error()));
+            Answers.send(context, request, HttpResponseStatus.UNAUTHORIZED, ConsoleRequests.text(refused.error()));
             return;
         }
         if (request.headers().get(HttpHeaderNames.ACCEPT, "").contains(EVENTS)) {
@@ -185,7 +184,7 @@ final class ConsolePages {
      * @param ownPage whether the request comes from a page of this port. Other pages are refused even if their origin
      *     may open sessions, because without access control nothing else would stop them.
      */
-    CompletableFuture<Reply> act(
+    CompletableFuture<ConsoleReply> act(
             ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder target, boolean ownPage) {
         if (!ownPage && request.headers().contains(HttpHeaderNames.ORIGIN)) {
             return reply(HttpResponseStatus.FORBIDDEN, "Origin: not allowed (expected: the console's own page)");
@@ -194,14 +193,15 @@ final class ConsolePages {
         try {
             operator = operator(context, request);
         } catch (ReplicationException refused) {
-            return reply(HttpResponseStatus.UNAUTHORIZED, text(refused.error()));
+            return reply(HttpResponseStatus.UNAUTHORIZED, ConsoleRequests.text(refused.error()));
         }
         return target.path().equals(DRAIN)
                 ? drain(request, target, operator)
                 : requests.answer(context, request, target.path().substring(API.length()), operator);
     }
 
-    private CompletableFuture<Reply> drain(FullHttpRequest request, QueryStringDecoder target, Operator operator) {
+    private CompletableFuture<ConsoleReply> drain(
+            FullHttpRequest request, QueryStringDecoder target, Operator operator) {
         DrainRequest drain;
         try {
             String body = request.content().toString(StandardCharsets.UTF_8).strip();
@@ -232,23 +232,21 @@ final class ConsolePages {
                 .build();
     }
 
-    private static Reply drained(DrainResponse left) {
-        return new Reply(
+    private static ConsoleReply drained(DrainResponse left) {
+        return new ConsoleReply(
                 HttpResponseStatus.OK,
                 "{\"shardsLed\":" + left.getShardsLed() + ",\"sessions\":" + left.getSessions() + "}");
     }
 
-    private static Reply failed(Error error) {
+    private static ConsoleReply failed(Error error) {
         boolean unknown = error.getReason() == Reason.REASON_NOT_FOUND;
-        return new Reply(unknown ? HttpResponseStatus.NOT_FOUND : HttpResponseStatus.SERVICE_UNAVAILABLE, text(error));
+        return new ConsoleReply(
+                unknown ? HttpResponseStatus.NOT_FOUND : HttpResponseStatus.SERVICE_UNAVAILABLE,
+                ConsoleRequests.text(error));
     }
 
-    private static CompletableFuture<Reply> reply(HttpResponseStatus status, String text) {
-        return CompletableFuture.completedFuture(new Reply(status, text));
-    }
-
-    static String text(Error error) {
-        return Errors.shortName(error.getReason()) + ": " + error.getText();
+    private static CompletableFuture<ConsoleReply> reply(HttpResponseStatus status, String text) {
+        return CompletableFuture.completedFuture(new ConsoleReply(status, text));
     }
 
     /** @throws ReplicationException unless the sender may operate the cluster */
@@ -269,9 +267,6 @@ final class ConsolePages {
         }
         throw new ReplicationException(((AccessVerdict.Refused) verdict).error());
     }
-
-    /** The response to an action. */
-    record Reply(HttpResponseStatus status, String text) {}
 
     private void stream(ChannelHandlerContext context, FullHttpRequest request, @Nullable Caller caller) {
         EndlessResponse response = EndlessResponse.begin(context, request, Answers.EVENTS);

@@ -26,7 +26,7 @@ final class ConsoleRequests {
     }
 
     /** The future never fails. It never completes either if a live tail has taken over the connection. */
-    CompletableFuture<ConsolePages.Reply> answer(
+    CompletableFuture<ConsoleReply> answer(
             ChannelHandlerContext context, FullHttpRequest request, String name, Operator operator) {
         byte[] body = ByteBufUtil.getBytes(request.content());
         return CompletableFuture.completedFuture(body)
@@ -34,7 +34,7 @@ final class ConsoleRequests {
                         ? tail(context, request, json, operator)
                         : api.call(name, json, operator))
                 .handle((json, failure) -> failure == null
-                        ? new ConsolePages.Reply(HttpResponseStatus.OK, json)
+                        ? new ConsoleReply(HttpResponseStatus.OK, json)
                         : refused(Reply.asRefusal(failure).error()));
     }
 
@@ -51,7 +51,7 @@ final class ConsoleRequests {
         return new CompletableFuture<>();
     }
 
-    private static ConsolePages.Reply refused(Error error) {
+    private static ConsoleReply refused(Error error) {
         HttpResponseStatus status =
                 switch (Errors.grpcCode(error.getReason())) {
                     case INVALID_ARGUMENT, OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
@@ -62,7 +62,7 @@ final class ConsoleRequests {
                     case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
                     default -> HttpResponseStatus.SERVICE_UNAVAILABLE;
                 };
-        return new ConsolePages.Reply(status, ConsolePages.text(error));
+        return new ConsoleReply(status, text(error));
     }
 
     /** A live tail as server-sent events. */
@@ -93,5 +93,9 @@ final class ConsoleRequests {
         public void gone() {
             tail.close();
         }
+    }
+
+    static String text(Error error) {
+        return Errors.shortName(error.getReason()) + ": " + error.getText();
     }
 }

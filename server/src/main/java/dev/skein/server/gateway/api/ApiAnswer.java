@@ -2,7 +2,9 @@ package dev.skein.server.gateway.api;
 
 import com.google.protobuf.Message;
 import dev.skein.proto.edge.v1.Error;
+import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Refusal;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
 /** What an application's server is answered. */
@@ -24,5 +26,14 @@ sealed interface ApiAnswer {
 
     static CompletableFuture<ApiAnswer> badRequest(String text) {
         return refused(Refusal.BAD_REQUEST.error(text));
+    }
+
+    static String text(Message message) {
+        return new String(Codecs.JSON.write(message), StandardCharsets.UTF_8);
+    }
+
+    /** As the API writes errors. */
+    static Error written(Error error) {
+        return error.toBuilder().clearTemporary().build();
     }
 }

@@ -34,11 +34,11 @@ final class ApiBatch {
     }
 
     /** Answers when all are answered, in their order. */
-    CompletableFuture<EdgeApi.Answer> ask(Caller caller, ApiBatchRequest request) {
+    CompletableFuture<ApiResponse> ask(Caller caller, ApiBatchRequest request) {
         int count = request.getCommandsCount();
         if (count > EdgeLimits.BATCH_MAX) {
             String text = Checks.text("commands", count, "at most " + EdgeLimits.BATCH_MAX);
-            return CompletableFuture.completedFuture(new EdgeApi.Answer(HttpResponseStatus.BAD_REQUEST, text));
+            return CompletableFuture.completedFuture(new ApiResponse(HttpResponseStatus.BAD_REQUEST, text));
         }
         Loop loop = loops.here(0);
         List<CompletableFuture<String>> replies = new ArrayList<>();
@@ -51,7 +51,7 @@ final class ApiBatch {
             before = reply;
         }
         return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
-                .thenApply(all -> new EdgeApi.Answer(
+                .thenApply(all -> new ApiResponse(
                         HttpResponseStatus.OK,
                         replies.stream()
                                 .map(CompletableFuture::join)
@@ -73,10 +73,10 @@ final class ApiBatch {
     }
 
     private static String refused(dev.skein.proto.edge.v1.Error error) {
-        return named("error", ApiMethods.written(error));
+        return named("error", ApiAnswer.written(error));
     }
 
     private static String named(String name, Message content) {
-        return "{\"" + name + "\":" + EdgeApi.text(content) + "}";
+        return "{\"" + name + "\":" + ApiAnswer.text(content) + "}";
     }
 }

@@ -14,7 +14,6 @@ import dev.skein.proto.edge.v1.ApiPublishRequest;
 import dev.skein.proto.edge.v1.ApiRefreshRequest;
 import dev.skein.proto.edge.v1.ApiSubscribeRequest;
 import dev.skein.proto.edge.v1.ApiUnsubscribeRequest;
-import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.PresenceRequest;
 import dev.skein.proto.edge.v1.PresenceStatsRequest;
@@ -92,11 +91,6 @@ final class ApiMethods {
     private static CompletableFuture<ApiAnswer> operated(Caller caller, Supplier<CompletableFuture<ApiAnswer>> call) {
         dev.skein.proto.error.v1.Error denied = caller.mayOperate();
         return denied == null ? call.get() : ApiAnswer.refused(denied);
-    }
-
-    /** As the API writes errors. */
-    static Error written(Error error) {
-        return error.toBuilder().clearTemporary().build();
     }
 
     CompletableFuture<ApiAnswer> history(Caller caller, HistoryRequest request) {

@@ -101,7 +101,7 @@ final class ApiPublishes {
         if (answer instanceof ApiAnswer.Result done && done.result() instanceof ApiPublishResult result) {
             response.setResult(result);
         } else if (answer instanceof ApiAnswer.Refused refused) {
-            response.setError(ApiMethods.written(refused.error()));
+            response.setError(ApiAnswer.written(refused.error()));
         }
         return response.build();
     }

@@ -76,20 +76,20 @@ public final class BodyLimit extends ChannelInboundHandlerAdapter {
         });
     }
 
-    private Optional<EdgeApi.Answer> refusal(HttpRequest head, long bytes) {
+    private Optional<ApiResponse> refusal(HttpRequest head, long bytes) {
         int max = api.serves(head.uri()) ? EdgeLimits.API_BODY_BYTES_MAX : EdgeLimits.FRAME_BYTES_MAX;
         if (bytes > max) {
             String size = (HttpUtil.isContentLengthSet(head) ? bytes : "more than " + max) + " bytes";
             String text = Checks.text("request body", size, "at most " + max + " bytes");
-            return Optional.of(new EdgeApi.Answer(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, text));
+            return Optional.of(new ApiResponse(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, text));
         }
-        Optional<EdgeApi.Answer> badKey = reserved == 0 ? api.refusalOfKey(head) : Optional.empty();
+        Optional<ApiResponse> badKey = reserved == 0 ? api.refusalOfKey(head) : Optional.empty();
         if (badKey.isPresent()) {
             return badKey;
         }
         if (!budget.take(bytes - reserved)) {
             String text = "this node is receiving " + budget.max() + " bytes of large API requests; retry shortly";
-            return Optional.of(new EdgeApi.Answer(HttpResponseStatus.SERVICE_UNAVAILABLE, text));
+            return Optional.of(new ApiResponse(HttpResponseStatus.SERVICE_UNAVAILABLE, text));
         }
         reserved = bytes;
         return Optional.empty();

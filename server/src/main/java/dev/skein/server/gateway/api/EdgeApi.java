@@ -33,7 +33,6 @@ import dev.skein.wire.Errors;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -85,9 +84,6 @@ public final class EdgeApi {
         refused("rpc", RPCRequest.getDefaultInstance(), Refusal.METHOD_NOT_FOUND);
     }
 
-    /** What is sent back. */
-    public record Answer(HttpResponseStatus status, String text) {}
-
     /**
      * A method of the API, once it is known who asks.
      *
@@ -122,9 +118,9 @@ public final class EdgeApi {
     }
 
     /** The response to a request whose key is not accepted; empty if it is. Needs only the request's head. */
-    Optional<Answer> refusalOfKey(HttpRequest request) {
+    Optional<ApiResponse> refusalOfKey(HttpRequest request) {
         if (parts.access().isEmpty()) {
-            return Optional.of(new Answer(HttpResponseStatus.NOT_FOUND, DISABLED));
+            return Optional.of(new ApiResponse(HttpResponseStatus.NOT_FOUND, DISABLED));
         }
         return authenticate(request, new QueryStringDecoder(request.uri())) instanceof AccessVerdict.Refused refused
                 ? Optional.of(unauthorized(refused))
@@ -135,9 +131,9 @@ public final class EdgeApi {
         return parts.access().orElseThrow().authenticateApiKeys(ApiKeyHeaders.offered(request, target));
     }
 
-    private static Answer unauthorized(AccessVerdict.Refused refused) {
+    private static ApiResponse unauthorized(AccessVerdict.Refused refused) {
         Reason reason = refused.error().getReason();
-        return new Answer(
+        return new ApiResponse(
                 reason == Reason.REASON_STARTING
                         ? HttpResponseStatus.SERVICE_UNAVAILABLE
                         : HttpResponseStatus.UNAUTHORIZED,
@@ -149,7 +145,8 @@ public final class EdgeApi {
      *
      * @param usage what the connection has used of its quota
      */
-    public CompletableFuture<Answer> ask(HttpRequest request, QueryStringDecoder target, byte[] body, Usage usage) {
+    public CompletableFuture<ApiResponse> ask(
+            HttpRequest request, QueryStringDecoder target, byte[] body, Usage usage) {
         AccessVerdict verdict = authenticate(request, target);
         if (verdict instanceof AccessVerdict.Refused refused) {
             return CompletableFuture.completedFuture(unauthorized(refused));
@@ -186,7 +183,7 @@ public final class EdgeApi {
         }
     }
 
-    private CompletableFuture<Answer> dispatch(String path, Caller caller, byte[] body, boolean byStatus)
+    private CompletableFuture<ApiResponse> dispatch(String path, Caller caller, byte[] body, boolean byStatus)
             throws BadFrameException {
         if (path.equals(ROOT)) {
             return commands(caller, ApiCommands.parse(body));
@@ -200,7 +197,7 @@ public final class EdgeApi {
     }
 
     /** Runs the commands one after the other. The response has one line for each. */
-    private CompletableFuture<Answer> commands(Caller caller, List<ApiCommands.Command> commands) {
+    private CompletableFuture<ApiResponse> commands(Caller caller, List<ApiCommands.Command> commands) {
         Loop loop = parts.loops().here(0);
         StringJoiner lines = new StringJoiner("\n");
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
@@ -209,7 +206,7 @@ public final class EdgeApi {
             done = done.thenComposeAsync(previous -> call(caller, command), loop::execute)
                     .thenAccept(answer -> lines.add("{" + id + field(answer) + "}"));
         }
-        return done.thenApply(all -> new Answer(HttpResponseStatus.OK, lines.toString()));
+        return done.thenApply(all -> new ApiResponse(HttpResponseStatus.OK, lines.toString()));
     }
 
     private CompletableFuture<ApiAnswer> call(Caller caller, ApiCommands.Command command) {
@@ -224,24 +221,20 @@ public final class EdgeApi {
         }
     }
 
-    private static CompletableFuture<Answer> plain(HttpResponseStatus status, String text) {
-        return CompletableFuture.completedFuture(new Answer(status, text));
+    private static CompletableFuture<ApiResponse> plain(HttpResponseStatus status, String text) {
+        return CompletableFuture.completedFuture(new ApiResponse(status, text));
     }
 
-    private static Answer answered(ApiAnswer answer, boolean byStatus) {
+    private static ApiResponse answered(ApiAnswer answer, boolean byStatus) {
         return byStatus && answer instanceof ApiAnswer.Refused refused
-                ? new Answer(status(refused.error().getCode()), text(ApiMethods.written(refused.error())))
-                : new Answer(HttpResponseStatus.OK, "{" + field(answer) + "}");
+                ? new ApiResponse(status(refused.error().getCode()), ApiAnswer.text(ApiAnswer.written(refused.error())))
+                : new ApiResponse(HttpResponseStatus.OK, "{" + field(answer) + "}");
     }
 
     private static String field(ApiAnswer answer) {
         return answer instanceof ApiAnswer.Result done
-                ? "\"result\":" + text(done.result())
-                : "\"error\":" + text(ApiMethods.written(((ApiAnswer.Refused) answer).error()));
-    }
-
-    static String text(Message message) {
-        return new String(Codecs.JSON.write(message), StandardCharsets.UTF_8);
+                ? "\"result\":" + ApiAnswer.text(done.result())
+                : "\"error\":" + ApiAnswer.text(ApiAnswer.written(((ApiAnswer.Refused) answer).error()));
     }
 
     private static HttpResponseStatus status(int code) {

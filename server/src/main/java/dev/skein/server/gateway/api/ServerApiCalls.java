@@ -156,7 +156,7 @@ public final class ServerApiCalls extends ServerApiGrpc.ServerApiImplBase {
         boolean done = answer instanceof ApiAnswer.Result;
         Message told = answer instanceof ApiAnswer.Result result
                 ? result.result()
-                : ApiMethods.written(((ApiAnswer.Refused) answer).error());
+                : ApiAnswer.written(((ApiAnswer.Refused) answer).error());
         @SuppressWarnings("unchecked") // a message's builder builds messages of its type
         A response = (A) empty.newBuilderForType()
                 .setField(empty.getDescriptorForType().findFieldByName(done ? "result" : "error"), told)

@@ -3,6 +3,7 @@ package dev.skein.server.gateway.feed;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.server.gateway.http.Answers;
 import dev.skein.server.gateway.http.EndlessResponse;
+import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.wire.Errors;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -64,7 +65,7 @@ public final class EventResponse {
     /** After the stream has begun, a permanent refusal is an event; the reconnection then gets the 4xx. */
     void refuse(Error error) {
         String text = Errors.shortName(error.getReason()) + ": " + error.getText();
-        HttpResponseStatus status = PollSink.status(error);
+        HttpResponseStatus status = status(error);
         boolean permanent = status.codeClass() == HttpStatusClass.CLIENT_ERROR
                 && !status.equals(HttpResponseStatus.TOO_MANY_REQUESTS);
         if (permanent && !hasBegun()) {
@@ -88,5 +89,16 @@ public final class EventResponse {
             }
         }
         return stream;
+    }
+
+    static HttpResponseStatus status(Error error) {
+        return switch (Refusal.of(error.getReason())) {
+            case BAD_REQUEST -> HttpResponseStatus.BAD_REQUEST;
+            case UNAUTHORIZED, TOKEN_EXPIRED -> HttpResponseStatus.UNAUTHORIZED;
+            case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
+            case UNKNOWN_CHANNEL -> HttpResponseStatus.NOT_FOUND;
+            case TOO_MANY_REQUESTS, LIMIT_EXCEEDED -> HttpResponseStatus.TOO_MANY_REQUESTS;
+            default -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+        };
     }
 }

@@ -5,6 +5,7 @@ import dev.skein.proto.edge.v1.ConnectRequest;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.access.AccessControl;
+import dev.skein.server.access.AccessVerdict;
 import dev.skein.server.access.Caller;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.hook.ClientHooks;
@@ -38,8 +39,7 @@ final class FeedHooks {
         AccessControl access = parts.access().orElseThrow();
         hooks.connect(hook, ConnectRequest.getDefaultInstance(), outcome -> {
             if (outcome instanceof HookOutcome.Approved approved) {
-                FeedRequests.admit(
-                        access, approved.admit(access, hook, parts.time().wallMillis()), admitted, refused);
+                admit(access, approved.admit(access, hook.config(), parts.time().wallMillis()), admitted, refused);
             } else {
                 refused.accept(error(outcome, Reason.REASON_UNAUTHENTICATED));
             }
@@ -74,5 +74,20 @@ final class FeedHooks {
         }
         Farewell farewell = ((HookOutcome.Disconnected) outcome).farewell();
         return Errors.of(farewell.isTemporary() ? Reason.REASON_INTERNAL : permanent, farewell.reason());
+    }
+
+    /** Opens a stream for a granted credential. */
+    static void admit(AccessControl access, AccessVerdict verdict, Consumer<Caller> then, Consumer<Error> refuse) {
+        if (verdict instanceof AccessVerdict.Granted granted) {
+            Caller caller = access.caller(granted.grant(), access.newConnection());
+            Error refusal = caller.openStream();
+            if (refusal == null) {
+                then.accept(caller);
+            } else {
+                refuse.accept(refusal);
+            }
+        } else if (verdict instanceof AccessVerdict.Refused refused) {
+            refuse.accept(refused.error());
+        }
     }
 }

@@ -3,7 +3,6 @@ package dev.skein.server.gateway.feed;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.AccessVerdict;
-import dev.skein.server.access.Caller;
 import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.feed.Feed.FeedPosition;
 import dev.skein.server.gateway.hook.ClientRequest;
@@ -71,7 +70,7 @@ public final class FeedRequests {
                 refusal -> Answers.send(
                         context,
                         request,
-                        PollSink.status(refusal),
+                        EventResponse.status(refusal),
                         Errors.shortName(refusal.getReason()) + ": " + refusal.getText()),
                 (channel, position) -> poll(context, request, channel, position));
     }
@@ -135,22 +134,7 @@ public final class FeedRequests {
         } else {
             AccessVerdict verdict = access.get()
                     .authenticate(token.map(text -> "Bearer " + text).orElse(header));
-            admit(access.get(), verdict, caller -> feed.get().open(caller, position), refuse);
-        }
-    }
-
-    /** Opens a stream for a granted credential. */
-    static void admit(AccessControl access, AccessVerdict verdict, Consumer<Caller> then, Consumer<Error> refuse) {
-        if (verdict instanceof AccessVerdict.Granted granted) {
-            Caller caller = access.caller(granted.grant(), access.newConnection());
-            Error refusal = caller.openStream();
-            if (refusal == null) {
-                then.accept(caller);
-            } else {
-                refuse.accept(refusal);
-            }
-        } else if (verdict instanceof AccessVerdict.Refused refused) {
-            refuse.accept(refused.error());
+            FeedHooks.admit(access.get(), verdict, caller -> feed.get().open(caller, position), refuse);
         }
     }
 

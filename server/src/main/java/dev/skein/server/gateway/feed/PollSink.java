@@ -11,7 +11,6 @@ import dev.skein.replication.TailMessage;
 import dev.skein.server.gateway.feed.Feed.FeedPosition;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Publications;
-import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.wire.Errors;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
@@ -137,24 +136,13 @@ final class PollSink implements Feed.Sink {
     public void refused(Error error) {
         if (!answered) {
             answered = true;
-            answer.send(status(error), Errors.shortName(error.getReason()) + ": " + error.getText());
+            answer.send(EventResponse.status(error), Errors.shortName(error.getReason()) + ": " + error.getText());
         }
     }
 
     @Override
     public void ended() {
         answer(out -> {});
-    }
-
-    static HttpResponseStatus status(Error error) {
-        return switch (Refusal.of(error.getReason())) {
-            case BAD_REQUEST -> HttpResponseStatus.BAD_REQUEST;
-            case UNAUTHORIZED, TOKEN_EXPIRED -> HttpResponseStatus.UNAUTHORIZED;
-            case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
-            case UNKNOWN_CHANNEL -> HttpResponseStatus.NOT_FOUND;
-            case TOO_MANY_REQUESTS, LIMIT_EXCEEDED -> HttpResponseStatus.TOO_MANY_REQUESTS;
-            default -> HttpResponseStatus.SERVICE_UNAVAILABLE;
-        };
     }
 
     private interface Fields {

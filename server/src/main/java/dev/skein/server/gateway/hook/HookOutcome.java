@@ -10,6 +10,7 @@ import dev.skein.server.access.AccessVerdict;
 import dev.skein.server.access.token.ChannelClaims;
 import dev.skein.server.access.token.ConnectionClaims;
 import dev.skein.server.access.token.Grant;
+import dev.skein.server.config.HookConfig;
 import dev.skein.server.gateway.protocol.Farewell;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -52,12 +53,12 @@ public sealed interface HookOutcome {
         }
 
         /** The credential that a connect hook's result gives. Without a result, the client is at most a guest. */
-        public AccessVerdict admit(AccessControl access, Hook hook, long nowMs) {
+        public AccessVerdict admit(AccessControl access, HookConfig hook, long nowMs) {
             if (!hasResult) {
                 return access.authenticate(null);
             }
             Grant.Hook source = new Grant.Hook(result.getUser(), nowMs, connectionClaims());
-            return access.admit(source, hook.config().allow(), expiresMs());
+            return access.admit(source, hook.allow(), expiresMs());
         }
 
         private ConnectionClaims connectionClaims() {

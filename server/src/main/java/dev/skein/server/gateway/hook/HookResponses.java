@@ -22,7 +22,6 @@ import java.util.Base64;
 final class HookResponses {
 
     private static final int DISCONNECT_CODE_MIN = 3_000;
-    static final ByteString NULL = ByteString.copyFromUtf8("null");
 
     private HookResponses() {}
 
@@ -89,7 +88,7 @@ final class HookResponses {
                 "tags",
                 "a reserved name",
                 "no name that begins with " + PublishCheck.RESERVED_HEADERS);
-        ByteString info = result.getInfo().equals(NULL) ? ByteString.EMPTY : result.getInfo();
+        ByteString info = result.getInfo().equals(ResponseFields.NULL) ? ByteString.EMPTY : result.getInfo();
         HookResult.Builder decoded = result.toBuilder()
                 .setInfo(bytes("b64info", info, result.getB64Info()))
                 .setData(bytes("b64data", result.getData(), result.getB64Data()))

@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.hook;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageOrBuilder;
 import dev.skein.core.Checks;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Matches the field names of one response in any case, as Centrifugo does, and notes those that have no effect. */
 final class ResponseFields implements JsonFields.Names {
+    static final ByteString NULL = ByteString.copyFromUtf8("null");
+
     private static final int IGNORED_MAX = 8;
 
     /** In Centrifugo it hides messages from a subscriber, so ignoring it would disclose them. */
@@ -74,7 +77,7 @@ final class ResponseFields implements JsonFields.Names {
 
     private void ignoreOthers(String prefix, HookResult result, Set<String> used) {
         result.getAllFields().forEach((field, value) -> {
-            if (!used.contains(field.getName()) && !value.equals(HookResponses.NULL)) {
+            if (!used.contains(field.getName()) && !value.equals(NULL)) {
                 ignore(prefix + field.getName());
             }
         });

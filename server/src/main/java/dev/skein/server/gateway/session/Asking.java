@@ -37,7 +37,7 @@ final class Asking {
 
     private final EdgeParts parts;
     private final Loop loop;
-    private final EdgeSession session;
+    private final SessionParts session;
     private final Publisher publisher;
     private final Histories histories;
 
@@ -52,7 +52,7 @@ final class Asking {
 
     private boolean closed;
 
-    Asking(EdgeParts parts, Loop loop, EdgeSession session) {
+    Asking(EdgeParts parts, Loop loop, SessionParts session) {
         this.parts = parts;
         this.loop = loop;
         this.session = session;
@@ -62,9 +62,9 @@ final class Asking {
 
     void publish(int commandId, PublishRequest request) {
         if (request.getType() != 0) {
-            session.refuse(commandId, Refusal.NOT_AVAILABLE.error());
+            session.client().refuse(commandId, Refusal.NOT_AVAILABLE.error());
         } else if (request.getData().isEmpty()) {
-            session.refuse(commandId, Refusal.BAD_REQUEST.error("data: empty (expected: a payload)"));
+            session.client().refuse(commandId, Refusal.BAD_REQUEST.error("data: empty (expected: a payload)"));
         } else if (begin(commandId, request.getData().size())) {
             Hook hook = ChannelRules.isUser(session.credential().caller())
                     ? parts.hooks().ofChannel(Event.PUBLISH, request.getChannel())
@@ -84,10 +84,10 @@ final class Asking {
         dev.skein.proto.edge.v1.Error refusal = refusalBeforeHook(request);
         if (refusal != null) {
             end(bytes);
-            session.refuse(commandId, refusal);
+            session.client().refuse(commandId, refusal);
             return;
         }
-        session.hooks().inChannel(hook, session.credential().user(), channel, request.getData(), outcome -> {
+        session.client().hooks().inChannel(hook, session.credential().user(), channel, request.getData(), outcome -> {
             if (outcome instanceof HookOutcome.Approved approved) {
                 ByteString data = approved.data().isEmpty() ? request.getData() : approved.data();
                 publishBytes += data.size() - bytes;
@@ -95,7 +95,7 @@ final class Asking {
                         .add(commandId, request.toBuilder().setData(data).build(), approved.result());
             } else {
                 end(bytes);
-                session.decline(outcome, error -> session.refuse(commandId, error));
+                session.client().decline(outcome, error -> session.client().refuse(commandId, error));
             }
         });
     }
@@ -137,25 +137,28 @@ final class Asking {
         Error denied = hook == null || caller == null ? null : caller.mayCallHook(bytes);
         if (hook == null) {
             boolean none = parts.hooks().of(Event.RPC) == null;
-            session.refuse(commandId, (none ? Refusal.NOT_AVAILABLE : Refusal.METHOD_NOT_FOUND).error());
+            session.client().refuse(commandId, (none ? Refusal.NOT_AVAILABLE : Refusal.METHOD_NOT_FOUND).error());
         } else if (denied != null) {
-            session.refuse(commandId, Refusal.of(denied));
+            session.client().refuse(commandId, Refusal.of(denied));
         } else if (begin(commandId, bytes)) {
-            session.hooks().rpc(hook, session.credential().user(), request.getMethod(), request.getData(), outcome -> {
-                end(bytes);
-                called(commandId, outcome);
-            });
+            session.client()
+                    .hooks()
+                    .rpc(hook, session.credential().user(), request.getMethod(), request.getData(), outcome -> {
+                        end(bytes);
+                        called(commandId, outcome);
+                    });
         }
     }
 
     private void called(int commandId, HookOutcome outcome) {
         if (!(outcome instanceof HookOutcome.Approved approved)) {
-            session.decline(outcome, error -> session.refuse(commandId, error));
-        } else if (session.carries(approved.data())) {
-            session.reply(Reply.newBuilder()
-                    .setId(commandId)
-                    .setRpc(RPCResult.newBuilder().setData(approved.data()))
-                    .build());
+            session.client().decline(outcome, error -> session.client().refuse(commandId, error));
+        } else if (session.client().carries(approved.data())) {
+            session.client()
+                    .reply(Reply.newBuilder()
+                            .setId(commandId)
+                            .setRpc(RPCResult.newBuilder().setData(approved.data()))
+                            .build());
         }
     }
 
@@ -165,7 +168,7 @@ final class Asking {
 
     private void published(PublishRequest request, Reply reply) {
         end(request.getData().size());
-        session.reply(reply);
+        session.client().reply(reply);
         lines.computeIfPresent(request.getChannel(), (channel, line) -> line.isIdle() ? null : line);
     }
 
@@ -176,9 +179,9 @@ final class Asking {
         Caller caller = session.credential().caller();
         Error denied = unruly != null || caller == null ? null : caller.mayRead(channel);
         if (unruly != null) {
-            session.refuse(commandId, unruly);
+            session.client().refuse(commandId, unruly);
         } else if (denied != null) {
-            session.refuse(commandId, Refusal.of(denied));
+            session.client().refuse(commandId, Refusal.of(denied));
         } else if (reading >= EdgeLimits.READS_IN_FLIGHT_MAX) {
             tooMany(commandId, "unanswered reads", reading, EdgeLimits.READS_IN_FLIGHT_MAX);
         } else if (begin(commandId)) {
@@ -194,30 +197,33 @@ final class Asking {
             return;
         }
         if (answer instanceof Histories.Answer.Refused refused) {
-            session.refuse(commandId, refused.error());
+            session.client().refuse(commandId, refused.error());
         } else if (answer instanceof Histories.Answer.Page page) {
             if (!isCarried(page)) {
-                session.close(Farewell.INAPPROPRIATE_PROTOCOL);
+                session.client().close(Farewell.INAPPROPRIATE_PROTOCOL);
                 return;
             }
-            session.reply(Reply.newBuilder()
-                    .setId(commandId)
-                    .setHistory(HistoryResult.newBuilder()
-                            .addAllPublications(carried(page))
-                            .setEpoch(Publications.epoch(page.extent().epoch()))
-                            .setOffset(page.extent().lastSerial()))
-                    .build());
+            session.client()
+                    .reply(Reply.newBuilder()
+                            .setId(commandId)
+                            .setHistory(HistoryResult.newBuilder()
+                                    .addAllPublications(carried(page))
+                                    .setEpoch(Publications.epoch(page.extent().epoch()))
+                                    .setOffset(page.extent().lastSerial()))
+                            .build());
         }
     }
 
     private boolean isCarried(Histories.Answer.Page page) {
         return page.publications().stream()
-                .allMatch(each -> session.codec().carries(each.getData().toByteArray()));
+                .allMatch(
+                        each -> session.client().codec().carries(each.getData().toByteArray()));
     }
 
     private List<Publication> carried(Histories.Answer.Page page) {
         return page.publications().stream()
-                .map(publication -> Publications.carried(publication, session.codec()))
+                .map(publication ->
+                        Publications.carried(publication, session.client().codec()))
                 .toList();
     }
 
@@ -226,7 +232,7 @@ final class Asking {
     }
 
     private BooleanSupplier follows(String channel) {
-        return () -> session.channels().follows(channel);
+        return () -> session.client().subscriptions().follows(channel);
     }
 
     /** For a command with a payload; balanced by {@link #end}. */
@@ -234,7 +240,7 @@ final class Asking {
         if (inFlight > 0 && publishBytes + bytes > EdgeLimits.WAITING_BYTES_MAX) {
             String text = Checks.text(
                     "bytes of unanswered publishes", publishBytes + bytes, "at most " + EdgeLimits.WAITING_BYTES_MAX);
-            session.refuse(commandId, Refusal.TOO_MANY_REQUESTS.error(text));
+            session.client().refuse(commandId, Refusal.TOO_MANY_REQUESTS.error(text));
             return false;
         }
         boolean begun = begin(commandId);
@@ -257,7 +263,8 @@ final class Asking {
     }
 
     private void tooMany(int commandId, String what, int present, int most) {
-        session.refuse(commandId, Refusal.TOO_MANY_REQUESTS.error(Checks.text(what, present + 1, "at most " + most)));
+        session.client()
+                .refuse(commandId, Refusal.TOO_MANY_REQUESTS.error(Checks.text(what, present + 1, "at most " + most)));
     }
 
     /** Whether everything is answered. */

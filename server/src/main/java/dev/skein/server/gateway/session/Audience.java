@@ -9,22 +9,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Who is connected to this node's edge and what is followed, for those who ask from outside. Thread-safe. */
-final class Audience {
+final class Audience<S> {
 
-    private final Map<String, Set<EdgeSession>> users = new ConcurrentHashMap<>();
+    private final Map<String, Set<S>> users = new ConcurrentHashMap<>();
 
     /** Subscribers by channel name, as the clients wrote it. */
     private final Map<String, Integer> channels = new ConcurrentHashMap<>();
 
-    void arrived(String user, EdgeSession session) {
+    void arrived(String user, S session) {
         users.compute(user, (name, present) -> {
-            Set<EdgeSession> sessions = present == null ? ConcurrentHashMap.newKeySet() : present;
+            Set<S> sessions = present == null ? ConcurrentHashMap.newKeySet() : present;
             sessions.add(session);
             return sessions;
         });
     }
 
-    void left(String user, EdgeSession session) {
+    void left(String user, S session) {
         users.computeIfPresent(user, (name, sessions) -> {
             sessions.remove(session);
             return sessions.isEmpty() ? null : sessions;
@@ -40,7 +40,7 @@ final class Audience {
     }
 
     /** A user's sessions. */
-    Set<EdgeSession> of(String user) {
+    Set<S> of(String user) {
         return users.getOrDefault(user, Set.of());
     }
 

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class ChannelTokens {
 
     private final EdgeParts parts;
-    private final EdgeSession session;
+    private final SessionParts session;
 
-    ChannelTokens(EdgeParts parts, EdgeSession session) {
+    ChannelTokens(EdgeParts parts, SessionParts session) {
         this.parts = parts;
         this.session = session;
     }
@@ -42,18 +42,20 @@ final class ChannelTokens {
         }
         Error refused = ((ChannelVerdict.Refused) verdict).error();
         boolean bad = refused.getReason() == Reason.REASON_UNAUTHENTICATED;
-        session.refuse(commandId, bad ? Refusal.PERMISSION_DENIED.error(refused.getText()) : Refusal.of(refused));
+        session.client()
+                .refuse(commandId, bad ? Refusal.PERMISSION_DENIED.error(refused.getText()) : Refusal.of(refused));
         return Optional.empty();
     }
 
     /** A client brings a newer token for a channel that it follows, or perhaps doesn't. */
     void refresh(int commandId, SubRefreshRequest request, @Nullable EdgeSubscription subscription) {
         if (request.getType() != 0 || parts.access().isEmpty()) {
-            session.refuse(commandId, Refusal.NOT_AVAILABLE.error());
+            session.client().refuse(commandId, Refusal.NOT_AVAILABLE.error());
         } else if (subscription == null || subscription.isByServer()) {
-            session.refuse(commandId, Refusal.PERMISSION_DENIED.error());
+            session.client().refuse(commandId, Refusal.PERMISSION_DENIED.error());
         } else if (request.getToken().isEmpty()) {
-            session.refuse(commandId, Refusal.BAD_REQUEST.error("token: missing (expected: a subscription token)"));
+            session.client()
+                    .refuse(commandId, Refusal.BAD_REQUEST.error("token: missing (expected: a subscription token)"));
         } else {
             renew(commandId, parts.access().get().channelToken(request.getToken()), subscription);
         }
@@ -62,21 +64,23 @@ final class ChannelTokens {
     private void renew(int commandId, ChannelVerdict verdict, EdgeSubscription subscription) {
         if (verdict instanceof ChannelVerdict.Granted granted) {
             usable(commandId, granted.grant(), subscription.channel()).ifPresent(terms -> {
-                session.channels().renew(subscription, terms);
-                session.reply(Reply.newBuilder()
-                        .setId(commandId)
-                        .setSubRefresh(SubRefreshResult.newBuilder()
-                                .setExpires(terms.expire())
-                                .setTtl(terms.ttlSeconds(parts.time().wallMillis())))
-                        .build());
+                subscription.renew(terms);
+                session.client()
+                        .reply(Reply.newBuilder()
+                                .setId(commandId)
+                                .setSubRefresh(SubRefreshResult.newBuilder()
+                                        .setExpires(terms.expire())
+                                        .setTtl(terms.ttlSeconds(parts.time().wallMillis())))
+                                .build());
             });
             return;
         }
         Error refused = ((ChannelVerdict.Refused) verdict).error();
         switch (refused.getReason()) {
-            case REASON_UNAUTHENTICATED -> session.close(Farewell.INVALID_TOKEN);
-            case REASON_CREDENTIAL_EXPIRED -> session.refuse(commandId, Refusal.EXPIRED.error(refused.getText()));
-            default -> session.refuse(commandId, Refusal.of(refused));
+            case REASON_UNAUTHENTICATED -> session.client().close(Farewell.INVALID_TOKEN);
+            case REASON_CREDENTIAL_EXPIRED ->
+                session.client().refuse(commandId, Refusal.EXPIRED.error(refused.getText()));
+            default -> session.client().refuse(commandId, Refusal.of(refused));
         }
     }
 
@@ -85,11 +89,11 @@ final class ChannelTokens {
         String mismatch = mismatch(grant, channel);
         if (mismatch != null) {
             parts.access().orElseThrow().refuse(RefusalCause.MISMATCH, mismatch);
-            session.close(Farewell.INVALID_TOKEN);
+            session.client().close(Farewell.INVALID_TOKEN);
             return Optional.empty();
         }
         if (grant.expiresMs() <= parts.time().wallMillis()) {
-            session.refuse(commandId, Refusal.EXPIRED.error());
+            session.client().refuse(commandId, Refusal.EXPIRED.error());
             return Optional.empty();
         }
         return Optional.of(Terms.of(grant));
@@ -105,7 +109,8 @@ final class ChannelTokens {
             return Checks.text(
                     "subscription token channel", Printable.excerpt(grant.channel()), Printable.excerpt(channel));
         }
-        return grant.client().isEmpty() || grant.client().equals(session.id())
+        return grant.client().isEmpty()
+                        || grant.client().equals(session.client().id())
                 ? null
                 : Checks.text(
                         "subscription token client", Printable.excerpt(grant.client()), "the connection's client id");

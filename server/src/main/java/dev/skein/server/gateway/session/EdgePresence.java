@@ -39,13 +39,13 @@ final class EdgePresence {
 
     private final EdgeParts parts;
     private final Loop loop;
-    private final EdgeSession session;
+    private final SessionParts session;
     private final MemberReads reads;
     private final Map<String, Being> channels = new HashMap<>();
     private int inFlight;
     private boolean closed;
 
-    EdgePresence(EdgeParts parts, Loop loop, EdgeSession session) {
+    EdgePresence(EdgeParts parts, Loop loop, SessionParts session) {
         this.parts = parts;
         this.loop = loop;
         this.session = session;
@@ -78,7 +78,7 @@ final class EdgePresence {
     }
 
     private void enter(String channel, Place place) {
-        ClientInfo info = session.info(channel);
+        ClientInfo info = session.client().info(channel);
         PresenceEnter.Builder enter = PresenceEnter.newBuilder()
                 .setChannel(place.channel())
                 .setClient(info.getClient())
@@ -116,7 +116,7 @@ final class EdgePresence {
             being.end();
         }
         if (being != null && being.member && !isStillIn(being.place.channel())) {
-            parts.presence().leave(being.place, session.info().getClient());
+            parts.presence().leave(being.place, session.client().info().getClient());
         }
     }
 
@@ -130,20 +130,20 @@ final class EdgePresence {
         if (channels.get(channel) != being || being.watch == null) {
             return;
         }
-        MemberPushes encoded = session.sessions().memberPushes(session.codec());
+        MemberPushes encoded = session.pushes().members(session.client().codec());
         List<byte[]> pushes = new ArrayList<>(events.size());
         for (PresenceEvent each : events) {
             if (each.kind() != PresenceEvent.Kind.UPDATED) {
                 pushes.add(encoded.of(channel, each));
             }
         }
-        session.push(pushes);
+        session.client().push(pushes);
     }
 
     // ---- asking
 
     void presence(int commandId, String channel) {
-        ask(commandId, channel, () -> reads.members(channel, session.codec()));
+        ask(commandId, channel, () -> reads.members(channel, session.client().codec()));
     }
 
     void stats(int commandId, String channel) {
@@ -155,14 +155,15 @@ final class EdgePresence {
         Caller caller = session.credential().caller();
         Error denied = unruly != null || caller == null ? null : caller.mayAsk(channel);
         if (unruly != null) {
-            session.refuse(commandId, unruly);
+            session.client().refuse(commandId, unruly);
         } else if (denied != null) {
-            session.refuse(commandId, Refusal.of(denied));
+            session.client().refuse(commandId, Refusal.of(denied));
         } else if (inFlight >= EdgeLimits.PRESENCE_IN_FLIGHT_MAX) {
-            session.refuse(
-                    commandId,
-                    Refusal.TOO_MANY_REQUESTS.error("presence requests in flight: " + (inFlight + 1)
-                            + " (expected: at most " + EdgeLimits.PRESENCE_IN_FLIGHT_MAX + ")"));
+            session.client()
+                    .refuse(
+                            commandId,
+                            Refusal.TOO_MANY_REQUESTS.error("presence requests in flight: " + (inFlight + 1)
+                                    + " (expected: at most " + EdgeLimits.PRESENCE_IN_FLIGHT_MAX + ")"));
         } else {
             inFlight++;
             question.get().thenAccept(answer -> loop.execute(() -> answered(commandId, answer)));
@@ -172,7 +173,7 @@ final class EdgePresence {
     private void answered(int commandId, Reply.Builder answer) {
         inFlight--;
         if (!closed) {
-            session.reply(answer.setId(commandId).build());
+            session.client().reply(answer.setId(commandId).build());
         }
     }
 
@@ -184,7 +185,8 @@ final class EdgePresence {
         return place == null
                 ? null
                 : ChannelRules.of(parts.shards(), channel)
-                        .refusal(session.credential().caller(), Permission.PERMISSION_PRESENCE, () -> session.channels()
+                        .refusal(session.credential().caller(), Permission.PERMISSION_PRESENCE, () -> session.client()
+                                .subscriptions()
                                 .follows(channel));
     }
 

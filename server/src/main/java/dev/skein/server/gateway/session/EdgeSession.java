@@ -1,7 +1,6 @@
 package dev.skein.server.gateway.session;
 
 import com.google.protobuf.ByteString;
-import dev.skein.proto.edge.v1.ClientInfo;
 import dev.skein.proto.edge.v1.Command;
 import dev.skein.proto.edge.v1.ConnectRequest;
 import dev.skein.proto.edge.v1.ConnectResult;
@@ -12,15 +11,14 @@ import dev.skein.proto.edge.v1.SubscribeRequest;
 import dev.skein.proto.edge.v1.SubscribeResult;
 import dev.skein.proto.edge.v1.UnsubscribeResult;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
+import dev.skein.server.access.ChannelRights;
 import dev.skein.server.access.token.ConnectionClaims;
 import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.channel.EdgeParts;
-import dev.skein.server.gateway.hook.ClientHooks;
 import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.hook.HookOutcome;
 import dev.skein.server.gateway.protocol.BadFrameException;
-import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
@@ -28,13 +26,11 @@ import dev.skein.server.messaging.fanout.StartPace;
 import dev.skein.server.messaging.fanout.Subscription;
 import dev.skein.server.runtime.loop.Loop;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One client of the edge: holds it to the protocol and its limits. Owned by the loop of its connection; everything here runs there.
@@ -44,10 +40,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EdgeSession implements Live {
 
-    private final EdgeSessions sessions;
+    private final Shared shared;
     private final EdgeParts parts;
     private final Loop loop;
     private final Transport transport;
+    private final ClientConnection client;
     private final SessionCredential credential;
     private final SessionChannels channels;
     private final CommandOrder order;
@@ -56,18 +53,12 @@ public final class EdgeSession implements Live {
     private final ChannelTokens tokens;
     private final ServerSubscriptions served;
     private final SessionOrders orders;
-    private final ClientRequest opening;
     private final long openedNanos;
-    private final String id = UUID.randomUUID().toString();
 
     /** What the connections that carry its commands have to know, or the server that means it; empty when there are none. */
     private final String secret;
 
-    private ClientInfo info = ClientInfo.getDefaultInstance();
     private final StartPace starts;
-
-    /** Null until a hook is asked. */
-    private @Nullable ClientHooks hooks;
 
     private State state = State.OPENING;
 
@@ -89,17 +80,17 @@ public final class EdgeSession implements Live {
     private boolean pinged;
 
     /** A subscription for which the client waits. */
-    private record ByCommand(EdgeSession session, int commandId) implements EdgeSubscription.Asker {
+    private record ByCommand(ClientConnection client, int commandId) implements EdgeSubscription.Asker {
 
         @Override
         public void started(SubscribeResult result) {
-            session.reply(
+            client.reply(
                     Reply.newBuilder().setId(commandId).setSubscribe(result).build());
         }
 
         @Override
         public void refused(dev.skein.proto.edge.v1.Error error) {
-            session.refuse(commandId, error);
+            client.refuse(commandId, error);
         }
     }
 
@@ -115,31 +106,60 @@ public final class EdgeSession implements Live {
         ENDED
     }
 
-    EdgeSession(EdgeSessions sessions, Loop loop, Transport transport, ClientRequest opening) {
-        this.opening = opening;
-        this.sessions = sessions;
-        this.parts = sessions.parts();
+    /** What all sessions of a node share. */
+    record Shared(EdgeParts parts, Audience<EdgeSession> audience, PushCaches pushes, Consumer<Live> ended) {}
+
+    private final class ConnectionOwner implements ClientConnection.Owner {
+        @Override
+        public void close(Farewell farewell) {
+            EdgeSession.this.close(farewell);
+        }
+
+        @Override
+        public void refuseConnect(int commandId, dev.skein.proto.edge.v1.Error error) {
+            EdgeSession.this.refuseConnect(commandId, error);
+        }
+
+        @Override
+        public ChannelRights.Subscriptions subscriptions() {
+            return channels;
+        }
+
+        @Override
+        public ByteString channelInfo(String channel) {
+            EdgeSubscription subscription = channels.get(channel);
+            return subscription == null
+                    ? ByteString.EMPTY
+                    : subscription.terms().claims().info();
+        }
+    }
+
+    EdgeSession(Shared shared, Loop loop, Transport transport, ClientRequest opening) {
+        this.shared = shared;
+        this.parts = shared.parts();
         this.loop = loop;
         this.transport = transport;
-        this.credential = new SessionCredential(parts, this);
-        this.channels =
-                new SessionChannels(parts, this, parts.fanout().pump(loop, transport::isReady, EdgeLimits.READS_MAX));
+        this.client = new ClientConnection(parts, loop, transport, opening, new ConnectionOwner());
+        this.credential = new SessionCredential(parts, client);
+        SessionParts session = new SessionParts(client, credential, shared.pushes(), shared.audience());
+        this.presence = new EdgePresence(parts, loop, session);
+        this.channels = new SessionChannels(
+                parts,
+                session,
+                presence,
+                parts.fanout().pump(loop, transport::isReady, EdgeLimits.READS_MAX),
+                this::answered);
         this.order = new CommandOrder(loop, channels, this::further);
-        this.asking = new Asking(parts, loop, this);
-        this.presence = new EdgePresence(parts, loop, this);
-        this.tokens = new ChannelTokens(parts, this);
-        this.served = new ServerSubscriptions(this, parts.shards());
-        this.orders = new SessionOrders(parts, this);
+        this.asking = new Asking(parts, loop, session);
+        this.tokens = new ChannelTokens(parts, session);
+        this.served = new ServerSubscriptions(session, channels, parts.shards());
+        this.orders = new SessionOrders(parts, session, channels);
         this.secret = transport.isEmulated() || transport.codec().isOneWay()
                 ? UUID.randomUUID().toString()
                 : "";
         this.openedNanos = parts.time().nanoTime();
         this.readyNanos = openedNanos;
         this.starts = new StartPace(EdgeLimits.CHANNELS_MAX, openedNanos);
-    }
-
-    EdgeSessions sessions() {
-        return sessions;
     }
 
     String secret() {
@@ -156,56 +176,8 @@ public final class EdgeSession implements Live {
         return transport.isEmulated();
     }
 
-    Codec codec() {
-        return transport.codec();
-    }
-
     String id() {
-        return id;
-    }
-
-    /** Who it is, as others see it. */
-    ClientInfo info() {
-        return info;
-    }
-
-    EdgePresence presence() {
-        return presence;
-    }
-
-    SessionCredential credential() {
-        return credential;
-    }
-
-    ClientHooks hooks() {
-        if (hooks == null) {
-            hooks = new ClientHooks(parts.hooks(), loop, parts.time(), opening, id, codec().isText());
-        }
-        return hooks;
-    }
-
-    SessionChannels channels() {
-        return channels;
-    }
-
-    CommandOrder order() {
-        return order;
-    }
-
-    /** The same with what they are told of its part in the channel. */
-    ClientInfo info(String channel) {
-        EdgeSubscription subscription = channels.get(channel);
-        ByteString ofChannel = subscription == null
-                ? ByteString.EMPTY
-                : subscription.terms().claims().info();
-        return ofChannel.isEmpty()
-                ? info
-                : info.toBuilder().setChanInfo(ofChannel).build();
-    }
-
-    /** Others are told this of it from now on. */
-    void changeInfo(ByteString connectionInfo) {
-        info = info.toBuilder().setConnInfo(connectionInfo).build();
+        return client.id();
     }
 
     /** What an application's server wants of it. */
@@ -246,7 +218,7 @@ public final class EdgeSession implements Live {
     private void take(byte[] frame) {
         boolean refusedBefore = state == State.REFUSED;
         try {
-            for (Command command : codec().decode(frame)) {
+            for (Command command : client.codec().decode(frame)) {
                 if (state == State.REFUSED && !refusedBefore) {
                     // What the client sent in the hope of being let in.
                     return;
@@ -315,7 +287,7 @@ public final class EdgeSession implements Live {
             pinged = transport.answersPings();
             pingedNanos = now;
             pingDueNanos = now + TimeUnit.SECONDS.toNanos(EdgeLimits.PING_SECONDS);
-            reply(Reply.getDefaultInstance());
+            client.reply(Reply.getDefaultInstance());
             transport.pinged();
         }
     }
@@ -410,15 +382,15 @@ public final class EdgeSession implements Live {
 
     private void connect(int commandId, ConnectRequest request) {
         if (request.getHeadersCount() > 0) {
-            hooks().emulate(request.getHeadersMap());
+            client.hooks().emulate(request.getHeadersMap());
         }
         Hook hook = request.getToken().isEmpty() ? parts.hooks().of(Event.CONNECT) : null;
         if (hook != null) {
             state = State.AUTHENTICATING;
-            hooks().connect(hook, request, outcome -> {
+            client.hooks().connect(hook, request, outcome -> {
                 if (!(outcome instanceof HookOutcome.Approved approved)) {
-                    decline(outcome, error -> refuseConnect(commandId, error));
-                } else if (carries(approved.data()) && credential.admits(commandId, hook, approved)) {
+                    client.decline(outcome, error -> refuseConnect(commandId, error));
+                } else if (client.carries(approved.data()) && credential.admits(commandId, hook, approved)) {
                     admitted(commandId, request, approved.data());
                 }
             });
@@ -427,34 +399,12 @@ public final class EdgeSession implements Live {
         }
     }
 
-    /** Acts on a hook's outcome that is no approval: ends the session, or passes the error on. */
-    void decline(HookOutcome outcome, Consumer<dev.skein.proto.edge.v1.Error> refusals) {
-        if (outcome instanceof HookOutcome.Disconnected disconnected) {
-            close(disconnected.farewell());
-        } else if (outcome instanceof HookOutcome.Refused refused) {
-            refusals.accept(refused.error());
-        }
-    }
-
-    /** Whether the client can be sent this payload. If not, the session has ended. */
-    boolean carries(ByteString data) {
-        boolean carried = data.isEmpty() || codec().carries(data.toByteArray());
-        if (!carried) {
-            close(Farewell.INAPPROPRIATE_PROTOCOL);
-        }
-        return carried;
-    }
-
     private void admitted(int commandId, ConnectRequest request, ByteString data) {
         state = State.CONNECTING;
         connectingNanos = parts.time().nanoTime();
         ConnectionClaims claims = credential.claims();
         attachMeta();
-        info = ClientInfo.newBuilder()
-                .setUser(credential.user())
-                .setClient(id)
-                .setConnInfo(claims.info())
-                .build();
+        client.identify(credential.user(), claims.info());
         served.open(claims, request, new ServerSubscriptions.Opening() {
             @Override
             public void begun(Map<String, SubscribeResult> results) {
@@ -471,20 +421,20 @@ public final class EdgeSession implements Live {
     private void attachMeta() {
         ByteString meta = credential.claims().meta();
         if (!meta.isEmpty()) {
-            hooks().attach(meta);
+            client.hooks().attach(meta);
         }
     }
 
     private void connected(int commandId, Map<String, SubscribeResult> subscriptions, ByteString data) {
         state = State.CONNECTED;
-        sessions.audience().arrived(info.getUser(), this);
+        shared.audience().arrived(client.info().getUser(), this);
         long interval = TimeUnit.SECONDS.toNanos(EdgeLimits.PING_SECONDS);
         pingDueNanos = parts.time().nanoTime() + interval / 2 + parts.random().nextLong(interval / 2);
         ConnectResult.Builder result = ConnectResult.newBuilder()
-                .setClient(id)
+                .setClient(id())
                 .setVersion(EdgeParts.VERSION)
                 .setPing(EdgeLimits.PING_SECONDS)
-                .setPong(transport.answersPings() && !codec().isOneWay())
+                .setPong(transport.answersPings() && !client.codec().isOneWay())
                 .setData(data)
                 .putAllSubs(subscriptions)
                 .setTime(parts.time().wallMillis());
@@ -495,22 +445,22 @@ public final class EdgeSession implements Live {
         if (ttl > 0) {
             result.setExpires(true).setTtl(ttl);
         }
-        reply(Reply.newBuilder().setId(commandId).setConnect(result).build());
+        client.reply(Reply.newBuilder().setId(commandId).setConnect(result).build());
         while (state == State.CONNECTED && !early.isEmpty()) {
             handle(early.remove());
         }
     }
 
     /** The client may not come in. */
-    void refuseConnect(int commandId, dev.skein.proto.edge.v1.Error error) {
+    private void refuseConnect(int commandId, dev.skein.proto.edge.v1.Error error) {
         state = State.REFUSED;
         early.clear();
         served.close();
         channels.closeAll();
-        if (codec().isOneWay()) {
+        if (client.codec().isOneWay()) {
             close(Farewell.of(error));
         } else {
-            refuse(commandId, error);
+            client.refuse(commandId, error);
         }
     }
 
@@ -525,10 +475,10 @@ public final class EdgeSession implements Live {
         attachMeta();
         channels.endDenied();
         int ttl = credential.ttlSeconds();
-        reply(Reply.newBuilder()
+        client.reply(Reply.newBuilder()
                 .setId(commandId)
                 .setRefresh(RefreshResult.newBuilder()
-                        .setClient(id)
+                        .setClient(id())
                         .setVersion(EdgeParts.VERSION)
                         .setExpires(ttl > 0)
                         .setTtl(ttl))
@@ -538,16 +488,16 @@ public final class EdgeSession implements Live {
     private void subscribe(int commandId, Command command) {
         String channel = command.getSubscribe().getChannel();
         if (channels.get(channel) != null) {
-            refuse(commandId, Refusal.ALREADY_SUBSCRIBED.error());
+            client.refuse(commandId, Refusal.ALREADY_SUBSCRIBED.error());
         } else if (!EdgeSubscription.isKnown(command.getSubscribe().getDelta())) {
             close(Farewell.BAD_REQUEST);
         } else if (channels.count() >= EdgeLimits.CHANNELS_MAX) {
-            refuse(commandId, Refusal.LIMIT_EXCEEDED.error());
+            client.refuse(commandId, Refusal.LIMIT_EXCEEDED.error());
         } else if (!starts.take(parts.time().nanoTime())) {
-            refuse(commandId, Refusal.TOO_MANY_REQUESTS.error());
+            client.refuse(commandId, Refusal.TOO_MANY_REQUESTS.error());
         } else {
             tokens.judge(commandId, command.getSubscribe())
-                    .ifPresent(terms -> open(command.getSubscribe(), terms, new ByCommand(this, commandId)));
+                    .ifPresent(terms -> open(command.getSubscribe(), terms, new ByCommand(client, commandId)));
         }
     }
 
@@ -557,7 +507,7 @@ public final class EdgeSession implements Live {
 
     private void unsubscribe(int commandId, String channel) {
         channels.remove(channel);
-        reply(Reply.newBuilder()
+        client.reply(Reply.newBuilder()
                 .setId(commandId)
                 .setUnsubscribe(UnsubscribeResult.getDefaultInstance())
                 .build());
@@ -565,22 +515,8 @@ public final class EdgeSession implements Live {
 
     // ---- answers
 
-    void refuse(int commandId, dev.skein.proto.edge.v1.Error error) {
-        reply(Reply.newBuilder().setId(commandId).setError(error).build());
-    }
-
-    void reply(Reply reply) {
-        if (!transport.isReady() && transport.queuedBytes() > EdgeLimits.QUEUE_BYTES_HARD_MAX) {
-            close(Farewell.SLOW);
-        } else {
-            push(List.of(codec().encode(reply)));
-        }
-    }
-
-    void push(List<byte[]> replies) {
-        if (state != State.ENDED && !replies.isEmpty()) {
-            transport.send(replies);
-        }
+    private void answered(String channel) {
+        order.answered(channel);
     }
 
     @Override
@@ -614,12 +550,10 @@ public final class EdgeSession implements Live {
             return;
         }
         if (state == State.CONNECTED) {
-            sessions.audience().left(info.getUser(), this);
+            shared.audience().left(client.info().getUser(), this);
         }
         state = State.ENDED;
-        if (hooks != null) {
-            hooks.close();
-        }
+        client.ended();
         credential.close();
         order.close();
         asking.close();
@@ -627,6 +561,6 @@ public final class EdgeSession implements Live {
         served.close();
         channels.close();
         presence.close();
-        sessions.ended(this);
+        shared.ended().accept(this);
     }
 }

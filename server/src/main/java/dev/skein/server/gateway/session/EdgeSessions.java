@@ -9,10 +9,7 @@ import dev.skein.server.audit.Audit;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.hook.Hooks;
-import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
-import dev.skein.server.gateway.protocol.MemberPushes;
-import dev.skein.server.gateway.protocol.Pushes;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.peer.GatewayCalls;
 import dev.skein.server.messaging.session.SessionRegistry;
@@ -35,13 +32,11 @@ public final class EdgeSessions implements GatewayCalls {
     private final SessionRegistry registry;
     private final SessionRegistry.Group open;
     private final AtomicInteger opened = new AtomicInteger();
-    private final Audience audience = new Audience();
+    private final Audience<EdgeSession> audience = new Audience<>();
+    private final EdgeSession.Shared shared;
 
     /** Those whose commands come by other connections, by their secrets. */
     private final Map<String, EdgeSession> emulated = new ConcurrentHashMap<>();
-
-    private final Map<Codec, Pushes> pushes = new ConcurrentHashMap<>();
-    private final Map<Codec, MemberPushes> memberPushes = new ConcurrentHashMap<>();
 
     /** Null until the port is open. */
     private volatile @Nullable Long startedNanos;
@@ -53,6 +48,7 @@ public final class EdgeSessions implements GatewayCalls {
 
     public EdgeSessions(MessagingServices messaging, Optional<AccessControl> access, Audit audit, Hooks hooks) {
         parts = new EdgeParts(messaging, access, audit, hooks);
+        shared = new EdgeSession.Shared(parts, audience, new PushCaches(), this::ended);
         registry = messaging.sessions();
         open = registry.newGroup(SWEEP_MILLIS);
         messaging.parts().metrics().gauge("edge.sessions", () -> open::count);
@@ -74,7 +70,7 @@ public final class EdgeSessions implements GatewayCalls {
         if (isFull()) {
             return Optional.empty();
         }
-        EdgeSession session = add(loop -> new EdgeSession(this, loop, transport, request));
+        EdgeSession session = add(loop -> new EdgeSession(shared, loop, transport, request));
         if (session.isEmulated()) {
             emulated.put(session.secret(), session);
         }
@@ -97,18 +93,6 @@ public final class EdgeSessions implements GatewayCalls {
 
     public EdgeParts parts() {
         return parts;
-    }
-
-    Audience audience() {
-        return audience;
-    }
-
-    Pushes pushes(Codec codec) {
-        return pushes.computeIfAbsent(codec, Pushes::new);
-    }
-
-    MemberPushes memberPushes(Codec codec) {
-        return memberPushes.computeIfAbsent(codec, MemberPushes::new);
     }
 
     /** A frame of a session that another connection brought; false when there is no such session here. */

@@ -26,6 +26,7 @@ import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Pushes;
 import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.messaging.fanout.Outlet;
 import dev.skein.server.messaging.fanout.Subscription;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * that there is none, proves that nothing is missing, and what was missed follows as pushes, at the client's pace; a gap proves the opposite, and
  * the client, told so, begins with the newest message.
  */
-final class EdgeSubscription {
+final class EdgeSubscription implements SubscriptionHooks.Subject {
 
     /** Ended for good. */
     private static final Unsubscribe BY_SERVER = unsubscribe(2000, "server unsubscribe");
@@ -59,7 +60,8 @@ final class EdgeSubscription {
     private static final long REJECT_UNRECOVERED = 2;
 
     private final EdgeParts parts;
-    private final EdgeSession session;
+    private final SessionParts session;
+    private final Owner channels;
     private final SubscribeRequest request;
     private final Asker asker;
     private final long createdNanos;
@@ -101,16 +103,35 @@ final class EdgeSubscription {
         CLOSED
     }
 
-    EdgeSubscription(EdgeParts parts, EdgeSession session, SubscribeRequest request, Terms terms, Asker asker) {
+    /** The channels of its session. */
+    interface Owner extends Outlet {
+        int register(EdgeSubscription subscription);
+
+        void unregister(int number, @Nullable Subscription ended);
+
+        void renewed(EdgeSubscription subscription);
+
+        void forget(EdgeSubscription subscription);
+
+        /** The subscribe command has its response, so later commands for the channel may run. */
+        void answered(String channel);
+
+        EdgePresence presence();
+    }
+
+    EdgeSubscription(
+            EdgeParts parts, SessionParts session, Owner channels, SubscribeRequest request, Terms terms, Asker asker) {
         this.parts = parts;
         this.session = session;
+        this.channels = channels;
         this.request = request;
         this.terms = terms;
         this.asker = asker;
         this.createdNanos = parts.time().nanoTime();
     }
 
-    String channel() {
+    @Override
+    public String channel() {
         return request.getChannel();
     }
 
@@ -134,17 +155,21 @@ final class EdgeSubscription {
     }
 
     /** Whether the client didn't ask for it. */
-    boolean isByServer() {
+    @Override
+    public boolean isByServer() {
         return terms.byServer();
     }
 
-    Terms terms() {
+    @Override
+    public Terms terms() {
         return terms;
     }
 
     /** It goes on with newer terms. */
-    void renew(Terms newer) {
+    @Override
+    public void renew(Terms newer) {
         terms = newer;
+        channels.renewed(this);
     }
 
     /** Its beginning will be told with others'; called before {@link #open}, and balanced by {@link #release}. */
@@ -253,7 +278,7 @@ final class EdgeSubscription {
     }
 
     private void start(Start.Builder start) {
-        number = session.channels().register(this);
+        number = channels.register(this);
         Subscribe subscribe = Subscribe.newBuilder()
                 .setSubscriptionId(number)
                 .setChannel(PrivateChannels.normalize(channel()))
@@ -261,7 +286,7 @@ final class EdgeSubscription {
                 // One message proves a position; what else was missed may be much, and waits until the answer is out.
                 .setDemand(recovering ? 1 : released ? Long.MAX_VALUE : 0)
                 .build();
-        source = parts.fanout().open(subscribe, session.loop(), session.channels(), error -> refuse(Refusal.of(error)));
+        source = parts.fanout().open(subscribe, session.client().loop(), channels, error -> refuse(Refusal.of(error)));
     }
 
     /** The position is no good: the client hears so, and begins with the newest message. */
@@ -294,20 +319,20 @@ final class EdgeSubscription {
             return;
         }
         List<byte[]> pushes = new ArrayList<>(messages.size());
-        Pushes encoded = session.sessions().pushes(session.codec());
+        Pushes encoded = session.pushes().messages(session.client().codec());
         for (TailMessage each : messages) {
             byte[] push = granted.differences()
                     ? encoded.difference(channel(), epoch, each, before)
                     : encoded.whole(channel(), epoch, each);
             if (push == null) {
-                session.push(pushes);
-                session.close(Farewell.INAPPROPRIATE_PROTOCOL);
+                session.client().push(pushes);
+                session.client().close(Farewell.INAPPROPRIATE_PROTOCOL);
                 return;
             }
             pushes.add(push);
             before = granted.differences() ? each : null;
         }
-        session.push(pushes);
+        session.client().push(pushes);
     }
 
     void caughtUp() {
@@ -357,9 +382,9 @@ final class EdgeSubscription {
 
     private void answer(SubscribeResult.Builder result) {
         phase = Phase.LIVE;
-        session.sessions().audience().follows(channel());
+        session.audience().follows(channel());
         ByteString data = terms.claims().data();
-        if (!session.carries(data)) {
+        if (!session.client().carries(data)) {
             return;
         }
         // Only a token can be refreshed by the client.
@@ -374,7 +399,7 @@ final class EdgeSubscription {
         }
         boolean isHeld = !released;
         asker.started(result.build());
-        session.order().answered(channel());
+        channels.answered(channel());
         if (!isHeld) {
             enter();
         }
@@ -383,7 +408,7 @@ final class EdgeSubscription {
     /** The client knows that it is subscribed: it is in the channel. */
     private void enter() {
         if (phase == Phase.LIVE) {
-            session.presence().began(channel(), request.getJoinLeave(), terms.claims());
+            channels.presence().began(channel(), request.getJoinLeave(), terms.claims());
         }
     }
 
@@ -404,7 +429,8 @@ final class EdgeSubscription {
         }
     }
 
-    void expire() {
+    @Override
+    public void expire() {
         end(EXPIRED, Farewell.SUBSCRIPTION_EXPIRED);
     }
 
@@ -436,7 +462,7 @@ final class EdgeSubscription {
     /** What a client didn't ask for it doesn't ask for again: its connection begins anew. */
     private void end(Unsubscribe ofClient, Farewell ofServer) {
         if (terms.byServer()) {
-            session.close(ofServer);
+            session.client().close(ofServer);
         } else {
             end(ofClient);
         }
@@ -444,10 +470,11 @@ final class EdgeSubscription {
 
     private void end(Unsubscribe why) {
         close();
-        session.channels().forget(this);
-        session.reply(Reply.newBuilder()
-                .setPush(Push.newBuilder().setChannel(channel()).setUnsubscribe(why))
-                .build());
+        channels.forget(this);
+        session.client()
+                .reply(Reply.newBuilder()
+                        .setPush(Push.newBuilder().setChannel(channel()).setUnsubscribe(why))
+                        .build());
     }
 
     private static Unsubscribe unsubscribe(int code, String reason) {
@@ -456,16 +483,16 @@ final class EdgeSubscription {
 
     private void refuse(dev.skein.proto.edge.v1.Error error) {
         close();
-        session.channels().forget(this);
+        channels.forget(this);
         asker.refused(error);
-        session.order().answered(channel());
+        channels.answered(channel());
     }
 
     /** Ends it without a word. */
     void close() {
         if (phase == Phase.LIVE) {
-            session.presence().ended(channel());
-            session.sessions().audience().followsNoLonger(channel());
+            channels.presence().ended(channel());
+            session.audience().followsNoLonger(channel());
         }
         phase = Phase.CLOSED;
         if (hooks != null) {
@@ -477,7 +504,7 @@ final class EdgeSubscription {
     private void endSource() {
         Subscription ended = source;
         source = null;
-        session.channels().unregister(number, ended);
+        channels.unregister(number, ended);
         if (ended != null) {
             ended.close();
         }

@@ -40,7 +40,7 @@ final class PublishLine {
     private static final int ATTEMPT_MILLIS_MIN = 1_000;
 
     private final EdgeParts parts;
-    private final EdgeSession session;
+    private final SessionParts session;
     private final Publisher publisher;
     private final String channel;
     private final Answered answered;
@@ -75,7 +75,7 @@ final class PublishLine {
         void answered(PublishRequest request, Reply reply);
     }
 
-    PublishLine(EdgeParts parts, EdgeSession session, Publisher publisher, String channel, Answered answered) {
+    PublishLine(EdgeParts parts, SessionParts session, Publisher publisher, String channel, Answered answered) {
         this.parts = parts;
         this.session = session;
         this.publisher = publisher;
@@ -180,7 +180,8 @@ final class PublishLine {
         for (Waiting each : together) {
             dev.skein.proto.edge.v1.Error unruly = rules.publish(
                     session.credential().caller(),
-                    () -> each.approval != null || session.channels().follows(channel),
+                    () -> each.approval != null
+                            || session.client().subscriptions().follows(channel),
                     each.request.getData());
             if (unruly != null) {
                 return unruly;
@@ -193,7 +194,8 @@ final class PublishLine {
         ChannelMessages.Builder messages = ChannelMessages.newBuilder().setChannel(PrivateChannels.normalize(channel));
         for (Waiting each : together) {
             String messageId = each.isEphemeral() ? "" : each.messageId;
-            MessageBody body = Publications.body(each.request.getData(), session.info(channel), messageId);
+            MessageBody body =
+                    Publications.body(each.request.getData(), session.client().info(channel), messageId);
             messages.addMessages(
                     each.approval == null
                             ? body

@@ -38,7 +38,8 @@ final class ServerSubscriptions {
         void refused(Error error);
     }
 
-    private final EdgeSession session;
+    private final SessionParts session;
+    private final SessionChannels channels;
     private final ShardMap shards;
     private final Map<String, SubscribeResult> results = new LinkedHashMap<>();
     private final List<EdgeSubscription> held = new ArrayList<>();
@@ -49,8 +50,9 @@ final class ServerSubscriptions {
 
     private int unanswered;
 
-    ServerSubscriptions(EdgeSession session, ShardMap shards) {
+    ServerSubscriptions(SessionParts session, SessionChannels channels, ShardMap shards) {
         this.session = session;
+        this.channels = channels;
         this.shards = shards;
     }
 
@@ -58,12 +60,12 @@ final class ServerSubscriptions {
     void open(ConnectionClaims claims, ConnectRequest connect, Opening wanting) {
         ofToken = claims.channels().keySet();
         opening = wanting;
-        List<String> asked = session.codec().isOneWay() ? asked(connect) : List.of();
+        List<String> asked = session.client().codec().isOneWay() ? asked(connect) : List.of();
         if (ofToken.size() + asked.size() > EdgeLimits.CHANNELS_MAX) {
-            session.close(Farewell.CHANNEL_LIMIT);
+            session.client().close(Farewell.CHANNEL_LIMIT);
         } else if (!connect.getSubsMap().values().stream()
                 .allMatch(each -> EdgeSubscription.isKnown(each.getDelta()))) {
-            session.close(Farewell.BAD_REQUEST);
+            session.client().close(Farewell.BAD_REQUEST);
         } else {
             // One more than there are, so that nobody is the last before all have been opened.
             unanswered = ofToken.size() + asked.size() + 1;
@@ -89,22 +91,21 @@ final class ServerSubscriptions {
         if (opening == null) {
             return;
         }
-        EdgeSubscription subscription = session.channels()
-                .add(
-                        request(channel, options, before),
-                        Terms.ofServer(options, Long.MAX_VALUE),
-                        new EdgeSubscription.Asker() {
-                            @Override
-                            public void started(SubscribeResult result) {
-                                results.put(channel, result);
-                                answered();
-                            }
+        EdgeSubscription subscription = channels.add(
+                request(channel, options, before),
+                Terms.ofServer(options, Long.MAX_VALUE),
+                new EdgeSubscription.Asker() {
+                    @Override
+                    public void started(SubscribeResult result) {
+                        results.put(channel, result);
+                        answered();
+                    }
 
-                            @Override
-                            public void refused(Error error) {
-                                refusals.accept(error);
-                            }
-                        });
+                    @Override
+                    public void refused(Error error) {
+                        refusals.accept(error);
+                    }
+                });
         held.add(subscription);
         subscription.hold();
         subscription.open(!ofToken.contains(channel));
@@ -134,7 +135,7 @@ final class ServerSubscriptions {
                 .setRecover(before.getRecover() && options.letRecover())
                 .setOffset(before.getOffset())
                 .setEpoch(before.getEpoch())
-                .setDelta(session.codec().isOneWay() ? "" : before.getDelta())
+                .setDelta(session.client().codec().isOneWay() ? "" : before.getDelta())
                 .build();
     }
 

@@ -9,7 +9,6 @@ import dev.skein.replication.TailMessage;
 import dev.skein.server.access.ChannelRights;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.EdgeParts;
-import dev.skein.server.messaging.fanout.Outlet;
 import dev.skein.server.messaging.fanout.Pump;
 import dev.skein.server.messaging.fanout.Subscription;
 import java.util.HashMap;
@@ -19,11 +18,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The channels that a session follows. Owned by the session's loop. */
-final class SessionChannels implements Outlet, ChannelRights.Subscriptions {
+final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Subscriptions {
 
     private final EdgeParts parts;
-    private final EdgeSession session;
+    private final SessionParts session;
+    private final EdgePresence presence;
     private final Pump pump;
+    private final Consumer<String> answered;
     private final Map<String, EdgeSubscription> channels = new HashMap<>();
 
     /** By their numbers with the service, which change when one begins anew. */
@@ -34,10 +35,13 @@ final class SessionChannels implements Outlet, ChannelRights.Subscriptions {
     /** Whether there may be one whose terms end before the session. */
     private boolean mayEnd;
 
-    SessionChannels(EdgeParts parts, EdgeSession session, Pump pump) {
+    SessionChannels(
+            EdgeParts parts, SessionParts session, EdgePresence presence, Pump pump, Consumer<String> answered) {
         this.parts = parts;
         this.session = session;
+        this.presence = presence;
         this.pump = pump;
+        this.answered = answered;
     }
 
     int count() {
@@ -68,17 +72,27 @@ final class SessionChannels implements Outlet, ChannelRights.Subscriptions {
 
     /** A subscription, not open yet, of a channel that has none. */
     EdgeSubscription add(SubscribeRequest request, Terms terms, EdgeSubscription.Asker asker) {
-        EdgeSubscription subscription = new EdgeSubscription(parts, session, request, terms, asker);
+        EdgeSubscription subscription = new EdgeSubscription(parts, session, this, request, terms, asker);
         mayEnd |= terms.mayEnd();
         channels.put(request.getChannel(), subscription);
         return subscription;
     }
 
     /** It goes on with newer terms. */
-    void renew(EdgeSubscription subscription, Terms newer) {
-        mayEnd |= newer.mayEnd();
-        subscription.renew(newer);
-        session.presence().recheck(subscription.channel());
+    @Override
+    public void renewed(EdgeSubscription subscription) {
+        mayEnd |= subscription.terms().mayEnd();
+        presence.recheck(subscription.channel());
+    }
+
+    @Override
+    public void answered(String channel) {
+        answered.accept(channel);
+    }
+
+    @Override
+    public EdgePresence presence() {
+        return presence;
     }
 
     /** The client wants no more of it. */
@@ -90,18 +104,21 @@ final class SessionChannels implements Outlet, ChannelRights.Subscriptions {
     }
 
     /** The client's subscription has ended. */
-    void forget(EdgeSubscription subscription) {
+    @Override
+    public void forget(EdgeSubscription subscription) {
         channels.remove(subscription.channel(), subscription);
     }
 
     /** A number for a subscription of the service. */
-    int register(EdgeSubscription subscription) {
+    @Override
+    public int register(EdgeSubscription subscription) {
         numbered.put(++lastNumber, subscription);
         return lastNumber;
     }
 
     /** The subscription of the service has ended. */
-    void unregister(int number, @Nullable Subscription ended) {
+    @Override
+    public void unregister(int number, @Nullable Subscription ended) {
         numbered.remove(number);
         if (ended != null) {
             pump.forget(ended);
@@ -131,7 +148,7 @@ final class SessionChannels implements Outlet, ChannelRights.Subscriptions {
         List.copyOf(channels.values()).stream()
                 .filter(EdgeSubscription::isDenied)
                 .forEach(EdgeSubscription::endByServer);
-        channels.keySet().forEach(session.presence()::recheck);
+        channels.keySet().forEach(presence::recheck);
     }
 
     /** Ends all without a word. */

@@ -22,7 +22,7 @@ final class SessionCredential {
     private static final String SCHEME = "Bearer ";
 
     private final EdgeParts parts;
-    private final EdgeSession session;
+    private final ClientConnection client;
 
     /** Null: access isn't controlled, or the session isn't open. */
     private @Nullable Caller caller;
@@ -37,9 +37,9 @@ final class SessionCredential {
 
     private @Nullable RefreshSchedule schedule;
 
-    SessionCredential(EdgeParts parts, EdgeSession session) {
+    SessionCredential(EdgeParts parts, ClientConnection client) {
         this.parts = parts;
-        this.session = session;
+        this.client = client;
         this.refreshHook = parts.hooks().of(Event.REFRESH);
     }
 
@@ -67,12 +67,12 @@ final class SessionCredential {
         AccessVerdict verdict = access.authenticate(token.isEmpty() ? null : SCHEME + token);
         if (verdict instanceof AccessVerdict.Refused refused) {
             if (token.isEmpty()) {
-                session.refuseConnect(
+                client.refuseConnect(
                         commandId, Refusal.UNAUTHORIZED.error("connect.token: missing (expected: a signed token)"));
             } else if (refused.error().getReason() == Reason.REASON_UNAUTHENTICATED) {
-                session.close(Farewell.INVALID_TOKEN);
+                client.close(Farewell.INVALID_TOKEN);
             } else {
-                session.refuseConnect(commandId, Refusal.of(refused.error()));
+                client.refuseConnect(commandId, Refusal.of(refused.error()));
             }
             return false;
         }
@@ -82,11 +82,12 @@ final class SessionCredential {
     /** The same after the connect hook's approval. */
     boolean admits(int commandId, Hook hook, HookOutcome.Approved approved) {
         AccessControl access = parts.access().orElseThrow();
-        AccessVerdict verdict = approved.admit(access, hook, parts.time().wallMillis());
+        AccessVerdict verdict =
+                approved.admit(access, hook.config(), parts.time().wallMillis());
         if (verdict instanceof AccessVerdict.Refused refused) {
             // Not "token expired", after which an SDK would ask for a token.
             boolean expired = refused.error().getReason() == Reason.REASON_CREDENTIAL_EXPIRED;
-            session.refuseConnect(commandId, (expired ? Refusal.EXPIRED : Refusal.UNAUTHORIZED).error());
+            client.refuseConnect(commandId, (expired ? Refusal.EXPIRED : Refusal.UNAUTHORIZED).error());
             return false;
         }
         byHook = true;
@@ -96,10 +97,10 @@ final class SessionCredential {
     private boolean open(AccessControl access, AccessVerdict.Granted verdict) {
         Caller granted = access.caller(verdict.grant(), access.newConnection());
         if (granted.openStream() != null) {
-            session.close(Farewell.CONNECTION_LIMIT);
+            client.close(Farewell.CONNECTION_LIMIT);
             return false;
         }
-        granted.rights().atGateway(session.channels());
+        granted.rights().atGateway(client.subscriptions());
         caller = granted;
         return true;
     }
@@ -107,14 +108,14 @@ final class SessionCredential {
     /** Takes a newer token; if it is no good, or there is nothing to renew, the session has ended. */
     boolean refreshed(String token) {
         if (token.isEmpty() || caller == null) {
-            session.close(Farewell.BAD_REQUEST);
+            client.close(Farewell.BAD_REQUEST);
             return false;
         }
         Error refused = caller.refresh(SCHEME + token);
         if (refused != null) {
             // After any other refusal, such as a key that is still being fetched, the client connects again.
             boolean invalid = refused.getReason() == Reason.REASON_UNAUTHENTICATED;
-            session.close(invalid ? Farewell.INVALID_TOKEN : Farewell.EXPIRED);
+            client.close(invalid ? Farewell.INVALID_TOKEN : Farewell.EXPIRED);
         }
         byHook = false;
         return refused == null;
@@ -142,14 +143,14 @@ final class SessionCredential {
         if (problem == null) {
             expiredNanos = 0;
         } else if (problem.getReason() != Reason.REASON_CREDENTIAL_EXPIRED) {
-            session.close(Farewell.PERMISSION_DENIED);
+            client.close(Farewell.PERMISSION_DENIED);
         } else if (byHook && refreshHook == null) {
             // The client connects again, and the connect hook decides again.
-            session.close(Farewell.EXPIRED);
+            client.close(Farewell.EXPIRED);
         } else if (expiredNanos == 0) {
             expiredNanos = now;
         } else if (now - expiredNanos > EdgeLimits.EXPIRED_NANOS_MAX) {
-            session.close(Farewell.EXPIRED);
+            client.close(Farewell.EXPIRED);
         }
     }
 
@@ -157,7 +158,7 @@ final class SessionCredential {
         RefreshSchedule due = schedule == null ? new RefreshSchedule() : schedule;
         schedule = due;
         if (due.take(expiring.expiresMs(), parts.time().wallMillis())) {
-            session.hooks().refresh(hook, user(), outcome -> refreshed(expiring, due, outcome));
+            client.hooks().refresh(hook, user(), outcome -> refreshed(expiring, due, outcome));
         }
     }
 
@@ -165,7 +166,7 @@ final class SessionCredential {
     private void refreshed(Caller expiring, RefreshSchedule due, HookOutcome outcome) {
         long now = parts.time().wallMillis();
         if (outcome instanceof HookOutcome.Disconnected disconnected) {
-            session.close(disconnected.farewell());
+            client.close(disconnected.farewell());
         } else if (outcome instanceof HookOutcome.Refused refused
                 && refused.error().getTemporary()) {
             due.failed(now, parts.random());
@@ -175,13 +176,13 @@ final class SessionCredential {
                 expiring.endAt(approved.expiresMs());
             }
             if (!approved.result().getInfo().isEmpty()) {
-                session.changeInfo(approved.result().getInfo());
+                client.changeInfo(approved.result().getInfo());
             }
             if (expiring.expiresMs() <= now) {
-                session.close(Farewell.EXPIRED);
+                client.close(Farewell.EXPIRED);
             }
         } else {
-            session.close(Farewell.EXPIRED);
+            client.close(Farewell.EXPIRED);
         }
     }
 

@@ -25,11 +25,13 @@ final class SessionOrders {
     private static final Logger log = LoggerFactory.getLogger(SessionOrders.class);
 
     private final EdgeParts parts;
-    private final EdgeSession session;
+    private final SessionParts session;
+    private final SessionChannels channels;
 
-    SessionOrders(EdgeParts parts, EdgeSession session) {
+    SessionOrders(EdgeParts parts, SessionParts session, SessionChannels channels) {
         this.parts = parts;
         this.session = session;
+        this.channels = channels;
     }
 
     /** Does it. */
@@ -37,8 +39,7 @@ final class SessionOrders {
         switch (request.getOrderCase()) {
             case SUBSCRIBE -> subscribe(request.getSubscribe());
             case UNSUBSCRIBE -> {
-                EdgeSubscription present =
-                        session.channels().get(request.getUnsubscribe().getChannel());
+                EdgeSubscription present = channels.get(request.getUnsubscribe().getChannel());
                 if (present != null) {
                     present.endByServer();
                 }
@@ -50,11 +51,13 @@ final class SessionOrders {
     }
 
     private void subscribe(SubscribeOrder order) {
-        if (session.channels().get(order.getChannel()) != null) {
+        if (channels.get(order.getChannel()) != null) {
             return;
         }
-        if (session.channels().count() >= EdgeLimits.CHANNELS_MAX) {
-            log.debug("session {} has reached its subscription limit", session.id());
+        if (channels.count() >= EdgeLimits.CHANNELS_MAX) {
+            log.debug(
+                    "session {} has reached its subscription limit",
+                    session.client().id());
             return;
         }
         ChannelClaims claims = new ChannelClaims(
@@ -72,34 +75,35 @@ final class SessionOrders {
                 .setOffset(order.getOffset())
                 .setEpoch(order.getEpoch())
                 .build();
-        session.channels()
-                .add(request, Terms.ofServer(claims, end(order.getExpiresMs())), new Told(order.getChannel()))
+        channels.add(request, Terms.ofServer(claims, end(order.getExpiresMs())), new Told(order.getChannel()))
                 .open();
     }
 
     private void disconnect(DisconnectOrder order) {
-        if (!order.getSparedList().contains(session.id())) {
-            session.close(new Farewell(order.getCode(), order.getReason()));
+        if (!order.getSparedList().contains(session.client().id())) {
+            session.client().close(new Farewell(order.getCode(), order.getReason()));
         }
     }
 
     private void refresh(RefreshOrder order) {
         if (order.getExpired()) {
-            session.close(Farewell.EXPIRED);
+            session.client().close(Farewell.EXPIRED);
             return;
         }
         if (!order.getInfo().isEmpty()) {
-            session.changeInfo(order.getInfo());
+            session.client().changeInfo(order.getInfo());
         }
         Caller caller = session.credential().caller();
         if (caller != null) {
             caller.endAt(end(order.getExpiresMs()));
         }
         int ttl = session.credential().ttlSeconds();
-        session.reply(Reply.newBuilder()
-                .setPush(Push.newBuilder()
-                        .setRefresh(Refresh.newBuilder().setExpires(ttl > 0).setTtl(ttl)))
-                .build());
+        session.client()
+                .reply(Reply.newBuilder()
+                        .setPush(Push.newBuilder()
+                                .setRefresh(
+                                        Refresh.newBuilder().setExpires(ttl > 0).setTtl(ttl)))
+                        .build());
     }
 
     private static long end(long expiresMs) {
@@ -117,21 +121,22 @@ final class SessionOrders {
 
         @Override
         public void started(SubscribeResult result) {
-            session.reply(Reply.newBuilder()
-                    .setPush(Push.newBuilder()
-                            .setChannel(channel)
-                            .setSubscribe(Subscribe.newBuilder()
-                                    .setRecoverable(result.getRecoverable())
-                                    .setPositioned(result.getPositioned())
-                                    .setEpoch(result.getEpoch())
-                                    .setOffset(result.getOffset())
-                                    .setData(result.getData())))
-                    .build());
+            session.client()
+                    .reply(Reply.newBuilder()
+                            .setPush(Push.newBuilder()
+                                    .setChannel(channel)
+                                    .setSubscribe(Subscribe.newBuilder()
+                                            .setRecoverable(result.getRecoverable())
+                                            .setPositioned(result.getPositioned())
+                                            .setEpoch(result.getEpoch())
+                                            .setOffset(result.getOffset())
+                                            .setData(result.getData())))
+                            .build());
         }
 
         @Override
         public void refused(Error error) {
-            log.debug("session {} cannot subscribe to {}: {}", session.id(), channel, error.getMessage());
+            log.debug("session {} cannot subscribe to {}: {}", session.client().id(), channel, error.getMessage());
         }
     }
 }

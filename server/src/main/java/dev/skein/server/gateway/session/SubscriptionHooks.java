@@ -18,12 +18,25 @@ import org.jspecify.annotations.Nullable;
 final class SubscriptionHooks {
 
     private final EdgeParts parts;
-    private final EdgeSession session;
-    private final EdgeSubscription subscription;
+    private final SessionParts session;
+    private final Subject subscription;
     private final RefreshSchedule schedule = new RefreshSchedule();
     private ClientHooks.@Nullable Call call;
 
-    SubscriptionHooks(EdgeParts parts, EdgeSession session, EdgeSubscription subscription) {
+    /** The subscription that the hooks decide on. */
+    interface Subject {
+        String channel();
+
+        boolean isByServer();
+
+        Terms terms();
+
+        void renew(Terms newer);
+
+        void expire();
+    }
+
+    SubscriptionHooks(EdgeParts parts, SessionParts session, Subject subscription) {
         this.parts = parts;
         this.session = session;
         this.subscription = subscription;
@@ -61,7 +74,7 @@ final class SubscriptionHooks {
 
     void close() {
         if (call != null) {
-            session.hooks().cancel(call);
+            session.client().hooks().cancel(call);
         }
     }
 
@@ -93,17 +106,19 @@ final class SubscriptionHooks {
 
     private void renew(ChannelClaims claims, long expiresMs) {
         Terms terms = new Terms(claims, expiresMs, null, subscription.isByServer());
-        session.channels().renew(subscription, terms);
+        subscription.renew(terms);
     }
 
     private void ask(Hook hook, ByteString data, Consumer<HookOutcome> then) {
-        call = session.hooks().inChannel(hook, session.credential().user(), subscription.channel(), data, outcome -> {
-            call = null;
-            if (outcome instanceof HookOutcome.Disconnected disconnected) {
-                session.close(disconnected.farewell());
-            } else {
-                then.accept(outcome);
-            }
-        });
+        call = session.client()
+                .hooks()
+                .inChannel(hook, session.credential().user(), subscription.channel(), data, outcome -> {
+                    call = null;
+                    if (outcome instanceof HookOutcome.Disconnected disconnected) {
+                        session.client().close(disconnected.farewell());
+                    } else {
+                        then.accept(outcome);
+                    }
+                });
     }
 }
