@@ -300,7 +300,7 @@ final class ShardHost {
         machine.beforeFeatureLevel(storage::raiseFeatureLevel);
         HostedShard hosted = new HostedShard(shard, machine, archive, environment);
         eraser.add(hosted, machine, archive);
-        JRaftShardLog log = JRaftShardLog.start(runtime, setup(shard, placed, tombstone), hosted);
+        JRaftShardLog log = JRaftShardLog.start(runtime, setup(shard, placed, tombstone), hosted.applier());
         archive.attach(log::recentEntry);
         hosted.attach(log);
         return hosted;
@@ -549,7 +549,7 @@ final class ShardHost {
             all = all.plus(new SnapshotScrub(
                             group.getKey(),
                             deletion.directory(group.getKey()),
-                            hosted::verifySnapshot,
+                            hosted.applier()::verifySnapshot,
                             hosted::snapshot)
                     .scrub(pace));
             all = all.plus(SnapshotScrub.indexFiles(

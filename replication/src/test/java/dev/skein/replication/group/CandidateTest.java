@@ -84,7 +84,7 @@ class CandidateTest {
         publish();
         assertFalse(shard.isLeader());
 
-        shard.elected(2);
+        shard.applier().elected(2);
         runTimers();
 
         assertEquals(List.of(2L), proposedTerms);
@@ -96,7 +96,7 @@ class CandidateTest {
     void aLoserNamesTheWinnerAtOnce() throws Exception {
         publish();
 
-        shard.leaderKnown(Optional.of(new NodeId("other")));
+        shard.applier().leaderKnown(Optional.of(new NodeId("other")));
 
         assertEquals(Reason.REASON_NOT_LEADER, refusals.get(0).getReason());
         assertEquals("other", refusals.get(0).getMetadataOrThrow("leader"));

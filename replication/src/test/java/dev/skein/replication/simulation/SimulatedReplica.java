@@ -161,9 +161,9 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
         }
         leading = term;
         later(random.nextInt(5_000_000), () -> {
-            shard.elected(term);
+            shard.applier().elected(term);
             if (leading != term) {
-                shard.notElected(term);
+                shard.applier().notElected(term);
             }
         });
     }
@@ -174,7 +174,7 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
                 stepDown();
             }
             if (leading == 0) {
-                shard.leaderKnown(Optional.of(leader));
+                shard.applier().leaderKnown(Optional.of(leader));
             }
         });
     }
@@ -198,8 +198,8 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
 
     private void stepDown() {
         leading = 0;
-        shard.leaderStopped();
-        shard.leaderKnown(Optional.empty());
+        shard.applier().leaderStopped();
+        shard.applier().leaderKnown(Optional.empty());
         List<Proposal> lost = List.copyOf(pending);
         pending.clear();
         Reason reason =
@@ -227,10 +227,10 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
         if (first.data() == null) {
             applied++;
             if (first.term() == leading) {
-                shard.leaderStarted(leading);
+                shard.applier().leaderStarted(leading);
             }
         } else {
-            shard.apply(new Entries(to));
+            shard.applier().apply(new Entries(to));
             history.digest(machine.appliedIndex(), machine.digest());
         }
     }
@@ -284,7 +284,7 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
 
     private void load(Snapshot from) {
         try {
-            shard.loadSnapshot(from.directory(), from.index(), from.term());
+            shard.applier().loadSnapshot(from.directory(), from.index(), from.term());
         } catch (IOException damaged) {
             throw new UncheckedIOException(damaged);
         }
@@ -310,7 +310,7 @@ final class SimulatedReplica implements ShardLog, MessageArchive {
             return CompletableFuture.failedFuture(new IllegalStateException("one at a time"));
         }
         snapshotting = true;
-        SnapshotWrite capture = shard.captureSnapshot();
+        SnapshotWrite capture = shard.applier().captureSnapshot();
         long index = applied;
         later(1_000_000 * random.nextInt(100), () -> {
             snapshotting = false;
