@@ -26,6 +26,9 @@
           <execution>
             <!-- dev.skein.core.testing, for other modules' tests. -->
             <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <includes><include>**/testing/*</include></includes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

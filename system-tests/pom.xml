@@ -24,6 +24,18 @@
     <dependency><groupId>dev.skein</groupId><artifactId>skein-client</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-cli</artifactId></dependency>
     <dependency><groupId>dev.skein</groupId><artifactId>skein-local-cluster</artifactId></dependency>
+    <dependency>
+      <groupId>dev.skein</groupId>
+      <artifactId>skein-core</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.skein</groupId>
+      <artifactId>skein-server</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>

@@ -1,5 +1,6 @@
 package dev.skein.router;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,14 +22,11 @@ import dev.skein.wire.Errors;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +45,8 @@ class RouterIT {
         for (String name : ports.keySet()) {
             nodes.put(name, new LoopbackNode(name, ports.get(name), List.of(address("us-a"), address("eu-a"))));
         }
-        eventually(() -> nodes.values().stream().allMatch(n -> count(n.router, MemberState.ALIVE) == 4));
+        eventually("all know each other", () -> nodes.values().stream()
+                .allMatch(n -> count(n.router, MemberState.ALIVE) == 4));
     }
 
     @AfterEach
@@ -66,9 +65,11 @@ class RouterIT {
                         .build());
         nodes.get("eu-a").router.factsChanged();
 
-        eventually(() -> nodes.values().stream()
+        eventually("all know the leader", () -> nodes.values().stream()
                 .allMatch(n -> n.router.leaderOf("default/3").equals(Optional.of("eu-a"))));
-        eventually(() -> nodes.get("us-a").router.rttMicros("ap", "eu").isPresent());
+        eventually(
+                "the round trip is known",
+                () -> nodes.get("us-a").router.rttMicros("ap", "eu").isPresent());
         assertTrue(nodes.get("us-a")
                         .metrics
                         .getMeters()
@@ -90,12 +91,14 @@ class RouterIT {
         RoutingGrpc.newStub(clients.to(address("us-a")))
                 .watchRoutes(ResolveRequest.newBuilder().setClientRegion("ap").build(), collecting(told));
         // The first answer may come before this node has heard of everybody.
-        eventually(() -> !told.isEmpty()
-                && told.get(told.size() - 1).getRegions(0).getRegion().equals("ap"));
+        eventually(
+                "the first routes",
+                () -> !told.isEmpty()
+                        && told.get(told.size() - 1).getRegions(0).getRegion().equals("ap"));
 
         nodes.get("ap-a").crash();
 
-        eventually(() -> health(told.get(told.size() - 1), "ap") == RegionHealth.REGION_HEALTH_DEAD);
+        eventually("ap is dead", () -> health(told.get(told.size() - 1), "ap") == RegionHealth.REGION_HEALTH_DEAD);
         RouteTable last = told.get(told.size() - 1);
         assertEquals("ap", last.getRegions(2).getRegion());
         assertEquals("cluster-1", last.getClusterId());
@@ -105,7 +108,7 @@ class RouterIT {
     void whoClosesHasLeft() {
         nodes.get("us-b").close();
 
-        eventually(() -> count(nodes.get("us-a").router, MemberState.LEFT) == 1);
+        eventually("one has left", () -> count(nodes.get("us-a").router, MemberState.LEFT) == 1);
     }
 
     @Test
@@ -141,7 +144,7 @@ class RouterIT {
         String listen = "127.0.0.1:" + port;
         SelfIdentity identity = new SelfIdentity("router-1", "us", "", listen, listen, true);
         try (RouterProcess process = RouterProcess.start(identity, List.of(address("eu-a")), "", other -> {})) {
-            eventually(() -> count(process.router(), MemberState.ALIVE) == 5);
+            eventually("the router has joined", () -> count(process.router(), MemberState.ALIVE) == 5);
             RoutingGrpc.RoutingBlockingStub stub = RoutingGrpc.newBlockingStub(clients.to(listen));
             RouteTable table = stub.resolve(
                     ResolveRequest.newBuilder().setClientRegion("eu").build());
@@ -184,13 +187,5 @@ class RouterIT {
             @Override
             public void onCompleted() {}
         };
-    }
-
-    private static void eventually(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, "did not happen in time");
-            LockSupport.parkNanos(20_000_000);
-        }
     }
 }

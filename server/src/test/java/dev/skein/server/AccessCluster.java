@@ -3,9 +3,8 @@ package dev.skein.server;
 import com.google.protobuf.Message;
 import dev.skein.core.TimeSource;
 import dev.skein.core.testing.Eventually;
-import dev.skein.core.testing.FreePorts;
 import dev.skein.server.access.Tokens;
-import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
@@ -83,26 +82,14 @@ final class AccessCluster implements AutoCloseable {
                 .withNodeOptions(options)
                 .startAll()
                 .get(0));
-        List<Integer> ports = FreePorts.take(2);
-        String text =
-                """
-                cluster: {name: test, seeds: ["%s"]}
-                node:
-                  id: gateway
-                  role: gateway
-                  region: us
-                  peer: "127.0.0.1:%d"
-                  client: "127.0.0.1:%d"
-                  transport: plaintext
-                """
-                        .formatted(storage.server.peerAddress(), ports.get(0), ports.get(1));
-        gateway = new Node(SkeinServer.start(SkeinConfig.parse(text + options, "gateway.yaml"), TimeSource.system()));
+        gateway = new Node(SkeinServer.start(
+                TestNodes.gateway("gateway", "us", storage.server.peerAddress(), options), TimeSource.system()));
         admin = NettyChannelBuilder.forTarget(gateway.server.clientAddress())
                 .usePlaintext()
                 .build();
         discoverMethods();
         for (String namespace : List.of("chat", "closed", "members", "hooked", "other")) {
-            Eventually.eventuallyPasses(() -> publish(namespace + ":ready", "1"));
+            Eventually.eventually(() -> publish(namespace + ":ready", "1"));
         }
     }
 

@@ -32,6 +32,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.access.Tokens;
 import dev.skein.server.loopback.ScriptedClient;
+import dev.skein.server.testing.TestNodes;
 import dev.skein.wire.Errors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;

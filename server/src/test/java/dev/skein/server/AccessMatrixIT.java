@@ -326,7 +326,7 @@ class AccessMatrixIT {
                 .group(1);
         String messages = ("messages {payload: '" + "x".repeat(200) + "'}").repeat(1_000);
         for (int i = 0; i < 4; i++) {
-            Eventually.eventuallyPasses(() -> cluster.asRoot(
+            Eventually.eventually(() -> cluster.asRoot(
                     "Messaging/Publish",
                     "publish {section {channels {channel: 'bulk:" + "c".repeat(200) + "' " + messages + "}}}"));
         }

@@ -1,6 +1,6 @@
 package dev.skein.server;
 
-import static dev.skein.core.testing.Eventually.eventuallyPasses;
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,6 +16,7 @@ import dev.skein.proto.admin.v1.DeleteNamespaceRequest;
 import dev.skein.proto.admin.v1.ListNamespacesRequest;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.ReadAuditRequest;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -51,7 +52,7 @@ class AdminLevelIT {
         });
 
         run(recipe.withNodeOptions(""), channel -> {
-            eventuallyPasses(() -> assertEquals(List.of(), actions(channel)));
+            eventually(() -> assertEquals(List.of(), actions(channel)));
             var unused = AdminGrpc.newBlockingStub(channel).deleteNamespace(DELETION);
         });
 

@@ -12,6 +12,7 @@ import dev.skein.proto.edge.v1.ApiInfoRequest;
 import dev.skein.proto.edge.v1.ServerApiGrpc;
 import dev.skein.server.access.Tokens;
 import dev.skein.server.access.keys.JwksServer;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;

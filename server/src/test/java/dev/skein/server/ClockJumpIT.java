@@ -9,6 +9,7 @@ import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.client.v1.Receipts;
 import dev.skein.proto.client.v1.Start;
 import dev.skein.server.loopback.ScriptedClient;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ class ClockJumpIT {
     }
 
     private void startNodes() {
-        servers = nodes.startAll(clocks::get);
+        servers = nodes.start(clocks::get).servers();
         servers.forEach(server -> eventually("the other clocks are known", () -> clockPeers(server) == 2));
         channel = NettyChannelBuilder.forTarget("dns:///" + servers.get(2).clientAddress())
                 .usePlaintext()

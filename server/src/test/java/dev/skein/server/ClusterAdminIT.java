@@ -1,10 +1,10 @@
 package dev.skein.server;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.AdminGrpc;
@@ -24,17 +24,15 @@ import dev.skein.proto.admin.v1.SurvivalGoal;
 import dev.skein.proto.admin.v1.TransferLeadershipRequest;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.testing.TestNodes;
 import dev.skein.wire.Errors;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,8 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three real nodes in three regions, operated through any of them. The last test stops one for good. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterAdminIT {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @TempDir
     private static Path directory;
@@ -244,15 +240,5 @@ class ClusterAdminIT {
                 .build();
         channels.add(channel);
         return AdminGrpc.newBlockingStub(channel);
-    }
-
-    private static void eventually(String what, BooleanSupplier condition) {
-        long giveUpAt = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - giveUpAt > 0) {
-                fail("not within " + PATIENCE + ": " + what + "\n" + servers);
-            }
-            LockSupport.parkNanos(50_000_000);
-        }
     }
 }

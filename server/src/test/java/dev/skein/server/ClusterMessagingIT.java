@@ -8,6 +8,7 @@ import dev.skein.proto.client.v1.Receipts;
 import dev.skein.proto.client.v1.Start;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.server.loopback.ScriptedClient;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;

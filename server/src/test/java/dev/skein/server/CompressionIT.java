@@ -4,10 +4,9 @@ import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.codahale.metrics.Meter;
-import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.testing.TestNodes;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,13 +27,8 @@ class CompressionIT {
     @Test
     void nodesCompressByDefaultAndFormAClusterWithOneThatDoesNot() {
         TestNodes nodes = new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap");
-        List<CompletableFuture<SkeinServer>> starting = Stream.of(
-                        nodes.text("us"), nodes.text("eu"), nodes.text("ap") + "  compression: none\n")
-                .map(text -> CompletableFuture.supplyAsync(
-                        () -> SkeinServer.start(SkeinConfig.parse(text, "test.yaml")),
-                        task -> new Thread(task, "start").start()))
-                .toList();
-        servers = starting.stream().map(CompletableFuture::join).toList();
+        servers = TestNodes.startAll(
+                Stream.of(nodes.text("us"), nodes.text("eu"), nodes.text("ap") + "  compression: none\n"));
 
         eventually("us and eu compress", () -> received(servers.get(0)) > 0 && received(servers.get(1)) > 0);
         eventually("ap has a Raft link", () -> Stream.of("us-a", "eu-a")

@@ -1,12 +1,11 @@
 package dev.skein.server;
 
-import static dev.skein.core.testing.Eventually.eventuallyPasses;
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.AuditGrpc;
@@ -25,7 +24,7 @@ import dev.skein.proto.client.v1.Publish;
 import dev.skein.proto.client.v1.PublishRequest;
 import dev.skein.proto.client.v1.Section;
 import dev.skein.server.config.CapabilityRules;
-import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
@@ -107,7 +106,7 @@ class ConsoleApiIT {
     @Test
     void everyKindOfNodeListsTheChannelsOfAllShards() {
         for (SkeinServer node : List.of(us, withoutReplicas, gateway)) {
-            eventuallyPasses(() -> {
+            eventually(() -> {
                 JsonNode first = ok(node, "channels", "{'namespace':'chat','search':'room.*'}");
                 assertEquals(ROOMS.subList(0, 50), first.findValuesAsText("channel"));
                 JsonNode second = ok(
@@ -309,7 +308,7 @@ class ConsoleApiIT {
                         .build());
 
         for (SkeinServer node : List.of(us, gateway)) {
-            eventuallyPasses(() -> {
+            eventually(() -> {
                 assertEquals(
                         ROOMS.size(),
                         ok(node, "groups", "").at("/groups/0/lagMessages").asInt());
@@ -326,7 +325,7 @@ class ConsoleApiIT {
         String rooms = "{'namespace':'chat','search':'room.*'}";
 
         stop(List.of(eu));
-        eventuallyPasses(() -> assertEquals(ROOMS.subList(0, 50), channels(gateway, rooms)));
+        eventually(() -> assertEquals(ROOMS.subList(0, 50), channels(gateway, rooms)));
 
         stop(List.of(us, ap));
         assertEquals(
@@ -407,7 +406,7 @@ class ConsoleApiIT {
         PublishRequest request = PublishRequest.newBuilder()
                 .setPublish(Publish.newBuilder().setSection(Section.newBuilder().addChannels(messages)))
                 .build();
-        eventuallyPasses(() -> MessagingGrpc.newBlockingStub(grpc).publish(request));
+        eventually(() -> MessagingGrpc.newBlockingStub(grpc).publish(request));
     }
 
     private static String key(String... rules) {
@@ -434,19 +433,6 @@ class ConsoleApiIT {
     }
 
     private static SkeinServer startGateway(String options) {
-        List<Integer> ports = FreePorts.take(2);
-        String text =
-                """
-                cluster: {name: test, seeds: ["%s"]}
-                node:
-                  id: gw
-                  role: gateway
-                  region: eu
-                  peer: "127.0.0.1:%d"
-                  client: "127.0.0.1:%d"
-                  transport: plaintext
-                """
-                        .formatted(us.peerAddress(), ports.get(0), ports.get(1));
-        return SkeinServer.start(SkeinConfig.parse(text + options, "gateway.yaml"));
+        return SkeinServer.start(TestNodes.gateway("gw", "eu", us.peerAddress(), options));
     }
 }

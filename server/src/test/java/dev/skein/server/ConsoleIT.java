@@ -1,7 +1,6 @@
 package dev.skein.server;
 
 import static dev.skein.core.testing.Eventually.eventually;
-import static dev.skein.core.testing.Eventually.eventuallyPasses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +9,7 @@ import dev.skein.proto.admin.v1.AuditGrpc;
 import dev.skein.proto.admin.v1.AuditRecord;
 import dev.skein.proto.admin.v1.ReadAuditRequest;
 import dev.skein.server.access.Tokens;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
@@ -82,7 +82,7 @@ class ConsoleIT {
 
     @Test
     void showsTheDiskAndVersionOfOtherNodesAndTheBalancer() {
-        eventuallyPasses(() -> {
+        eventually(() -> {
             JsonNode state = state();
             JsonNode remote = state.at("/regions/0/nodes/0");
             assertEquals("ap-a", remote.path("name").asText());

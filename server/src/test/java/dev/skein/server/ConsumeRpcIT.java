@@ -1,7 +1,6 @@
 package dev.skein.server;
 
 import static dev.skein.core.testing.Eventually.eventually;
-import static dev.skein.core.testing.Eventually.eventuallyPasses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Gauge;
 import com.google.protobuf.ByteString;
-import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.AuditGrpc;
@@ -52,7 +50,7 @@ import dev.skein.proto.client.v1.Rejection;
 import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.client.v1.Settle;
 import dev.skein.proto.error.v1.Reason;
-import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.testing.TestNodes;
 import dev.skein.wire.Errors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -105,20 +103,7 @@ class ConsumeRpcIT {
         NODES.addAll(new TestNodes(directory, "[{name: chat, shards: 4}]", "us", "eu", "ap")
                 .withNodeOptions(access + "  webhooks: {allow: [\"" + HOOK + "\"]}\n")
                 .startAll());
-        List<Integer> ports = FreePorts.take(2);
-        String file =
-                """
-                cluster: {name: test, seeds: ["%s"]}
-                node:
-                  id: gw
-                  role: gateway
-                  region: us
-                  peer: "127.0.0.1:%d"
-                  client: "127.0.0.1:%d"
-                  transport: plaintext
-                """
-                        .formatted(NODES.get(0).peerAddress(), ports.get(0), ports.get(1));
-        gateway = SkeinServer.start(SkeinConfig.parse(file + access, "gateway.yaml"));
+        gateway = SkeinServer.start(TestNodes.gateway("gw", "us", NODES.get(0).peerAddress(), access));
         NODES.add(gateway);
         root = connect(gateway, ROOT);
         groups = GroupsGrpc.newBlockingStub(root);
@@ -147,7 +132,7 @@ class ConsumeRpcIT {
         // A leader change revokes it instead.
         worker.await(frame -> frame.getRemoved().getIdsList().contains(id)
                 || frame.getRevoked().getIdsList().contains(id));
-        eventuallyPasses(() -> assertEquals(0, describe("purged").getTotal().getMessages()));
+        eventually(() -> assertEquals(0, describe("purged").getTotal().getMessages()));
         worker.cancel();
     }
 
@@ -158,13 +143,13 @@ class ConsumeRpcIT {
         ScriptedWorker worker = new ScriptedWorker(root).join("skip", "", 1);
         worker.settle(Settle.newBuilder()
                 .addReject(Rejection.newBuilder().setId(worker.next().getId()).setReason("why")));
-        eventuallyPasses(() -> assertEquals(1, describe("skip").getFailingCount()));
+        eventually(() -> assertEquals(1, describe("skip").getFailingCount()));
 
         var request = FailingMessagesRequest.newBuilder().setName("skip").setSerial(1);
         refused(Reason.REASON_INVALID_ARGUMENT, () -> groups.skipMessage(request.build()));
         assertEquals(
                 1, groups.skipMessage(request.setChannel("chat:skip.a").build()).getMessages());
-        eventuallyPasses(() -> assertEquals(0, describe("skip").getTotal().getMessages()));
+        eventually(() -> assertEquals(0, describe("skip").getTotal().getMessages()));
         worker.cancel();
     }
 
@@ -182,7 +167,7 @@ class ConsumeRpcIT {
                             .setName("g")
                             .setChannels("chat:*")
                             .setWebhook(WebhookSpec.newBuilder().setUrl(HOOK)));
-            eventuallyPasses(() -> assertTrue(stub.createGroup(create.build()).hasSpec()));
+            eventually(() -> assertTrue(stub.createGroup(create.build()).hasSpec()));
             var update = UpdateWebhookRequest.newBuilder()
                     .setName("g")
                     .setWebhook(WebhookSpec.newBuilder().setConcurrency(9));
@@ -216,8 +201,8 @@ class ConsumeRpcIT {
             publish("chat:one." + i, "after");
             expected.add("chat:one." + i + " after");
         }
-        eventuallyPasses(() -> assertEquals(12, describe("one").getTotal().getMessages()));
-        eventuallyPasses(() -> assertEquals(12, gauge("group.lag_messages{group=one,namespace=chat}")));
+        eventually(() -> assertEquals(12, describe("one").getTotal().getMessages()));
+        eventually(() -> assertEquals(12, gauge("group.lag_messages{group=one,namespace=chat}")));
 
         ScriptedWorker worker = new ScriptedWorker(root).join("one", "w/1", 1);
         while (!expected.isEmpty()) {
@@ -230,7 +215,7 @@ class ConsumeRpcIT {
             worker.credit(1);
         }
 
-        eventuallyPasses(() -> {
+        eventually(() -> {
             GroupDescription description = describe("one");
             assertEquals(GroupLag.getDefaultInstance(), description.getTotal());
             assertEquals(4, description.getShardsCount());
@@ -246,7 +231,7 @@ class ConsumeRpcIT {
     @Test
     void aHalfCloseReleasesAndACancellationCountsAsAFailure() {
         // A leader change in between may lose the count, so the story is repeated with a new group.
-        eventuallyPasses(() -> leaveInBothWays("leave-" + UUID.randomUUID()));
+        eventually(() -> leaveInBothWays("leave-" + UUID.randomUUID()));
     }
 
     private static void leaveInBothWays(String name) {
@@ -329,7 +314,7 @@ class ConsumeRpcIT {
                 .build());
         ManagedChannel limited = connect(gateway, key.getKey().getId() + "." + key.getSecret());
 
-        eventuallyPasses(() -> assertEquals(
+        eventually(() -> assertEquals(
                 Reason.REASON_PERMISSION_DENIED,
                 new ScriptedWorker(limited).join("wide", "", 1).endReason()));
         refused(Reason.REASON_PERMISSION_DENIED, () -> GroupsGrpc.newBlockingStub(limited)
@@ -366,7 +351,7 @@ class ConsumeRpcIT {
         assertEquals(
                 Reason.REASON_INVALID_ARGUMENT,
                 new ScriptedWorker(root).join("hook", "", 1).endReason());
-        eventuallyPasses(() -> {
+        eventually(() -> {
             String shown = List.of(
                             updated,
                             describe("hook"),
@@ -429,9 +414,8 @@ class ConsumeRpcIT {
                     .setSpec(GroupSpec.newBuilder().setName("g").setChannels("chat:*"))
                     .build();
 
-            eventuallyPasses(
-                    () -> refused(Reason.REASON_FEATURE_LEVEL_TOO_LOW, () -> GroupsGrpc.newBlockingStub(channel)
-                            .createGroup(request)));
+            eventually(() -> refused(Reason.REASON_FEATURE_LEVEL_TOO_LOW, () -> GroupsGrpc.newBlockingStub(channel)
+                    .createGroup(request)));
             assertEquals(
                     Reason.REASON_FEATURE_LEVEL_TOO_LOW,
                     new ScriptedWorker(channel).join("g", "", 1).endReason());
@@ -477,11 +461,11 @@ class ConsumeRpcIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void aDrainingNodeTellsItsWorkersAndStillConfirmsWhatTheyHold() {
-        eventuallyPasses(() -> publish("chat:warm.drain", "m"));
+        eventually(() -> publish("chat:warm.drain", "m"));
         ScriptedWorker worker = new ScriptedWorker(root).join("warm", "", 1);
         Delivery held = worker.next();
 
-        eventuallyPasses(() -> {
+        eventually(() -> {
             var unused = AdminGrpc.newBlockingStub(connect(NODES.get(0), ROOT))
                     .drain(DrainRequest.newBuilder().setNode("gw").build());
         });
@@ -497,7 +481,7 @@ class ConsumeRpcIT {
 
     /** A creation is refused while a shard has no leader. */
     private static void create(String name, String channels, UnaryOperator<GroupSpec.Builder> settings) {
-        eventuallyPasses(() -> tryCreate(name, channels, settings));
+        eventually(() -> tryCreate(name, channels, settings));
     }
 
     private static void tryCreate(String name, String channels, UnaryOperator<GroupSpec.Builder> settings) {
@@ -520,7 +504,7 @@ class ConsumeRpcIT {
         PublishRequest request = PublishRequest.newBuilder()
                 .setPublish(Publish.newBuilder().setSection(Section.newBuilder().addChannels(messages)))
                 .build();
-        eventuallyPasses(() -> assertEquals(
+        eventually(() -> assertEquals(
                 1, MessagingGrpc.newBlockingStub(root).publish(request).getReceiptsCount()));
     }
 

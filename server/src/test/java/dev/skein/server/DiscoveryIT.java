@@ -16,6 +16,7 @@ import dev.skein.proto.admin.v1.StatusResponse;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.runtime.startup.ExitCode;
 import dev.skein.server.runtime.startup.StartException;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;

@@ -33,6 +33,7 @@ import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.PresenceStatsRequest;
 import dev.skein.proto.edge.v1.ServerApiGrpc;
 import dev.skein.server.access.Tokens;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;

@@ -6,12 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.skein.core.TimeSource;
-import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.server.access.Tokens;
-import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
@@ -201,30 +200,18 @@ class GatewayBrowsersIT {
     }
 
     private static SkeinServer startGateway(String id) {
-        List<Integer> ports = FreePorts.take(2);
-        String text =
-                """
-                cluster: {name: test, seeds: ["%s"]}
-                node:
-                  id: %s
-                  role: gateway
-                  region: us
-                  peer: "127.0.0.1:%d"
-                  client: "127.0.0.1:%d"
-                  transport: plaintext
-                """
-                        .formatted(running.get(1).peerAddress(), id, ports.get(0), ports.get(1));
-        SkeinServer gateway = SkeinServer.start(SkeinConfig.parse(text + options, "gateway.yaml"), new TimeSource() {
-            @Override
-            public long wallMillis() {
-                return System.currentTimeMillis();
-            }
+        SkeinServer gateway =
+                SkeinServer.start(TestNodes.gateway(id, "us", running.get(1).peerAddress(), options), new TimeSource() {
+                    @Override
+                    public long wallMillis() {
+                        return System.currentTimeMillis();
+                    }
 
-            @Override
-            public long nanoTime() {
-                return System.nanoTime() + SKIPPED_NANOS.get();
-            }
-        });
+                    @Override
+                    public long nanoTime() {
+                        return System.nanoTime() + SKIPPED_NANOS.get();
+                    }
+                });
         running.add(gateway);
         return gateway;
     }

@@ -12,6 +12,7 @@ import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.server.HookServer.Asked;
 import dev.skein.server.access.Tokens;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;

@@ -14,6 +14,7 @@ import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.server.access.Tokens;
 import dev.skein.server.config.Address;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.health.v1.HealthCheckRequest;

@@ -10,6 +10,7 @@ import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.server.access.Tokens;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.ApiKey;
 import dev.skein.proto.admin.v1.Capability;
@@ -25,8 +24,8 @@ import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.client.v1.SubscribePatternRequest;
 import dev.skein.proto.client.v1.SubscribePatternResponse;
 import dev.skein.proto.error.v1.Reason;
-import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.loopback.ScriptedClient;
+import dev.skein.server.testing.TestNodes;
 import dev.skein.wire.Errors;
 import dev.skein.wire.PatternToken;
 import io.grpc.ManagedChannel;
@@ -82,20 +81,8 @@ class PatternRpcIT {
         servers.addAll(new TestNodes(directory, namespaces, "us", "eu", "ap")
                 .withNodeOptions(access)
                 .startAll());
-        List<Integer> ports = FreePorts.take(2);
-        String gateway =
-                """
-                cluster: {name: test, seeds: ["%s"]}
-                node:
-                  id: gateway
-                  role: gateway
-                  region: ap
-                  peer: "127.0.0.1:%d"
-                  client: "127.0.0.1:%d"
-                  transport: plaintext
-                """
-                        .formatted(servers.get(0).peerAddress(), ports.get(0), ports.get(1));
-        servers.add(SkeinServer.start(SkeinConfig.parse(gateway + access, "gateway.yaml")));
+        servers.add(SkeinServer.start(
+                TestNodes.gateway("gateway", "ap", servers.get(0).peerAddress(), access)));
     }
 
     @AfterEach

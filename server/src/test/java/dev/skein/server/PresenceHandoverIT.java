@@ -12,6 +12,7 @@ import dev.skein.proto.client.v1.PresenceFrame;
 import dev.skein.proto.client.v1.PresenceGrpc;
 import dev.skein.proto.client.v1.PresenceHello;
 import dev.skein.proto.client.v1.PresenceNews;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.stub.StreamObserver;

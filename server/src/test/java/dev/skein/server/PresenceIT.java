@@ -1,5 +1,6 @@
 package dev.skein.server;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,7 @@ import dev.skein.proto.node.v1.ChangePresenceResponse;
 import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.PresenceEnter;
+import dev.skein.server.testing.TestNodes;
 import dev.skein.wire.ChannelHash;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -25,7 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,9 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Presence at the edge of three real nodes, each in a region of its own. */
 @Timeout(180)
 class PresenceIT {
-
-    /** What members of all regions may take to agree. */
-    private static final long AGREED_MILLIS = 2_000;
 
     private static final long LEASE_MILLIS = 3_000;
 
@@ -68,7 +66,7 @@ class PresenceIT {
                         .build());
         channel.shutdownNow();
         for (String node : NODES.keySet()) {
-            eventually(30_000, "presence is on at " + node, () -> {
+            eventually("presence is on at " + node, () -> {
                 try (EdgeClient client = EdgeClient.connected(edge(node))) {
                     client.ask("subscribe", "{\"channel\":\"chat:probe\"}");
                     return count(client, "chat:probe") > 0;
@@ -90,7 +88,7 @@ class PresenceIT {
                 alice.ask("subscribe", "{\"channel\":\"chat:room\"}");
                 bob.ask("subscribe", "{\"channel\":\"chat:room\"}");
                 assertTrue(count(bob, "chat:room") >= 1, "the own node's members are known at once");
-                eventually(AGREED_MILLIS, "two members", () -> count(eve, "chat:room") == 2);
+                eventually("two members", () -> count(eve, "chat:room") == 2);
                 JsonNode stats =
                         eve.ask("presence_stats", "{\"channel\":\"chat:room\"}").path("presence_stats");
                 assertEquals(2, stats.path("num_clients").asInt());
@@ -103,9 +101,9 @@ class PresenceIT {
                                 member.getValue().path("client").asText()));
                 alice.ask("unsubscribe", "{\"channel\":\"chat:room\"}");
                 assertEquals(1, count(alice, "chat:room"));
-                eventually(AGREED_MILLIS, "one member", () -> count(eve, "chat:room") == 1);
+                eventually("one member", () -> count(eve, "chat:room") == 1);
             }
-            eventually(AGREED_MILLIS, "nobody", () -> count(eve, "chat:room") == 0);
+            eventually("nobody", () -> count(eve, "chat:room") == 0);
         }
     }
 
@@ -152,7 +150,7 @@ class PresenceIT {
         long entered = System.nanoTime();
         try (EdgeClient client = EdgeClient.connected(edge("ap-a"))) {
             assertEquals(1, count(client, "chat:ghosts"));
-            eventually(LEASE_MILLIS + AGREED_MILLIS, "nobody", () -> count(client, "chat:ghosts") == 0);
+            eventually("nobody", () -> count(client, "chat:ghosts") == 0);
             long livedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - entered);
             assertTrue(livedMillis >= LEASE_MILLIS - 500, "left after " + livedMillis + " ms");
         }
@@ -183,15 +181,14 @@ class PresenceIT {
                 .map(node -> EdgeClient.connected(edge(node)))
                 .toList();
         try {
-            clients.forEach(client -> eventually(AGREED_MILLIS, "all of them", () -> clientsIn(client) == many));
+            clients.forEach(client -> eventually("all of them", () -> clientsIn(client) == many));
             JsonNode stats = clients.get(0)
                     .ask("presence_stats", "{\"channel\":\"chat:crowd\"}")
                     .path("presence_stats");
             assertEquals(many / 2, stats.path("num_users").asInt());
             JsonNode tooMany = clients.get(1).ask("presence", "{\"channel\":\"chat:crowd\"}");
             assertEquals(106, tooMany.at("/error/code").asInt(), "more than an answer takes");
-            clients.forEach(client ->
-                    eventually(LEASE_MILLIS + 5 * AGREED_MILLIS, "nobody is left", () -> clientsIn(client) == 0));
+            clients.forEach(client -> eventually("nobody is left", () -> clientsIn(client) == 0));
         } finally {
             clients.forEach(EdgeClient::close);
         }
@@ -206,7 +203,7 @@ class PresenceIT {
     /** Tells the shard of a channel, as a node that isn't there tells of its clients. */
     private static void tell(String channel, PresenceChange change) {
         int shard = ChannelHash.shardOf(channel, 2);
-        eventually(30_000, "the leader takes it", () -> NODES.values().stream().anyMatch(node -> {
+        eventually("the leader takes it", () -> NODES.values().stream().anyMatch(node -> {
             ManagedChannel connection = channel(node.peerAddress());
             ChangePresenceResponse response = NodeServiceGrpc.newBlockingStub(connection)
                     .withDeadlineAfter(10, TimeUnit.SECONDS)
@@ -225,7 +222,7 @@ class PresenceIT {
         try (EdgeClient client = EdgeClient.connected(edge("us-a"));
                 EdgeClient watcher = EdgeClient.connected(edge("eu-a"))) {
             client.ask("subscribe", "{\"channel\":\"chat:long\"}");
-            eventually(AGREED_MILLIS, "one member", () -> count(watcher, "chat:long") == 1);
+            eventually("one member", () -> count(watcher, "chat:long") == 1);
             long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2 * LEASE_MILLIS);
             while (System.nanoTime() < until) {
                 assertEquals(1, count(watcher, "chat:long"));
@@ -243,7 +240,7 @@ class PresenceIT {
                 EdgeClient watcher = EdgeClient.connected(edge("ap-a"))) {
             stays.ask("subscribe", "{\"channel\":\"chat:moved\"}");
             watcher.ask("subscribe", "{\"channel\":\"chat:moved\",\"join_leave\":true}");
-            eventually(AGREED_MILLIS, "two members", () -> count(watcher, "chat:moved") == 2);
+            eventually("two members", () -> count(watcher, "chat:moved") == 2);
             for (String node : new String[] {"eu-a", "us-a"}) {
                 try {
                     admin.transferLeadership(TransferLeadershipRequest.newBuilder()
@@ -256,9 +253,9 @@ class PresenceIT {
                 }
                 try (EdgeClient comes = EdgeClient.connected(edge("eu-a"))) {
                     comes.ask("subscribe", "{\"channel\":\"chat:moved\"}");
-                    eventually(10_000, "three members", () -> count(watcher, "chat:moved") == 3);
+                    eventually("three members", () -> count(watcher, "chat:moved") == 3);
                 }
-                eventually(10_000, "two members", () -> count(watcher, "chat:moved") == 2);
+                eventually("two members", () -> count(watcher, "chat:moved") == 2);
             }
         } finally {
             channel.shutdownNow();
@@ -288,19 +285,6 @@ class PresenceIT {
     private static int count(EdgeClient client, String channel) {
         JsonNode reply = client.ask("presence", "{\"channel\":\"" + channel + "\"}");
         return reply.has("presence") ? reply.at("/presence/presence").size() : -1;
-    }
-
-    private static void eventually(long millis, String what, BooleanSupplier holds) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        while (!holds.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, () -> "not within " + millis + " ms: " + what);
-            try {
-                Thread.sleep(20);
-            } catch (InterruptedException stopped) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError(stopped);
-            }
-        }
     }
 
     private static ManagedChannel channel(String address) {

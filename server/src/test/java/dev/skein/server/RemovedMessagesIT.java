@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.DeletionGrpc;
 import dev.skein.proto.client.v1.ChannelMessages;
@@ -21,8 +20,8 @@ import dev.skein.proto.client.v1.Start;
 import dev.skein.proto.client.v1.Subscribe;
 import dev.skein.proto.client.v1.SubscribePatternRequest;
 import dev.skein.proto.client.v1.SubscribePatternResponse;
-import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.loopback.ScriptedClient;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
@@ -49,20 +48,8 @@ class RemovedMessagesIT {
         String namespaces = "[{name: default, shards: 1, retention: {messages: 3, latestPerKey: true}}]";
         nodes.addAll(
                 new TestNodes(directory, namespaces, "us").withNodeOptions(EDGE).startAll());
-        List<Integer> ports = FreePorts.take(2);
-        String gateway =
-                """
-                cluster: {name: test, seeds: ["%s"]}
-                node:
-                  id: gateway
-                  role: gateway
-                  region: us
-                  peer: "127.0.0.1:%d"
-                  client: "127.0.0.1:%d"
-                  transport: plaintext
-                """
-                        .formatted(nodes.get(0).peerAddress(), ports.get(0), ports.get(1));
-        nodes.add(SkeinServer.start(SkeinConfig.parse(gateway + EDGE, "gateway.yaml")));
+        nodes.add(SkeinServer.start(
+                TestNodes.gateway("gateway", "us", nodes.get(0).peerAddress(), EDGE)));
         for (SkeinServer node : nodes) {
             connections.add(NettyChannelBuilder.forTarget(node.clientAddress())
                     .usePlaintext()

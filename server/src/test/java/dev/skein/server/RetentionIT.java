@@ -10,6 +10,7 @@ import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.PayloadFormat;
 import dev.skein.proto.admin.v1.Retention;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterators;
-import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
@@ -25,7 +24,7 @@ import dev.skein.proto.node.v1.ControlFrame;
 import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.WatchControlRequest;
 import dev.skein.server.access.Tokens;
-import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -171,20 +170,8 @@ class RevocationIT {
     }
 
     private SkeinServer startGateway(SkeinServer seed) throws IOException {
-        List<Integer> ports = FreePorts.take(2);
-        String file =
-                """
-                cluster: {name: test, seeds: ["%s"]}
-                node:
-                  id: gw
-                  role: gateway
-                  region: us
-                  peer: "127.0.0.1:%d"
-                  client: "127.0.0.1:%d"
-                  transport: plaintext
-                """
-                        .formatted(seed.peerAddress(), ports.get(0), ports.get(1));
-        SkeinServer gateway = SkeinServer.start(SkeinConfig.parse(file + access(", requiredClaims: [sub]"), "gw.yaml"));
+        SkeinServer gateway =
+                SkeinServer.start(TestNodes.gateway("gw", "us", seed.peerAddress(), access(", requiredClaims: [sub]")));
         servers.add(gateway);
         return gateway;
     }

@@ -9,6 +9,7 @@ import dev.skein.server.config.Address;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.runtime.startup.ExitCode;
 import dev.skein.server.runtime.startup.StartException;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;

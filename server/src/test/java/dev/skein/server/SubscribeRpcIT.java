@@ -22,6 +22,7 @@ import dev.skein.proto.client.v1.SubscribeRequest;
 import dev.skein.proto.client.v1.SubscribeResponse;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.loopback.ScriptedClient;
+import dev.skein.server.testing.TestNodes;
 import dev.skein.wire.Errors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;

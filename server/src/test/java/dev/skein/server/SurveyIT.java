@@ -1,7 +1,6 @@
 package dev.skein.server;
 
 import static dev.skein.core.testing.Eventually.eventually;
-import static dev.skein.core.testing.Eventually.eventuallyPasses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -17,15 +16,14 @@ import dev.skein.proto.replication.v1.NodeSurveyGrpc;
 import dev.skein.proto.replication.v1.PublishCount;
 import dev.skein.proto.replication.v1.RegionRoundTrip;
 import dev.skein.proto.replication.v1.SurveyRequest;
-import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.loopback.ScriptedClient;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -44,12 +42,8 @@ class SurveyIT {
     @BeforeAll
     static void start(@TempDir Path directory) {
         TestNodes nodes = new TestNodes(directory, "[]", "us", "eu", "ap").withUniqueNames();
-        List<CompletableFuture<SkeinServer>> starting = REGIONS.stream()
-                .map(region -> SkeinConfig.parse(nodes.text(region).replace("  timing: lan\n", ""), "test.yaml"))
-                .map(config -> CompletableFuture.supplyAsync(
-                        () -> SkeinServer.start(config), task -> new Thread(task).start()))
-                .toList();
-        servers = starting.stream().map(CompletableFuture::join).toList();
+        servers = TestNodes.startAll(
+                REGIONS.stream().map(region -> nodes.text(region).replace("  timing: lan\n", "")));
         servers.forEach(server -> eventually(
                 "the feature level is raised", () -> gauge(server, "feature_level.cluster") >= FeatureLevel.ELASTIC));
     }
@@ -77,7 +71,7 @@ class SurveyIT {
                     new ScriptedClient(channel(servers.get(i).clientAddress()))) {
                 client.hello();
                 // The control leader's own survey may take the count first.
-                eventuallyPasses(() -> {
+                eventually(() -> {
                     publish(client);
                     assertEquals(expected, counts().map(PublishCount::getRegion).toList());
                 });
@@ -98,7 +92,7 @@ class SurveyIT {
                 .build();
 
         // Only the leader accepts the command, and it may replace the value at any moment.
-        eventuallyPasses(() -> {
+        eventually(() -> {
             servers.forEach(server -> NodeServiceGrpc.newBlockingStub(channel(server.peerAddress()))
                     .proposeControl(request));
             servers.forEach(server -> assertEquals(4_500, timeoutMillis(server)));

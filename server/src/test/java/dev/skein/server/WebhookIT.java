@@ -1,7 +1,6 @@
 package dev.skein.server;
 
 import static dev.skein.core.testing.Eventually.eventually;
-import static dev.skein.core.testing.Eventually.eventuallyPasses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -31,6 +30,7 @@ import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.proto.client.v1.PublishRequest;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.server.WebhookReceiver.Request;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -72,7 +72,7 @@ class WebhookIT {
         channel = NettyChannelBuilder.forTarget(nodes.get(1).clientAddress())
                 .usePlaintext()
                 .build();
-        eventuallyPasses(() -> groups().listGroups(ListGroupsRequest.getDefaultInstance()));
+        eventually(() -> groups().listGroups(ListGroupsRequest.getDefaultInstance()));
     }
 
     @AfterAll
@@ -176,7 +176,7 @@ class WebhookIT {
             GroupDescription group = describe("gone");
             return group.getGroup().getPaused() && group.getWorkerCount() == 0;
         });
-        eventuallyPasses(() -> assertTrue(audit().contains("status=410")));
+        eventually(() -> assertTrue(audit().contains("status=410")));
 
         String secret = "whsec_" + "B".repeat(32);
         groups().updateWebhook(UpdateWebhookRequest.newBuilder()
@@ -268,7 +268,7 @@ class WebhookIT {
     void onlyTheCreationShowsTheSecret() {
         String secret = create(webhook("secret")).substring("whsec_".length(), 20);
 
-        eventuallyPasses(() -> assertTrue(audit().contains("/hooks/secret")));
+        eventually(() -> assertTrue(audit().contains("/hooks/secret")));
         assertFalse(audit().contains(secret));
         assertFalse(describe("secret").toString().contains(secret));
         assertFalse(groups().listGroups(ListGroupsRequest.getDefaultInstance())
@@ -308,7 +308,7 @@ class WebhookIT {
         GroupSpec.Builder spec = webhook("region").setLeaseMs(5_000);
         spec.getWebhookBuilder().setBatchMessagesMax(2).setTimeoutMs(4_000);
         create(spec);
-        eventuallyPasses(() -> assertEquals(
+        eventually(() -> assertEquals(
                 3,
                 describe("region").getWorkersList().stream()
                         .map(GroupWorker::getNode)
@@ -341,7 +341,7 @@ class WebhookIT {
         receiver.on("/hooks/" + name, (request, exchange) -> exchange.sendResponseHeaders(503, -1));
         publish(name + ".a", texts("a", 1, 1));
         String secret = create(webhook(name).setBackoffMinMs(3_600_000).setBackoffMaxMs(3_600_000));
-        eventuallyPasses(() -> assertTrue(describe(name).toString().contains("HTTP 503")));
+        eventually(() -> assertTrue(describe(name).toString().contains("HTTP 503")));
         receiver.on("/hooks/" + name, (request, exchange) -> exchange.sendResponseHeaders(204, -1));
         return secret;
     }
@@ -361,7 +361,7 @@ class WebhookIT {
     }
 
     private static void awaitDelivered(String name, int messages) {
-        eventuallyPasses(() -> {
+        eventually(() -> {
             assertEquals(messages, receiver.texts("/hooks/" + name).size());
             GroupDescription group = describe(name);
             assertEquals(0, group.getShardsUnavailable(), group::toString);
@@ -370,7 +370,7 @@ class WebhookIT {
     }
 
     private static void awaitDeadLetter(String name, String reason) {
-        eventuallyPasses(() -> {
+        eventually(() -> {
             String letters = history(name).toString();
             assertTrue(letters.contains(reason), letters);
         });
@@ -403,7 +403,7 @@ class WebhookIT {
                 .setChannel("default:" + name);
         texts.forEach(text -> messages.addMessages(
                 MessageBody.newBuilder().setMessageId(name + text).setPayload(ByteString.copyFromUtf8(text))));
-        eventuallyPasses(() -> patient(MessagingGrpc.newBlockingStub(channel)).publish(request.build()));
+        eventually(() -> patient(MessagingGrpc.newBlockingStub(channel)).publish(request.build()));
     }
 
     private static List<StoredMessage> history(String name) {

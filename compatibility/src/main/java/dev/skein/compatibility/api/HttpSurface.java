@@ -2,9 +2,9 @@ package dev.skein.compatibility.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.skein.core.testing.Eventually;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.Address;
-import dev.skein.systemtests.cluster.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.skein.compatibility.api;
 
-import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static dev.skein.core.testing.Eventually.eventually;
 
 import dev.skein.cli.SkeinCli;
 import dev.skein.client.ClientTls;
@@ -8,6 +8,7 @@ import dev.skein.client.Credential;
 import dev.skein.client.SkeinClient;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -15,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Three real nodes on loopback with every optional part enabled: TLS, access control, the edge and metrics. */
@@ -52,11 +52,13 @@ final class ProbedCluster implements AutoCloseable {
     private static final String EDGE_TLS = "    tls: {certificate: '$DIR/$ID.pem', key: '$DIR/$ID-key.pem'}\n";
 
     private final Path directory;
+    private final EmbeddedCluster nodes;
     private final List<SkeinServer> servers;
 
-    private ProbedCluster(Path directory, List<SkeinServer> servers) {
+    private ProbedCluster(Path directory, EmbeddedCluster nodes) {
         this.directory = directory;
-        this.servers = servers;
+        this.nodes = nodes;
+        this.servers = nodes.running().stream().map(nodes::server).toList();
     }
 
     /** Only the last node's edge uses TLS. */
@@ -65,14 +67,11 @@ final class ProbedCluster implements AutoCloseable {
         cli("certificates --cluster=probed --node=us/a --node=us/b --node=us/c", "--directory=" + directory);
         String webhooks = "  webhooks: {allow: ['" + WEBHOOK_URL + "']}\n";
         String template = CONFIGURATION.formatted(PORT, PORT + 1, PORT + 2, PORT + 3, PORT + 4, PORT + 5);
-        List<CompletableFuture<SkeinServer>> starting = Stream.of("a", "b", "c")
+        List<SkeinConfig> configs = Stream.of("a", "b", "c")
                 .map(id -> (template + (id.equals("c") ? EDGE_TLS : "") + webhooks).replace("$ID", id))
                 .map(text -> SkeinConfig.parse(text.replace("$DIR", directory.toString()), "probed.yaml"))
-                .map(config -> CompletableFuture.supplyAsync(
-                        () -> SkeinServer.start(config), task -> new Thread(task, "probed-node").start()))
                 .toList();
-        return new ProbedCluster(
-                directory, starting.stream().map(CompletableFuture::join).toList());
+        return new ProbedCluster(directory, EmbeddedCluster.start(configs));
     }
 
     List<SkeinServer> servers() {
@@ -112,7 +111,7 @@ final class ProbedCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        servers.forEach(SkeinServer::closeAtOnce);
+        nodes.close();
     }
 
     /** Runs a {@code skein} command without the options that connect it. */

@@ -1,7 +1,7 @@
 package dev.skein.compatibility.stored;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static dev.skein.core.testing.Eventually.eventually;
 
 import dev.skein.client.Delivery;
 import dev.skein.client.SkeinClient;

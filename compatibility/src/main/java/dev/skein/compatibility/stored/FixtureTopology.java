@@ -1,6 +1,6 @@
 package dev.skein.compatibility.stored;
 
-import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static dev.skein.core.testing.Eventually.eventually;
 
 import dev.skein.proto.admin.v1.AddRegionRequest;
 import dev.skein.proto.admin.v1.BalancerGrpc;

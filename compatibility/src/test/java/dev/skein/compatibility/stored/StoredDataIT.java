@@ -2,7 +2,7 @@ package dev.skein.compatibility.stored;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static dev.skein.compatibility.stored.FixtureTraffic.section;
-import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,6 +1,6 @@
 package dev.skein.dist.deploy;
 
-import static dev.skein.dist.deploy.Slowly.eventuallyPasses;
+import static dev.skein.dist.deploy.Slowly.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -38,7 +38,7 @@ class ComposeSystemTest {
             nodes.keySet().forEach(node -> assertEquals(200, node.status(7203, "/console")));
             nodes.keySet().forEach(node -> assertEquals(401, node.status(7203, "/console/state")));
             Container cli = container(host, "skein");
-            eventuallyPasses(() -> skein(cli, "status", "--check"));
+            eventually(() -> skein(cli, "status", "--check"));
             skein(cli, "publish", "greetings", "before the loss");
 
             nodes.values().iterator().next().process().destroyForcibly();

@@ -1,6 +1,6 @@
 package dev.skein.dist.deploy;
 
-import static dev.skein.dist.deploy.Slowly.eventuallyPasses;
+import static dev.skein.dist.deploy.Slowly.eventually;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -59,7 +59,7 @@ final class Container {
 
     /** Waits until a readiness probe passes. */
     void awaitReady(Host.Running node, int port, String path) {
-        eventuallyPasses(() -> assertTrue(!node.process().isAlive() || status(port, path) == 200, node::output));
+        eventually(() -> assertTrue(!node.process().isAlive() || status(port, path) == 200, node::output));
         assertTrue(node.process().isAlive(), node::output);
     }
 

@@ -1,6 +1,6 @@
 package dev.skein.dist.deploy;
 
-import static dev.skein.dist.deploy.Slowly.eventuallyPasses;
+import static dev.skein.dist.deploy.Slowly.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -71,18 +71,18 @@ class HelmClusterSystemTest {
             moved.awaitReady();
 
             Prometheus prometheus = new Prometheus(host, List.of(first, added, european, moved, gateway));
-            eventuallyPasses(() -> assertTrue(prometheus.value("skein_shard_replicas{instance='skein-us-1'}") > 0));
-            eventuallyPasses(() -> assertEquals(3, prometheus.value("sum(skein_link_up{peer='skein-ap-0'})")));
-            eventuallyPasses(() -> first.exec("skein status --check"));
+            eventually(() -> assertTrue(prometheus.value("skein_shard_replicas{instance='skein-us-1'}") > 0));
+            eventually(() -> assertEquals(3, prometheus.value("sum(skein_link_up{peer='skein-ap-0'})")));
+            eventually(() -> first.exec("skein status --check"));
             String status = first.exec("skein status");
             assertTrue(status.contains("us-east-1b") && status.contains("a-zone-with-a-name-of-"), status);
             String read = first.exec("skein subscribe greetings --from-serial 1 --until-caught-up");
             assertTrue(read.contains("through the gateway"), read);
             assertEveryQueryFindsItsSeries(prometheus);
-            eventuallyPasses(() -> assertEquals("[]", prometheus.query("ALERTS").toString()));
+            eventually(() -> assertEquals("[]", prometheus.query("ALERTS").toString()));
 
             assertEquals(0, kubernetes.delete(gateway), gateway.running()::output);
-            eventuallyPasses(() -> assertEquals(1, prometheus.value("count(ALERTS{alertname='SkeinNodeDown'})")));
+            eventually(() -> assertEquals(1, prometheus.value("count(ALERTS{alertname='SkeinNodeDown'})")));
         }
     }
 
@@ -102,7 +102,7 @@ class HelmClusterSystemTest {
     private static void assertEveryQueryFindsItsSeries(Prometheus prometheus) {
         List<String> waiting = new ArrayList<>(DeployFiles.dashboardQueries());
         DeployFiles.alertQueries().forEach(query -> waiting.addAll(DeployFiles.metricsIn(query)));
-        eventuallyPasses(() -> {
+        eventually(() -> {
             for (String query : List.copyOf(waiting)) {
                 if (!prometheus.query(query).isEmpty()
                         || DeployFiles.metricsIn(query).stream().anyMatch(NOT_EXPECTED::contains)) {

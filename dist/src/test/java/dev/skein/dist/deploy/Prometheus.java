@@ -1,6 +1,6 @@
 package dev.skein.dist.deploy;
 
-import static dev.skein.dist.deploy.Slowly.eventuallyPasses;
+import static dev.skein.dist.deploy.Slowly.eventually;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class Prometheus {
         this.url = "http://" + address;
         host.start(
                 "prometheus", "--config.file=" + file, "--storage.tsdb.path=tsdb", "--web.listen-address=" + address);
-        eventuallyPasses(() -> query("up"));
+        eventually(() -> query("up"));
     }
 
     /** The series of an instant query. Fails if Prometheus refuses it. */

@@ -13,7 +13,7 @@ final class Slowly {
     private Slowly() {}
 
     /** Waits until the assertion passes. Its last failure is thrown at the deadline. */
-    static void eventuallyPasses(Executable assertion) {
+    static void eventually(Executable assertion) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
             try {

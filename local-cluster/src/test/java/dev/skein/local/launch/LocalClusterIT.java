@@ -1,6 +1,6 @@
 package dev.skein.local.launch;
 
-import static dev.skein.core.testing.Eventually.eventuallyPasses;
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -45,14 +45,14 @@ class LocalClusterIT {
 
     @Test
     void sendsWhatNodesSayThroughTheEmulator() {
-        eventuallyPasses(() -> assertTrue(bytes("us-a", "eu-a") > 0 && bytes("eu-a", "us-a") > 0));
+        eventually(() -> assertTrue(bytes("us-a", "eu-a") > 0 && bytes("eu-a", "us-a") > 0));
     }
 
     @Test
     void losesAKilledNodeAndStartsItAgain() throws IOException {
         cluster.kill(PlaceName.node("eu-a"));
         assertFalse(node("eu-a").isAlive());
-        eventuallyPasses(() -> assertEquals("dead", heard("eu-a")));
+        eventually(() -> assertEquals("dead", heard("eu-a")));
         assertTrue(cluster.restore(PlaceName.node("eu-a")));
         assertTrue(node("eu-a").isAlive());
         cluster.waitUntilAllLed(LED);
@@ -62,7 +62,7 @@ class LocalClusterIT {
     void letsAPausedRegionGoOn() throws IOException {
         OwnedProcess before = node("eu-a").process();
         cluster.pause(PlaceName.region("eu"));
-        eventuallyPasses(() -> assertEquals("dead", heard("eu-a")));
+        eventually(() -> assertEquals("dead", heard("eu-a")));
         assertTrue(cluster.restore(PlaceName.region("eu")));
         assertEquals(before, node("eu-a").process());
         cluster.waitUntilAllLed(LED);
@@ -71,7 +71,7 @@ class LocalClusterIT {
     @Test
     void silencesAPartitionedZoneWhileItsProcessesGoOn() throws IOException {
         cluster.partition(PlaceName.zone("eu/a"));
-        eventuallyPasses(() -> assertEquals("dead", heard("eu-a")));
+        eventually(() -> assertEquals("dead", heard("eu-a")));
         assertTrue(node("eu-a").isServing());
         assertTrue(cluster.state().isPartitioned(node("eu-a")));
         assertTrue(cluster.restore(PlaceName.zone("eu/a")));

@@ -1,6 +1,6 @@
 package dev.skein.local.wan;
 
-import static dev.skein.core.testing.Eventually.eventuallyPasses;
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -91,7 +91,7 @@ class WanEmulatorIT {
         try (Socket socket = connect()) {
             wan.cut(new Cut("eu", "us", false));
             socket.getOutputStream().write(5);
-            eventuallyPasses(() -> assertEquals(1, held("eu-a", "us-a"), "the echo waits on its way back"));
+            eventually(() -> assertEquals(1, held("eu-a", "us-a"), "the echo waits on its way back"));
             assertEquals(0, held("us-a", "eu-a"));
             assertSilent(socket);
             wan.healAll();
@@ -130,25 +130,25 @@ class WanEmulatorIT {
     @Test
     void tellsNobodyOfACloseDuringACut() throws IOException {
         Socket socket = connect();
-        eventuallyPasses(() -> assertEquals(1, echo.open()));
+        eventually(() -> assertEquals(1, echo.open()));
         wan.cut(Cut.off("us"));
         socket.close();
-        eventuallyPasses(() -> assertEquals(1, path("us-a", "eu-a").queuedParcels(), "the close waits"));
+        eventually(() -> assertEquals(1, path("us-a", "eu-a").queuedParcels(), "the close waits"));
         assertEquals(1, echo.open());
         wan.healAll();
-        eventuallyPasses(() -> assertEquals(0, echo.open()));
-        eventuallyPasses(() -> assertEquals(0, path("us-a", "eu-a").connections()));
+        eventually(() -> assertEquals(0, echo.open()));
+        eventually(() -> assertEquals(0, path("us-a", "eu-a").connections()));
     }
 
     @Test
     void breaksWhatIsConnectedAndLetsConnectAgain() throws IOException {
         try (Socket socket = connect()) {
-            eventuallyPasses(() -> assertEquals(1, echo.open()));
+            eventually(() -> assertEquals(1, echo.open()));
             assertEquals(1, wan.sever(Cut.off("eu")));
             assertThrows(SocketException.class, () -> socket.getInputStream().read());
         }
-        eventuallyPasses(() -> assertEquals(0, echo.open()));
-        eventuallyPasses(() -> assertEquals(0, path("us-a", "eu-a").connections()));
+        eventually(() -> assertEquals(0, echo.open()));
+        eventually(() -> assertEquals(0, path("us-a", "eu-a").connections()));
         assertEquals(0, wan.sever(Cut.off("eu")));
         connect().close();
     }
@@ -160,7 +160,7 @@ class WanEmulatorIT {
             byte[] much = new byte[32 << 20];
             new Random(5).nextBytes(much);
             CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> write(socket, much, new Random(6)));
-            eventuallyPasses(() -> assertTrue(held("us-a", "eu-a") > 64 << 10, "the buffer fills"));
+            eventually(() -> assertTrue(held("us-a", "eu-a") > 64 << 10, "the buffer fills"));
             assertTrue(held("us-a", "eu-a") < 1 << 20, "the buffer is bounded: " + held("us-a", "eu-a"));
             wan.healAll();
             byte[] back = socket.getInputStream().readNBytes(much.length);
@@ -189,7 +189,7 @@ class WanEmulatorIT {
             assertTrue(answer.startsWith("HTTP/1.1 502 "), answer);
             assertTrue(System.nanoTime() - start >= 40 * MILLI, "answered faster than the round trip");
         }
-        eventuallyPasses(() -> assertEquals(0, path("us-a", "eu-a").connections()));
+        eventually(() -> assertEquals(0, path("us-a", "eu-a").connections()));
     }
 
     @Test

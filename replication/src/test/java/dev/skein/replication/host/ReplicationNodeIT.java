@@ -1,6 +1,6 @@
 package dev.skein.replication.host;
 
-import static dev.skein.replication.host.TestCluster.eventually;
+import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.replication.host.TestCluster.section;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

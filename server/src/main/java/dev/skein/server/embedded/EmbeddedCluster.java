@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The nodes of one cluster, running in this JVM. A stopped node keeps its data directory and can start again. */
 public final class EmbeddedCluster implements AutoCloseable {
@@ -24,10 +25,10 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private final Map<String, SkeinConfig> configs = new LinkedHashMap<>();
     private final Map<String, SkeinServer> running = new ConcurrentHashMap<>();
-    private final TimeSource time;
+    private final Function<SkeinConfig, TimeSource> clocks;
 
-    private EmbeddedCluster(List<SkeinConfig> nodes, TimeSource time) {
-        this.time = time;
+    private EmbeddedCluster(List<SkeinConfig> nodes, Function<SkeinConfig, TimeSource> clocks) {
+        this.clocks = clocks;
         nodes.forEach(config -> configs.put(config.node().self().id().value(), config));
     }
 
@@ -42,7 +43,12 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** The same on other clocks than the machine's. */
     public static EmbeddedCluster start(List<SkeinConfig> nodes, TimeSource time) {
-        EmbeddedCluster cluster = new EmbeddedCluster(nodes, time);
+        return start(nodes, node -> time);
+    }
+
+    /** The same with a clock for each node. */
+    public static EmbeddedCluster start(List<SkeinConfig> nodes, Function<SkeinConfig, TimeSource> clocks) {
+        EmbeddedCluster cluster = new EmbeddedCluster(nodes, clocks);
         try {
             cluster.start(cluster.configs.keySet());
             return cluster;
@@ -58,7 +64,10 @@ public final class EmbeddedCluster implements AutoCloseable {
             Checks.check(configs.containsKey(id), "node", id, "one of " + configs.keySet());
             Checks.check(!running.containsKey(id), "node", id, "a stopped node");
         }
-        inParallel(ids, id -> running.put(id, SkeinServer.start(Objects.requireNonNull(configs.get(id)), time)));
+        inParallel(ids, id -> {
+            SkeinConfig config = Objects.requireNonNull(configs.get(id));
+            running.put(id, SkeinServer.start(config, clocks.apply(config)));
+        });
     }
 
     /** Starts a node that joins the running cluster. */
@@ -68,9 +77,25 @@ public final class EmbeddedCluster implements AutoCloseable {
         start(List.of(id));
     }
 
+    /** Replaces the configuration with which a node starts next time. */
+    public void reconfigure(SkeinConfig config) {
+        String id = config.node().self().id().value();
+        Checks.check(configs.replace(id, config) != null, "node", id, "one of " + configs.keySet());
+    }
+
     /** The ids of the nodes that run now, in the order of their configurations. */
     public List<String> running() {
         return configs.keySet().stream().filter(running::containsKey).toList();
+    }
+
+    /** The nodes that run now, in the same order. */
+    public List<SkeinServer> servers() {
+        return running().stream().map(this::server).toList();
+    }
+
+    /** Their client addresses. */
+    public List<String> endpoints() {
+        return servers().stream().map(SkeinServer::clientAddress).toList();
     }
 
     /** A running node. */

@@ -1,6 +1,6 @@
 package dev.skein.systemtests.cluster;
 
-import dev.skein.core.Checks;
+import dev.skein.core.testing.Eventually;
 import dev.skein.local.launch.ClusterDirectory;
 import dev.skein.local.launch.ClusterPlan;
 import dev.skein.local.launch.ClusterState;
@@ -12,16 +12,13 @@ import dev.skein.proto.admin.v1.StatusRequest;
 import dev.skein.proto.admin.v1.StatusResponse;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.embedded.EmbeddedCluster;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Nodes running in this JVM. Used by the test's thread; closing it stops them all. */
@@ -31,11 +28,13 @@ public final class RunningCluster implements AutoCloseable {
 
     private final ClusterState state;
     private final ClusterDirectory directory;
-    private final Map<String, SkeinServer> servers = new ConcurrentHashMap<>();
+    private final EmbeddedCluster servers;
 
     private RunningCluster(ClusterState state, ClusterDirectory directory) {
         this.state = state;
         this.directory = directory;
+        this.servers = EmbeddedCluster.start(
+                nodes().stream().map(directory::config).map(SkeinConfig::read).toList());
     }
 
     static RunningCluster start(ClusterPlan plan, Path root) throws IOException {
@@ -45,7 +44,6 @@ public final class RunningCluster implements AutoCloseable {
         Layout.write(state, directory);
         RunningCluster cluster = new RunningCluster(state, directory);
         try {
-            cluster.start(cluster.nodes());
             cluster.awaitAllLed();
             return cluster;
         } catch (RuntimeException | AssertionError e) {
@@ -83,40 +81,23 @@ public final class RunningCluster implements AutoCloseable {
 
     /** A running node. */
     public SkeinServer server(String node) {
-        SkeinServer server = servers.get(node);
-        Checks.check(server != null, "node", node, "one of the running " + servers.keySet());
-        return server;
+        return servers.server(node);
     }
 
     /** Starts stopped nodes; a node may wait for others, so all of them start at once. */
     public void start(List<String> nodes) {
-        List<CompletableFuture<Void>> starts = new ArrayList<>();
-        for (String node : nodes) {
-            CompletableFuture<Void> started = new CompletableFuture<>();
-            Thread thread = new Thread(() -> startOne(node, started), "start-" + node);
-            thread.start();
-            starts.add(started);
-        }
-        CompletableFuture.allOf(starts.toArray(CompletableFuture[]::new)).join();
-    }
-
-    private void startOne(String node, CompletableFuture<Void> started) {
-        try {
-            servers.put(node, SkeinServer.start(SkeinConfig.read(directory.config(node))));
-            started.complete(null);
-        } catch (RuntimeException | Error e) {
-            started.completeExceptionally(e);
-        }
+        nodes.forEach(node -> servers.reconfigure(SkeinConfig.read(directory.config(node))));
+        servers.start(nodes);
     }
 
     /** Stops nodes without a word to anybody. */
     public void crash(List<String> nodes) {
-        nodes.parallelStream().map(servers::remove).forEach(SkeinServer::closeAtOnce);
+        servers.crash(nodes);
     }
 
     /** Stops nodes as an operator would. */
     public void stop(List<String> nodes) {
-        nodes.parallelStream().map(servers::remove).forEach(SkeinServer::close);
+        servers.stop(nodes);
     }
 
     /** Waits until every shard of every planned namespace has a leader. */
@@ -140,7 +121,7 @@ public final class RunningCluster implements AutoCloseable {
 
     /** The cluster as one of the running nodes knows it, with every shard. */
     public StatusResponse status() {
-        String endpoint = servers.values().iterator().next().clientAddress();
+        String endpoint = servers.servers().get(0).clientAddress();
         ManagedChannel channel = NettyChannelBuilder.forTarget(endpoint)
                 .proxyDetector(address -> null)
                 .usePlaintext()
@@ -157,7 +138,7 @@ public final class RunningCluster implements AutoCloseable {
     /** What a failed test needs to be understood: where the data is, every shard's report, every thread. */
     public String evidence() {
         StringBuilder text =
-                new StringBuilder("cluster in " + directory.root() + ", running " + servers.keySet() + "\n");
+                new StringBuilder("cluster in " + directory.root() + ", running " + servers.running() + "\n");
         try {
             text.append(status());
         } catch (RuntimeException e) {
@@ -178,8 +159,6 @@ public final class RunningCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        List<SkeinServer> running = new ArrayList<>(servers.values());
-        servers.clear();
-        running.parallelStream().forEach(SkeinServer::closeAtOnce);
+        servers.close();
     }
 }

@@ -1,6 +1,6 @@
 package dev.skein.systemtests.access;
 
-import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static dev.skein.core.testing.Eventually.eventually;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -33,6 +33,8 @@ import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Quota;
+import dev.skein.server.embedded.EmbeddedCluster;
+import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -63,16 +65,17 @@ class AccessClientIT {
     @TempDir
     private static Path directory;
 
-    private static AccessNodes nodes;
+    private static EmbeddedCluster nodes;
 
     @BeforeAll
     static void start() throws IOException {
         Path root = Files.writeString(directory.resolve("root"), ROOT);
         Path jwks = Files.writeString(directory.resolve("jwks"), ISSUER.jwks());
-        nodes = AccessNodes.start(
-                directory,
-                "{rootKey: \"" + root + "\", tokens: {jwks: \"" + jwks + "\", audience: " + Issuer.AUDIENCE
-                        + ", lifetimeMax: 1h}}");
+        nodes = new TestNodes(directory, "[{name: default, shards: 2}]", "us", "eu", "ap")
+                .withNodeOptions("  access: " + "{rootKey: \""
+                        + root + "\", tokens: {jwks: \"" + jwks + "\", audience: " + Issuer.AUDIENCE
+                        + ", lifetimeMax: 1h}}")
+                .start();
     }
 
     @AfterAll

@@ -1,7 +1,7 @@
 package dev.skein.systemtests.access;
 
 import static dev.skein.client.BlockingClient.await;
-import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -30,6 +30,8 @@ import dev.skein.client.admin.Permission;
 import dev.skein.client.admin.Presence;
 import dev.skein.client.admin.Quota;
 import dev.skein.client.admin.Retention;
+import dev.skein.server.embedded.EmbeddedCluster;
+import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -59,7 +61,7 @@ class DeletionIT {
     @TempDir
     private static Path directory;
 
-    private static AccessNodes nodes;
+    private static EmbeddedCluster nodes;
 
     /** One per node. */
     private static List<SkeinClient> clients;
@@ -68,8 +70,10 @@ class DeletionIT {
 
     @BeforeAll
     static void start() throws IOException {
-        nodes = AccessNodes.start(
-                directory, "{rootKey: \"" + Files.writeString(directory.resolve("root"), ROOT) + "\"}");
+        nodes = new TestNodes(directory, "[{name: default, shards: 2}]", "us", "eu", "ap")
+                .withNodeOptions(
+                        "  access: " + "{rootKey: \"" + Files.writeString(directory.resolve("root"), ROOT) + "\"}")
+                .start();
         clients = nodes.endpoints().stream()
                 .map(endpoint -> connect(endpoint, ROOT))
                 .toList();

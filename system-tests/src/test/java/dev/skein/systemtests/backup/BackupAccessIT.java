@@ -22,11 +22,9 @@ import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.Backups;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.internal.backup.format.BackupDirectory;
-import dev.skein.local.process.Ports;
 import dev.skein.server.SkeinServer;
-import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,25 +56,10 @@ class BackupAccessIT {
     }
 
     private static SkeinServer startNode(String id, Path directory) throws IOException {
-        List<Integer> ports = Ports.free(2);
-        String config =
-                """
-                cluster:
-                  name: test
-                  timing: lan
-                  regions: [us]
-                  nodes: [{id: %s, region: us, zone: a, peer: "127.0.0.1:%d", client: "127.0.0.1:%d"}]
-                  namespaces: [{name: default, shards: 1}]
-                node: {id: %s, transport: plaintext, logSegmentBytes: 4MiB, dataDirectory: "%s", access: {rootKey: "%s"}}
-                """
-                        .formatted(
-                                id,
-                                ports.get(0),
-                                ports.get(1),
-                                id,
-                                directory.resolve("data"),
-                                Files.writeString(directory.resolve("root"), ROOT));
-        return SkeinServer.start(SkeinConfig.parse(config, "test.yaml"));
+        return new TestNodes(directory, "[{name: default, shards: 1}]", "us-" + id)
+                .withRootKey(ROOT)
+                .startAll()
+                .get(0);
     }
 
     @AfterAll

@@ -1,10 +1,10 @@
 package dev.skein.systemtests.backup;
 
 import static dev.skein.client.BlockingClient.await;
+import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.backup.Histories.exact;
 import static dev.skein.systemtests.backup.Histories.texts;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
-import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;

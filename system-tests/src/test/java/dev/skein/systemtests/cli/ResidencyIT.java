@@ -1,14 +1,13 @@
 package dev.skein.systemtests.cli;
 
-import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.cli.SkeinCli;
-import dev.skein.local.process.Ports;
 import dev.skein.server.SkeinServer;
-import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,7 +18,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,28 +36,8 @@ class ResidencyIT {
 
     @BeforeAll
     static void start() throws IOException {
-        List<Integer> ports = Ports.free(2 * NODES.size());
-        List<String> founders = IntStream.range(0, NODES.size())
-                .mapToObj(i -> "{id: %s, region: %s, zone: %s, peer: 'localhost:%d', client: 'localhost:%d'}"
-                        .formatted(
-                                NODES.get(i),
-                                NODES.get(i).substring(0, 2),
-                                NODES.get(i).substring(3),
-                                ports.get(2 * i),
-                                ports.get(2 * i + 1)))
-                .toList();
-        List<CompletableFuture<SkeinServer>> starts = NODES.stream()
-                .map(node ->
-                        """
-                        cluster: {name: dev, regions: [eu, us], nodes: %s, namespaces: [{name: default, shards: 1}]}
-                        node: {id: %s, dataDirectory: '%s', transport: plaintext, logSegmentBytes: 4MiB}
-                        """
-                                .formatted(founders, node, data.resolve(node)))
-                .map(text -> CompletableFuture.supplyAsync(
-                        () -> SkeinServer.start(SkeinConfig.parse(text, "node.yaml")),
-                        task -> new Thread(task, "founder").start()))
-                .toList();
-        nodes = starts.stream().map(CompletableFuture::join).toList();
+        TestNodes founders = new TestNodes(data, "[{name: default, shards: 1}]", NODES.toArray(String[]::new));
+        nodes = founders.startAll();
         eventually(() -> skein(0, "plan"));
     }
 

@@ -3,11 +3,11 @@ package dev.skein.systemtests.cli;
 import dev.skein.local.process.Ports;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /** The least configuration for up to three nodes of one region, addressed as {@code localhost}. */
@@ -40,11 +40,8 @@ final class SmallConfig {
 
     /** Founding nodes wait for each other, so each starts on a thread of its own. */
     List<SkeinServer> startFounders() {
-        List<CompletableFuture<SkeinServer>> starts = IntStream.range(0, foundingZones.size())
-                .mapToObj(node -> CompletableFuture.supplyAsync(
-                        () -> start(node, foundingZones.get(node)), task -> new Thread(task, "founder").start()))
-                .toList();
-        return starts.stream().map(CompletableFuture::join).toList();
+        return TestNodes.startAll(
+                IntStream.range(0, foundingZones.size()).mapToObj(node -> text(node, foundingZones.get(node))));
     }
 
     private String identity(int node, String zone) {

@@ -1,7 +1,7 @@
 package dev.skein.systemtests.cluster;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
-import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

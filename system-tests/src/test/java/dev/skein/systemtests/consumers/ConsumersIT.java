@@ -1,7 +1,7 @@
 package dev.skein.systemtests.consumers;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
-import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static dev.skein.systemtests.consumers.Traffic.await;
 import static dev.skein.systemtests.consumers.Traffic.expected;
 import static dev.skein.systemtests.consumers.Traffic.failure;

@@ -1,8 +1,8 @@
 package dev.skein.systemtests.consumers;
 
 import static dev.skein.client.BlockingClient.await;
+import static dev.skein.core.testing.Eventually.eventually;
 import static dev.skein.systemtests.cluster.ClusterRecipe.aCluster;
-import static dev.skein.systemtests.cluster.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

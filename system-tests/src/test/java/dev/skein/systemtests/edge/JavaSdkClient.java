@@ -1,6 +1,6 @@
 package dev.skein.systemtests.edge;
 
-import static dev.skein.systemtests.cluster.Eventually.TIMEOUT;
+import static dev.skein.core.testing.Eventually.TIMEOUT;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

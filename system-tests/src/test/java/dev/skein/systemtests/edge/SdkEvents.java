@@ -1,6 +1,6 @@
 package dev.skein.systemtests.edge;
 
-import static dev.skein.systemtests.cluster.Eventually.TIMEOUT;
+import static dev.skein.core.testing.Eventually.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;

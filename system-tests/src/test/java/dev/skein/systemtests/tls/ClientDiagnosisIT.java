@@ -16,6 +16,7 @@ import dev.skein.client.SkeinClientBuilder;
 import dev.skein.client.SkeinException;
 import dev.skein.local.process.Ports;
 import dev.skein.server.SkeinServer;
+import dev.skein.server.testing.TestNodes;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
@@ -57,14 +58,8 @@ class ClientDiagnosisIT {
     @Test
     void namesTheLikelyCauseAndTheNextStep() throws IOException {
         TlsNodes nodes = new TlsNodes(directory, authority, "us", "eu", "ap");
-        List<SkeinServer> servers = Stream.of("us", "eu", "ap")
-                .map(region -> nodes.config(region, "clientCertificates: required"))
-                .map(config -> CompletableFuture.supplyAsync(
-                        () -> SkeinServer.start(config), task -> new Thread(task, "start-node").start()))
-                .toList()
-                .stream()
-                .map(CompletableFuture::join)
-                .toList();
+        List<SkeinServer> servers = TestNodes.startAll(
+                Stream.of("us", "eu", "ap").map(region -> nodes.text(region, "clientCertificates: required")));
         running.add(servers.get(0)::closeAtOnce);
         ClientTls trusting = ClientTls.trusting(nodes.trust());
         ClientTls good = withCertificate(trusting, "good", authority.client(TlsNodes.CLUSTER, "app"));

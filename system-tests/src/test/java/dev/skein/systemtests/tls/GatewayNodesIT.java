@@ -1,6 +1,6 @@
 package dev.skein.systemtests.tls;
 
-import static dev.skein.systemtests.cluster.Eventually.eventually;
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -32,7 +32,6 @@ import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.BackupReport;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
-import dev.skein.local.process.Ports;
 import dev.skein.proto.admin.v1.AuditCopiesGrpc;
 import dev.skein.proto.admin.v1.AuditHoldings;
 import dev.skein.proto.admin.v1.SyncAuditRequest;
@@ -44,6 +43,7 @@ import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.runtime.startup.ExitCode;
 import dev.skein.server.runtime.startup.StartException;
+import dev.skein.server.testing.TestNodes;
 import dev.skein.systemtests.tls.Caller.Outcome;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
@@ -340,26 +340,7 @@ class GatewayNodesIT {
     }
 
     private static SkeinServer startGateway(String id, String options) throws IOException {
-        List<Integer> ports = Ports.free(2);
-        String text =
-                """
-                cluster: {name: test, seeds: ["%s"]}
-                node:
-                  id: %s
-                  role: gateway
-                  region: us
-                  peer: "127.0.0.1:%d"
-                  client: "127.0.0.1:%d"
-                  tls: {certificate: "%s", key: "%s", trust: "%s"}
-                """
-                        .formatted(
-                                nodes.peer("us"),
-                                id,
-                                ports.get(0),
-                                ports.get(1),
-                                directory.resolve("gateways.pem"),
-                                directory.resolve("gateways-key.pem"),
-                                nodes.trust());
-        return SkeinServer.start(SkeinConfig.parse(text + options, "gateway.yaml"));
+        String tls = "  tls: {certificate: '%1$s/gateways.pem', key: '%1$s/gateways-key.pem', trust: '%1$s/ca.pem'}\n";
+        return SkeinServer.start(TestNodes.gateway(id, "us", nodes.peer("us"), tls.formatted(directory) + options));
     }
 }

@@ -1,29 +1,27 @@
 package dev.skein.systemtests.tls;
 
-import dev.skein.local.process.Ports;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.config.SkeinConfig;
+import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** Nodes of one JVM, one a region named {@code region-a}, with certificates of one authority, on ports that were free a moment ago. */
 final class TlsNodes {
 
-    static final String CLUSTER = "test";
+    static final String CLUSTER = TestNodes.CLUSTER;
 
     private final Path directory;
     private final TestAuthority authority;
-    private final List<String> regions;
-    private final List<Integer> ports;
+    private final TestNodes nodes;
 
     TlsNodes(Path directory, TestAuthority authority, String... regions) throws IOException {
         this.directory = directory;
         this.authority = authority;
-        this.regions = List.of(regions);
-        this.ports = Ports.free(2 * regions.length);
+        this.nodes =
+                new TestNodes(directory, regions.length < 3 ? "[]" : "[{name: default, shards: 2}]", regions).withTls();
         for (String region : regions) {
             renew(region);
         }
@@ -54,11 +52,11 @@ final class TlsNodes {
     }
 
     String peer(String region) {
-        return "127.0.0.1:" + ports.get(2 * regions.indexOf(region));
+        return nodes.peer(region);
     }
 
     String client(String region) {
-        return "127.0.0.1:" + ports.get(2 * regions.indexOf(region) + 1);
+        return nodes.client(region);
     }
 
     /** The configuration of a region's node; more options of its TLS part, each on a line of its own. */
@@ -67,32 +65,14 @@ final class TlsNodes {
     }
 
     String text(String region, String... options) {
-        StringBuilder text = new StringBuilder(
-                "cluster:\n  name: " + CLUSTER + "\n  timing: lan\n  regions: " + regions + "\n  nodes:\n");
-        for (String founder : regions) {
-            text.append(String.format(
-                    "    - {id: %s-a, region: %s, zone: a, peer: \"%s\", client: \"%s\"}%n",
-                    founder, founder, peer(founder), client(founder)));
-        }
-        text.append("  namespaces: " + (regions.size() < 3 ? "[]" : "[{name: default, shards: 2}]") + "\n");
-        text.append(String.format(
-                "node:%n  id: %s-a%n  dataDirectory: \"%s\"%n  logSegmentBytes: 4MiB%n  tls:%n",
-                region, directory.resolve("data-" + region)));
-        text.append(String.format("    certificate: \"%s\"%n", certificate(region)));
-        text.append(String.format("    key: \"%s\"%n", directory.resolve(region + "-a-key.pem")));
-        text.append(String.format("    trust: \"%s\"%n    reload: 100ms%n", trust()));
+        StringBuilder text = new StringBuilder(nodes.text(region));
         for (String option : options) {
             text.append("    ").append(option).append('\n');
         }
         return text.toString();
     }
 
-    /** Starts all nodes; each needs the others, so each has a thread. */
     List<SkeinServer> startAll() {
-        List<CompletableFuture<SkeinServer>> starting = regions.stream()
-                .map(region -> CompletableFuture.supplyAsync(
-                        () -> SkeinServer.start(config(region)), task -> new Thread(task, "start-" + region).start()))
-                .toList();
-        return starting.stream().map(CompletableFuture::join).toList();
+        return nodes.startAll();
     }
 }

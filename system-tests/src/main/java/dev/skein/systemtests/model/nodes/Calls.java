@@ -4,7 +4,7 @@ import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 
 import dev.skein.client.Reason;
 import dev.skein.client.SkeinException;
-import dev.skein.systemtests.cluster.Eventually;
+import dev.skein.core.testing.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
