@@ -32,7 +32,7 @@ class MonitoringFilesTest {
     @BeforeAll
     static void readTheCatalogue() throws IOException {
         Properties help = new Properties();
-        try (InputStream in = SkeinServer.class.getResourceAsStream("metrics/help.properties")) {
+        try (InputStream in = SkeinServer.class.getResourceAsStream("runtime/metrics/help.properties")) {
             help.load(in);
         }
         for (String key : help.stringPropertyNames()) {
