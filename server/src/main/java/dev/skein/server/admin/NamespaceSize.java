@@ -8,9 +8,14 @@ import dev.skein.proto.admin.v1.ListChannelsRequest;
 import dev.skein.proto.admin.v1.ListChannelsResponse;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.ShardPlacement;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
+import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
+import dev.skein.server.peer.PeerErrors;
 import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +45,8 @@ public final class NamespaceSize {
         DeleteNamespaceResponse.Builder size =
                 DeleteNamespaceResponse.newBuilder().setNamespace(namespace);
         Deadline deadline = Deadline.after(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        CompletableFuture<?> counted = CompletableFuture.completedFuture(size);
+        // A node whose admin threads are all busy refuses here, and the client retries.
+        CompletableFuture<?> counted = CompletableFuture.runAsync(() -> {}, blocking);
         for (ShardPlacement placement : namespace.getPlacementsList()) {
             ShardId shard = new ShardId(namespace.getSpec().getName(), placement.getShard());
             counted = counted.thenCompose(earlier -> count(shard, "", deadline, size))
@@ -74,14 +80,24 @@ public final class NamespaceSize {
                 .setAfter(after)
                 .build();
         PeerCall<ListChannelsResponse> call = PeerCall.read(
-                        Duration.ofMillis(millisLeft),
-                        replica -> replica.call(AdminGrpc.getListChannelsMethod(), request))
+                        Duration.ofMillis(millisLeft), replica -> remote(replica, request))
                 .locally(() -> local(shard, request))
                 .attemptTimeout(PAGE_PATIENCE)
                 .oncePerNode();
         return peers.atReplica(shard, call)
                 .thenApply(ListChannelsResponse::getChannelsList)
                 .orTimeout(millisLeft, TimeUnit.MILLISECONDS);
+    }
+
+    /** A replica that has not learned of the namespace yet says nothing about the others. */
+    private static CompletableFuture<ListChannelsResponse> remote(Peer replica, ListChannelsRequest request) {
+        return replica.call(AdminGrpc.getListChannelsMethod(), request).exceptionallyCompose(failure -> {
+            Error error = PeerErrors.ofRead(failure);
+            return CompletableFuture.failedFuture(
+                    PeerErrors.isFinal(error)
+                            ? new ReplicationException(Reason.REASON_NO_REPLICA, error.getText())
+                            : failure);
+        });
     }
 
     private CompletableFuture<ListChannelsResponse> local(ShardId shard, ListChannelsRequest request) {

@@ -75,7 +75,10 @@ final class Attempts<T> {
         tried.add(node);
         firstError = Objects.requireNonNullElse(firstError, error);
         mayHaveTakenEffect |= call.writes && isUnknown(error);
-        targets.failed(node, error, PeerErrors.refusal(failure).isEmpty());
+        // A call that is not repeated needs no other target, and must not divert publishes from the leader.
+        if (call.repeat != PeerCall.Repeat.NEVER || PeerErrors.leader(error).isPresent()) {
+            targets.failed(node, error, PeerErrors.refusal(failure).isEmpty());
+        }
         if (call.repeat == PeerCall.Repeat.ONCE_PER_NODE && timeLeft().toMillis() > 0) {
             next();
         } else {

@@ -22,6 +22,8 @@ public final class PeerCall<T> {
     final Function<Peer, CompletableFuture<T>> remote;
     Repeat repeat = Repeat.UNTIL_TIMEOUT;
 
+    boolean skipsSuspects;
+
     @Nullable
     Supplier<CompletableFuture<T>> local;
 
@@ -53,6 +55,12 @@ public final class PeerCall<T> {
     /** Runs in place of the request when the target is this node. It must not block. */
     public PeerCall<T> locally(Supplier<CompletableFuture<T>> shortcut) {
         local = shortcut;
+        return this;
+    }
+
+    /** Sends nothing to a node that gossip suspects. For attempts that take long to time out. */
+    public PeerCall<T> skippingSuspects() {
+        skipsSuspects = true;
         return this;
     }
 

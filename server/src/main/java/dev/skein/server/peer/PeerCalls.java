@@ -104,6 +104,9 @@ public final class PeerCalls {
             if (call.local != null && node.equals(locations.self())) {
                 return call.attemptTimeout == null ? limited(call.local.get(), timeLeft) : call.local.get();
             }
+            if (call.skipsSuspects && !locations.neighbours().reachable(node)) {
+                throw new ReplicationException(Reason.REASON_NO_REPLICA, "node " + node + " is unreachable");
+            }
             ManagedChannel channel = channels.to(node)
                     .orElseThrow(() -> new ReplicationException(
                             Reason.REASON_NO_REPLICA, Checks.text("node", node, "one whose address is known")));

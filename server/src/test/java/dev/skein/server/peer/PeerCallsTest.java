@@ -124,6 +124,16 @@ class PeerCallsTest {
     }
 
     @Test
+    void aLeaderThatRefusesSuchACallKeepsItsPublishes() {
+        calls.atLeader(
+                SHARD,
+                PeerCall.write(TIMEOUT, after(refusal(Reason.REASON_NOT_LEADER)))
+                        .once());
+
+        assertEquals(Optional.of(new NodeId("far")), locations.leaders().target(SHARD));
+    }
+
+    @Test
     void replicasAreTriedNearestFirstAndSuspectsLast() {
         suspects.add("near");
         PeerCall<String> call = PeerCall.read(TIMEOUT, after(refusal(Reason.REASON_STARTING), lost(), lost()))
@@ -135,7 +145,7 @@ class PeerCallsTest {
 
     @Test
     void aReplicaThatDidNotRespondIsAvoidedForAWhile() {
-        calls.atReplica(SHARD, PeerCall.read(TIMEOUT, after(lost())).once());
+        calls.atReplica(SHARD, PeerCall.read(TIMEOUT, after(lost())).oncePerNode());
 
         assertEquals("middle", result(calls.atReplica(SHARD, PeerCall.read(TIMEOUT, after()))));
         assertEquals("near", result(calls.atReplica(SHARD, PeerCall.read(TIMEOUT, after()))));

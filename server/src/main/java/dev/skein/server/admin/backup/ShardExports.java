@@ -8,7 +8,6 @@ import dev.skein.proto.backup.v1.ExportRequest;
 import dev.skein.proto.backup.v1.ExportResponse;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
-import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -62,8 +61,9 @@ final class ShardExports implements AutoCloseable {
             Supplier<CompletableFuture<ExportResponse>> local =
                     () -> Replicas.refusing(() -> call.tryFrom(localChunks(namespace, request)));
             PeerCall<ExportResponse> firstChunk = PeerCall.read(
-                            OPEN_TIMEOUT, replica -> call.tryFrom(remoteChunks(replica, request)))
+                            OPEN_TIMEOUT, replica -> call.tryFrom(RemoteChunks.open(replica, request)))
                     .locally(local)
+                    .skippingSuspects()
                     .oncePerNode();
             ShardId shard = new ShardId(request.getNamespace(), request.getShard());
             (mayForward ? peers.atReplica(shard, firstChunk) : local.get()).whenComplete(call::deliver);
@@ -92,14 +92,6 @@ final class ShardExports implements AutoCloseable {
 
     private ChunkSource localChunks(Namespace namespace, ExportRequest request) {
         return new LocalChunks(replicas.local(namespace, request.getShard()), request, replicas.self(), readers);
-    }
-
-    /** A stream waits long for its first chunk, so none is opened to a node that gossip suspects. */
-    private ChunkSource remoteChunks(Peer replica, ExportRequest request) {
-        if (!peers.locations().neighbours().reachable(replica.node())) {
-            throw new ReplicationException(Reason.REASON_NO_REPLICA, "no replica of the shard is reachable");
-        }
-        return RemoteChunks.open(replica, request);
     }
 
     private void endStalled() {

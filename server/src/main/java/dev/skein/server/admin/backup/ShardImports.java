@@ -45,6 +45,7 @@ final class ShardImports {
         ShardId shard = new ShardId(namespace(request).getSpec().getName(), request.getShard());
         PeerCall<ImportResponse> call = PeerCall.write(RETRY_TIME, leader -> forward(leader, request))
                 .locally(() -> Replicas.refusing(() -> here(request)))
+                .skippingSuspects()
                 .attemptTimeout(FORWARD_TIMEOUT);
         return peers.atLeader(shard, call);
     }

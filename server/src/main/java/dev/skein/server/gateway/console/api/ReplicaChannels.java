@@ -7,6 +7,7 @@ import dev.skein.proto.admin.v1.ChannelSummary;
 import dev.skein.proto.admin.v1.ListChannelsRequest;
 import dev.skein.proto.admin.v1.ListChannelsResponse;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
 import dev.skein.server.admin.AdminService;
@@ -18,7 +19,9 @@ import dev.skein.server.peer.RelayedCredential;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -36,6 +39,9 @@ final class ReplicaChannels implements ChannelSearch.Shards {
     private final Operator operator;
     private final NodeId self;
     private final long deadlineNanos;
+
+    /** A search waits for a node once, and not once per shard. */
+    private final Set<NodeId> unresponsive = ConcurrentHashMap.newKeySet();
 
     /** @param blocking runs the reads of local replicas */
     ReplicaChannels(MessagingServices services, Executor blocking, String namespace, Operator operator) {
@@ -62,7 +68,7 @@ final class ReplicaChannels implements ChannelSearch.Shards {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         ShardId id = new ShardId(namespace, shard);
-        PeerCall<ListChannelsResponse> call = PeerCall.read(timeLeft, replica -> remote(replica, request))
+        PeerCall<ListChannelsResponse> call = PeerCall.read(timeLeft, replica -> unlessUnresponsive(replica, request))
                 .locally(() -> local(id, request))
                 .attemptTimeout(READ_TIMEOUT)
                 .oncePerNode();
@@ -82,6 +88,17 @@ final class ReplicaChannels implements ChannelSearch.Shards {
         ShardReplica replica = services.parts().locations().replicas().requireLocal(shard);
         return CompletableFuture.supplyAsync(() -> AdminService.channels(replica, request), blocking)
                 .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private CompletableFuture<ListChannelsResponse> unlessUnresponsive(Peer replica, ListChannelsRequest request) {
+        if (unresponsive.contains(replica.node())) {
+            throw new ReplicationException(Reason.REASON_NO_REPLICA, "node " + replica.node() + " does not respond");
+        }
+        return remote(replica, request).whenComplete((response, failure) -> {
+            if (failure != null && PeerErrors.ofRead(failure).getReason() == Reason.REASON_READ_NOT_CONFIRMED) {
+                unresponsive.add(replica.node());
+            }
+        });
     }
 
     /** A gateway's certificate permits no admin call, so a gateway passes on the operator's credential. */
