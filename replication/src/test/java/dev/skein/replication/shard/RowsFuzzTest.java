@@ -3,6 +3,7 @@ package dev.skein.replication.shard;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.RunBlock;
@@ -22,7 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
-/** Rows, entries and snapshots with any content: read, or refused as a broken state. */
+/** Rows, entries and snapshots with any content: read, or refused as a broken state or a later format. */
 final class RowsFuzzTest {
 
     @FuzzTest(maxDuration = "1m")
@@ -45,7 +46,7 @@ final class RowsFuzzTest {
                 entry.section(i).messageBytes();
                 SectionShape.malformed(entry.section(i), SectionShape.channels(entry.section(i)));
             }
-        } catch (InvalidProtocolBufferException refused) {
+        } catch (InvalidProtocolBufferException | UnsupportedFormatException refused) {
             return;
         }
     }
@@ -57,7 +58,7 @@ final class RowsFuzzTest {
         shard.log.put(2L, ByteString.copyFrom(bytes));
         try {
             shard.applyLogged(2);
-        } catch (StateBrokenException refused) {
+        } catch (StateBrokenException | UnsupportedFormatException refused) {
             return;
         }
         shard.dump();
@@ -72,7 +73,7 @@ final class RowsFuzzTest {
             Files.write(file, sealed(rows));
             TestShard shard = new TestShard(new InMemoryShardStore());
             shard.machine.loadSnapshot(directory);
-        } catch (SnapshotDamagedException refused) {
+        } catch (SnapshotDamagedException | UnsupportedFormatException refused) {
             return;
         } finally {
             Files.deleteIfExists(file);
@@ -100,7 +101,7 @@ final class RowsFuzzTest {
     private static void read(Runnable reading) {
         try {
             reading.run();
-        } catch (StateBrokenException refused) {
+        } catch (StateBrokenException | UnsupportedFormatException refused) {
             return;
         }
     }

@@ -75,7 +75,10 @@ final class EdgeFuzzTest {
             ApiCommands.parse(body)
                     .forEach(command -> assertTrue(json.carries(command.params().toByteArray())));
         } catch (BadFrameException refused) {
-            assertFalse(refused.getMessage().contains("jackson"), refused::getMessage);
+            // A refusal may quote the body, also what was escaped there, but never names the parser.
+            String text = new String(body, StandardCharsets.ISO_8859_1);
+            boolean mayBeQuoted = text.contains("jackson") || text.contains("\\u");
+            assertTrue(mayBeQuoted || !refused.getMessage().contains("jackson"), refused::getMessage);
         }
     }
 

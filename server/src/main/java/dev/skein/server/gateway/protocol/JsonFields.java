@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class JsonFields {
 
     /** Fields that are written even when empty or zero, as Centrifugo writes them. Its clients require them. */
-    private static final Set<FieldDescriptor> ALWAYS = Stream.of(
+    private static final Set<String> ALWAYS = Stream.of(
                     fields(ClientInfo.getDescriptor(), "user", "client"),
                     fields(PresenceResult.getDescriptor(), "presence"),
                     fields(PresenceStatsResult.getDescriptor(), "num_clients", "num_users"),
@@ -46,6 +46,7 @@ public final class JsonFields {
                     fields(ApiInfoResult.getDescriptor(), "nodes"),
                     ApiNode.getDescriptor().getFields())
             .flatMap(List::stream)
+            .map(FieldDescriptor::getFullName)
             .collect(Collectors.toUnmodifiableSet());
 
     static final Names EXACT_NAMES =
@@ -167,7 +168,7 @@ public final class JsonFields {
 
     private static boolean isWritten(MessageOrBuilder message, FieldDescriptor field) {
         boolean present = field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : message.hasField(field);
-        return present || ALWAYS.contains(field);
+        return present || ALWAYS.contains(field.getFullName());
     }
 
     private static void writeField(JsonGenerator out, MessageOrBuilder message, FieldDescriptor field)
