@@ -40,13 +40,22 @@ record Credentials(
      * @param prefix what the options' names start with, for messages
      */
     static Credentials read(String prefix, CredentialFiles files) throws CredentialsException {
+        return read(prefix, files, null);
+    }
+
+    /** The same, but returns {@code previous} if the files have not changed: a key store is expensive to build. */
+    static Credentials read(String prefix, CredentialFiles files, @Nullable Credentials previous)
+            throws CredentialsException {
         PemFile certificate = PemFile.read(prefix + "certificate", files.certificate());
         PemFile key = PemFile.read(prefix + "key", files.key());
         Path trustFile = files.trust();
         PemFile trust = trustFile == null ? null : PemFile.read(prefix + "trust", trustFile);
-        KeyAndChain own = KeyAndChain.of(certificate, key);
         int fingerprint = Arrays.hashCode(
                 new int[] {certificate.contentHash(), key.contentHash(), trust == null ? 0 : trust.contentHash()});
+        if (previous != null && previous.fingerprint == fingerprint) {
+            return previous;
+        }
+        KeyAndChain own = KeyAndChain.of(certificate, key);
         try {
             return new Credentials(
                     own.chain(),

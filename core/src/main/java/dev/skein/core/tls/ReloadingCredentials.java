@@ -52,8 +52,8 @@ public final class ReloadingCredentials {
      * @throws CredentialsException when they can't be used; what was read before stays in use
      */
     public synchronized boolean reload(Instant now) throws CredentialsException {
-        Credentials read = Credentials.read(prefix, files);
         Generation old = current;
+        Credentials read = Credentials.read(prefix, files, old.credentials());
         if (read.fingerprint() == old.credentials().fingerprint()) {
             return false;
         }
