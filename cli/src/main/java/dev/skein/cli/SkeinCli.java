@@ -32,6 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.logging.LogManager;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,33 +46,6 @@ import picocli.CommandLine.Spec;
         version = "skein 0.1.0",
         description = "Publishes, subscribes and operates a Skein cluster.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {
-            PublishCommand.class,
-            SubscribeCommand.class,
-            ConsumeCommand.class,
-            HistoryCommand.class,
-            ChannelsCommand.class,
-            DeleteCommand.class,
-            PurgeCommand.class,
-            NamespacesCommand.class,
-            GroupsCommand.class,
-            BackupCommand.class,
-            KeysCommand.class,
-            TokenCommand.class,
-            AuditCommand.class,
-            StatusCommand.class,
-            RoutesCommand.class,
-            DrainCommand.class,
-            RemoveCommand.class,
-            BalancerCommand.class,
-            PlanCommand.class,
-            RegionsCommand.class,
-            RecoverCommand.class,
-            TransferCommand.class,
-            DumpCommand.class,
-            ReplayCommand.class,
-            CertificatesCommand.class
-        },
         preprocessor = LeadingOptions.class,
         footer = {
             "",
@@ -91,7 +65,7 @@ public final class SkeinCli implements Runnable {
     /** Runs and exits. */
     public static void main(String[] args) {
         configureLogging();
-        runAndExit(commandLine(), args);
+        runAndExit(withOnly(Subcommand.neededFor(List.of(args), subcommands())), args);
     }
 
     /** Sets up the log of a command. It must be called before the first logger is created. */
@@ -123,8 +97,54 @@ public final class SkeinCli implements Runnable {
 
     /** The same with more subcommands, which are parsed and report their failures in the same way. */
     public static CommandLine commandLine(List<CommandLine> moreCommands) {
+        return withOnly(Stream.concat(subcommands().stream().map(Subcommand::build), moreCommands.stream())
+                .toList());
+    }
+
+    /** Runs one command in this JVM, and returns its exit code. */
+    public static int execute(PrintWriter out, PrintWriter err, String... arguments) {
+        return withOnly(Subcommand.neededFor(List.of(arguments), subcommands()))
+                .setOut(out)
+                .setErr(err)
+                .execute(arguments);
+    }
+
+    /** The client commands. */
+    public static List<Subcommand> subcommands() {
+        return Stream.of(
+                        PublishCommand.class,
+                        SubscribeCommand.class,
+                        ConsumeCommand.class,
+                        HistoryCommand.class,
+                        ChannelsCommand.class,
+                        DeleteCommand.class,
+                        PurgeCommand.class,
+                        NamespacesCommand.class,
+                        GroupsCommand.class,
+                        BackupCommand.class,
+                        KeysCommand.class,
+                        TokenCommand.class,
+                        AuditCommand.class,
+                        StatusCommand.class,
+                        RoutesCommand.class,
+                        DrainCommand.class,
+                        RemoveCommand.class,
+                        BalancerCommand.class,
+                        PlanCommand.class,
+                        RegionsCommand.class,
+                        RecoverCommand.class,
+                        TransferCommand.class,
+                        DumpCommand.class,
+                        ReplayCommand.class,
+                        CertificatesCommand.class)
+                .map(Subcommand::of)
+                .toList();
+    }
+
+    /** A command line with these subcommands and no others. */
+    public static CommandLine withOnly(List<CommandLine> commands) {
         CommandLine skein = new CommandLine(new SkeinCli());
-        moreCommands.forEach(skein::addSubcommand);
+        commands.forEach(skein::addSubcommand);
         return skein.setCaseInsensitiveEnumValuesAllowed(true)
                 // A message may start with @, and -hello is not a request for help.
                 .setExpandAtFiles(false)
@@ -132,7 +152,7 @@ public final class SkeinCli implements Runnable {
                 .setUsageHelpLongOptionsMaxWidth(32)
                 .setUsageHelpWidth(100)
                 .registerConverter(Path.class, Arguments::path)
-                .setExecutionStrategy(SkeinCli::execute)
+                .setExecutionStrategy(SkeinCli::runParsed)
                 .setParameterExceptionHandler((failure, arguments) -> Failures.reportUsage(failure))
                 .setExecutionExceptionHandler((failure, command, parsed) -> Failures.report(failure, command));
     }
@@ -143,7 +163,7 @@ public final class SkeinCli implements Runnable {
     }
 
     /** Output that could not be written fails every command, and the help too. */
-    private static int execute(CommandLine.ParseResult parsed) {
+    private static int runParsed(CommandLine.ParseResult parsed) {
         CommandLine root = parsed.commandSpec().commandLine();
         int exitCode = new CommandLine.RunLast().execute(parsed);
         try {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 class CertificatesCommandTest {
 
@@ -101,10 +100,7 @@ class CertificatesCommandTest {
                 0,
                 5);
         System.arraycopy(more, 0, arguments, 5, more.length);
-        CommandLine line = SkeinCli.commandLine();
-        return line.setOut(new PrintWriter(new StringWriter()))
-                .setErr(new PrintWriter(err, true))
-                .execute(arguments);
+        return SkeinCli.execute(new PrintWriter(new StringWriter()), new PrintWriter(err, true), arguments);
     }
 
     private X509Certificate certificate(String name) throws Exception {

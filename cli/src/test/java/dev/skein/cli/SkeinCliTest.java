@@ -175,8 +175,6 @@ class SkeinCliTest {
     }
 
     private int run(String... arguments) {
-        CommandLine commandLine =
-                SkeinCli.commandLine().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
-        return commandLine.execute(arguments);
+        return SkeinCli.execute(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
     }
 }

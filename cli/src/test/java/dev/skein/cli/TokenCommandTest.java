@@ -151,11 +151,10 @@ class TokenCommandTest {
     private static Run run(String command, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int exitCode = SkeinCli.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(Stream.concat(Stream.of("token", command), Stream.of(arguments))
-                        .toArray(String[]::new));
+        int exitCode = SkeinCli.execute(
+                new PrintWriter(out, true),
+                new PrintWriter(err, true),
+                Stream.concat(Stream.of("token", command), Stream.of(arguments)).toArray(String[]::new));
         return new Run(exitCode, out.toString(), err.toString());
     }
 

@@ -1,6 +1,7 @@
 package dev.skein.dist;
 
 import dev.skein.cli.SkeinCli;
+import dev.skein.cli.Subcommand;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.local.command.ClusterMain;
 import dev.skein.local.command.DataOption;
@@ -19,6 +20,8 @@ import picocli.CommandLine;
  */
 public final class SkeinMain {
 
+    private static final String COMPLETION = "completion";
+
     private SkeinMain() {}
 
     public static void main(String[] args) {
@@ -26,32 +29,47 @@ public final class SkeinMain {
         new ClusterDirectory(DataOption.defaultDirectory())
                 .runningEndpoints()
                 .ifPresent(endpoints -> System.setProperty(ClusterOptions.DEFAULT_ENDPOINTS_PROPERTY, endpoints));
-        SkeinCli.runAndExit(commandLine(), args);
+        SkeinCli.runAndExit(commandLine(List.of(args)), args);
     }
 
     /** The command line, ready to execute. */
     public static CommandLine commandLine() {
-        List<CommandLine> commands = new ArrayList<>();
-        commands.add(new CommandLine(new DevMain()).setCommandName("dev"));
-        commands.add(new CommandLine(new SkeinServerMain()).setCommandName("server"));
-        commands.add(new CommandLine(new ClusterMain()));
+        return withOnly(subcommands().stream().map(Subcommand::build).toList());
+    }
+
+    /** A command line that executes these arguments in the same way, and is faster to build. */
+    static CommandLine commandLine(List<String> arguments) {
+        return arguments.contains(COMPLETION)
+                ? commandLine()
+                : withOnly(Subcommand.neededFor(arguments, subcommands()));
+    }
+
+    private static List<Subcommand> subcommands() {
+        List<Subcommand> commands = new ArrayList<>(SkeinCli.subcommands());
+        commands.add(Subcommand.of(DevMain.class).named("dev"));
+        commands.add(Subcommand.of(SkeinServerMain.class).named("server"));
+        commands.add(Subcommand.of(ClusterMain.class));
         commands.addAll(ClusterMain.shortcuts());
-        commands.add(new CommandLine(new DrillMain()));
+        commands.add(Subcommand.of(DrillMain.class));
         commands.add(completion());
-        CommandLine skein = SkeinCli.commandLine(commands);
+        return commands;
+    }
+
+    private static CommandLine withOnly(List<CommandLine> commands) {
+        CommandLine skein = SkeinCli.withOnly(commands);
         skein.getCommandSpec()
                 .usageMessage()
                 .description("Runs, uses and operates Skein. To begin, start one node with `skein dev`.");
         return skein;
     }
 
-    private static CommandLine completion() {
-        CommandLine completion = new CommandLine(new AutoComplete.GenerateCompletion()).setCommandName("completion");
-        completion
-                .getCommandSpec()
-                .usageMessage()
-                .description(
-                        "Prints the completion script for bash and zsh.", "Use it with: source <(skein completion)");
-        return completion;
+    private static Subcommand completion() {
+        List<String> description =
+                List.of("Prints the completion script for bash and zsh.", "Use it with: source <(skein completion)");
+        return new Subcommand(COMPLETION, description, () -> {
+            CommandLine completion = new CommandLine(new AutoComplete.GenerateCompletion());
+            completion.getCommandSpec().usageMessage().description(description.toArray(String[]::new));
+            return completion;
+        });
     }
 }

@@ -14,7 +14,6 @@ import java.util.Map;
 /** Prints either JSON lines or tables with aligned columns. Thread-safe: a line is never cut by another. */
 public final class Output {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String GAP = "  ";
 
     private final PrintWriter out;
@@ -98,7 +97,7 @@ public final class Output {
         try {
             // JSON itself escapes only the control characters below U+0020.
             StringBuilder safe = new StringBuilder();
-            JSON.writeValueAsString(value).codePoints().forEach(character -> {
+            Mapper.JSON.writeValueAsString(value).codePoints().forEach(character -> {
                 if (Printable.isUnsafe(character)) {
                     safe.append(String.format("\\u%04x", character));
                 } else {
@@ -109,6 +108,11 @@ public final class Output {
         } catch (JsonProcessingException notPlain) {
             throw new IllegalStateException("not printable as JSON: " + value, notPlain);
         }
+    }
+
+    /** Loaded on first use, because it costs a sixth of a short command. */
+    private static final class Mapper {
+        static final ObjectMapper JSON = new ObjectMapper();
     }
 
     /** Rows under headings; numbers are right-aligned. */

@@ -1,5 +1,6 @@
 package dev.skein.local.command;
 
+import dev.skein.cli.Subcommand;
 import dev.skein.local.process.Progress;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -35,13 +36,13 @@ public final class ClusterMain implements Callable<Integer> {
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
     /** The subcommands that {@code skein} also offers without the word {@code cluster}. */
-    public static List<CommandLine> shortcuts() {
+    public static List<Subcommand> shortcuts() {
         return Stream.of(
-                        new OutageCommands.Region(),
-                        new OutageCommands.Zone(),
-                        new OutageCommands.Node(),
-                        new RouterCommand())
-                .map(command -> new CommandLine(command).addMixin("data", new DataOption()))
+                        OutageCommands.Region.class,
+                        OutageCommands.Zone.class,
+                        OutageCommands.Node.class,
+                        RouterCommand.class)
+                .map(type -> Subcommand.of(type).with(parser -> parser.addMixin("data", new DataOption())))
                 .toList();
     }
 

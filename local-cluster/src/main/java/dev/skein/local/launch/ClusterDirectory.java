@@ -1,10 +1,13 @@
 package dev.skein.local.launch;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.skein.local.process.ClusterException;
+import dev.skein.local.process.OwnedProcess;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -81,10 +84,28 @@ public final class ClusterDirectory {
     /** The nodes' client addresses, separated by commas; empty unless the cluster is running. */
     public Optional<String> runningEndpoints() {
         try {
-            return read().filter(ClusterState::isRunning).map(ClusterDirectory::endpoints);
+            return Files.exists(stateFile()) && hasLiveProcess()
+                    ? Optional.of(Files.readString(root.resolve("endpoints")).strip())
+                    : Optional.empty();
         } catch (IOException unreadable) {
             // Client commands must work without it. The cluster's own commands report the failure.
             return Optional.empty();
+        }
+    }
+
+    /** Every client command asks, so this avoids the start-up cost of data binding. */
+    private boolean hasLiveProcess() throws IOException {
+        try (JsonParser state = new JsonFactory().createParser(stateFile().toFile())) {
+            long pid = 0;
+            while (state.nextToken() != null) {
+                String field = state.currentToken().isNumeric() ? state.currentName() : "";
+                if ("pid".equals(field)) {
+                    pid = state.getLongValue();
+                } else if ("startTime".equals(field) && new OwnedProcess(pid, state.getLongValue()).isAlive()) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
@@ -114,9 +135,10 @@ public final class ClusterDirectory {
     /** Writes a first state, or replaces it. */
     void write(ClusterState state) throws IOException {
         Path next = root.resolve("cluster.json.next");
+        Files.writeString(next, endpoints(state) + "\n");
+        Files.move(next, root.resolve("endpoints"), StandardCopyOption.ATOMIC_MOVE);
         StateJson.MAPPER.writeValue(next.toFile(), state);
         Files.move(next, stateFile(), StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-        Files.writeString(root.resolve("endpoints"), endpoints(state) + "\n");
     }
 
     private Path stateFile() {

@@ -96,9 +96,12 @@ public record NodeLaunch(
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",
                 "-XX:ReservedCodeCacheSize=48m",
+                // Saves two full collections during the start.
+                "-XX:MetaspaceSize=80m",
                 "-XX:MaxMetaspaceSize=96m",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Djava.awt.headless=true",
+                "-Dio.netty.jfr.enabled=false",
                 "-Dio.netty.allocator.numDirectArenas=2",
                 "-Dio.netty.allocator.numHeapArenas=1"));
         flags.addAll(JvmTuning.flags());

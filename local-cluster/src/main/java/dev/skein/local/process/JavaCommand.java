@@ -95,7 +95,7 @@ public record JavaCommand(List<String> jvmFlags, String mainClass, List<String> 
     /** The launcher's class data archive, if it has one. It fits the class paths of this installation only. */
     private static List<String> archiveFlags() {
         String archive = System.getProperty("skein.classes");
-        if (archive == null) {
+        if (archive == null || !Files.exists(Path.of(archive))) {
             return List.of();
         }
         List<String> flags = new ArrayList<>(
