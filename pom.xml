@@ -88,14 +88,20 @@
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.12.10</nullaway.version>
     <lint.skip>false</lint.skip>
-    <test.commonJvmArgs>
-      -Xmx512m -XX:+UseSerialGC -Djava.awt.headless=true -Dskein.test.fork=${surefire.forkNumber}
-    </test.commonJvmArgs>
-    <test.jvmArgs>${test.commonJvmArgs}</test.jvmArgs>
+    <!-- Most tests run much code a few times each, so the optimizing compiler costs more than it saves. -->
+    <it.compiler>-XX:TieredStopAtLevel=1</it.compiler>
+    <test.compiler>${it.compiler}</test.compiler>
+    <test.pages/>
+    <test.jvmArgs>
+      -Xmx512m -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+      -Djava.awt.headless=true -Dio.netty.jfr.enabled=false -Dskein.test.fork=${surefire.forkNumber}
+      -Dskein.sim.times=${skein.sim.times} ${test.pages}
+    </test.jvmArgs>
+    <!-- The profile `slow` runs the tests with that tag, and all schedules of the simulations. -->
+    <test.tags>!slow</test.tags>
+    <skein.sim.times>0.05</skein.sim.times>
     <!-- Test classes at a time; two where they wait more than they work. -->
     <test.forks>1</test.forks>
-    <!-- Integration tests run much code a few times each, so the optimizing compiler costs more than it saves. -->
-    <it.jvmArgs>-XX:TieredStopAtLevel=1</it.jvmArgs>
   </properties>
 
   <dependencyManagement>
@@ -294,7 +300,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvmArgs}</argLine>
+            <argLine>${test.jvmArgs} ${test.compiler}</argLine>
+            <groups>${test.tags}</groups>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <excludes>
@@ -311,7 +318,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvmArgs} ${it.jvmArgs}</argLine>
+            <argLine>${test.jvmArgs} ${it.compiler}</argLine>
+            <groups>${test.tags}</groups>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <includes>
@@ -352,17 +360,12 @@
               <skip>${lint.skip}</skip>
               <target>
                 <property name="root" location="${maven.multiModuleProjectDirectory}"/>
-                <java sourcefile="${root}/compatibility/src/main/java/dev/skein/compatibility/lint/Lint.java"
-                      fork="true" classpathref="maven.plugin.classpath"
-                      outputproperty="lint.findings" resultproperty="lint.status">
-                  <jvmarg value="@${root}/compatibility/lint.options"/>
-                  <arg value="${root}"/>
-                  <arg value="${project.basedir}"/>
-                  <arg pathref="maven.test.classpath"/>
-                </java>
-                <fail message="Static checks failed:${line.separator}${lint.findings}">
-                  <condition><isfailure code="${lint.status}"/></condition>
-                </fail>
+                <property name="task" location="${project.build.directory}/lint-task"/>
+                <mkdir dir="${task}"/>
+                <javac srcdir="${root}/compatibility/src/main/java" includes="**/lint/Lint.java" sourcepath=""
+                       destdir="${task}" encoding="UTF-8" includeantruntime="false"/>
+                <taskdef name="lint" classname="dev.skein.compatibility.lint.Lint" classpath="${task}"/>
+                <lint root="${root}" module="${project.basedir}" classpath="${toString:maven.test.classpath}"/>
               </target>
             </configuration>
           </execution>
@@ -427,7 +430,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>verify</phase>
+            <phase>pre-integration-test</phase>
             <goals><goal>check</goal></goals>
           </execution>
         </executions>
@@ -437,11 +440,49 @@
 
   <profiles>
     <profile>
-      <!-- For the unit tests during development: a twentieth of the simulated schedules, and no optimizing compiler. -->
-      <id>quick</id>
+      <!-- Long fault scenarios, packaging and large simulations. It repeats nothing that `mvn verify` checks. -->
+      <id>slow</id>
       <properties>
-        <test.jvmArgs>${test.commonJvmArgs} -XX:TieredStopAtLevel=1 -Dskein.sim.times=0.05</test.jvmArgs>
+        <test.tags>slow | simulation</test.tags>
+        <skein.sim.times>1</skein.sim.times>
+        <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
+        <lint.skip>true</lint.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <japicmp.skip>true</japicmp.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- Only what the scripts run. Of the tests, that is what the test jars hold. -->
+      <id>scripts</id>
+      <properties>
+        <skipTests>true</skipTests>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+        <maven.source.skip>true</maven.source.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <testIncludes>
+                <testInclude>**/core/testing/Eventually.java</testInclude>
+                <testInclude>**/InMemoryShardStore.java</testInclude>
+                <testInclude>**/HastyLeader.java</testInclude>
+                <testInclude>**/LyingDisk.java</testInclude>
+              </testIncludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Fewer page faults in the short-lived test JVMs. -->
+      <id>huge-pages</id>
+      <activation><file><exists>/sys/kernel/mm/transparent_hugepage/enabled</exists></file></activation>
+      <properties><test.pages>-XX:+UseTransparentHugePages</test.pages></properties>
     </profile>
   </profiles>
 </project>

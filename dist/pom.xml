@@ -14,6 +14,7 @@
   <properties>
     <!-- The scripts need only target/skein, and skip compressing the archive. -->
     <dist.archive.skip>false</dist.archive.skip>
+    <dist.platforms.skip>true</dist.platforms.skip>
     <!-- Tests with this tag need helm, promtool, prometheus and curl. The profile `deploy` runs them. -->
     <dist.excludedGroups>deploy</dist.excludedGroups>
   </properties>
@@ -29,6 +30,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -104,6 +106,31 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The scripts compare this file's time with the sources. -->
+            <id>mark-assembled</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target><touch file="${project.build.directory}/assembled"/></target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Declared after the assembly, whose directory it reads. -->
+            <id>platform-archives</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <skip>${dist.platforms.skip}</skip>
+              <target><ant antfile="${project.basedir}/src/main/assembly/platforms.xml"/></target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <excludedGroups>${dist.excludedGroups}</excludedGroups>
@@ -116,6 +143,14 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>platforms</id>
+      <properties><dist.platforms.skip>false</dist.platforms.skip></properties>
+    </profile>
+    <profile>
+      <id>slow</id>
+      <properties><dist.platforms.skip>false</dist.platforms.skip></properties>
+    </profile>
     <profile>
       <id>deploy</id>
       <properties>

@@ -11,6 +11,11 @@
   <artifactId>skein-proto</artifactId>
   <name>Skein :: proto</name>
 
+  <properties>
+    <buf.version>1.61.0</buf.version>
+    <buf.platform>linux-x86_64</buf.platform>
+  </properties>
+
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
@@ -42,6 +47,72 @@
           <execution><goals><goal>generate</goal></goals></execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>buf</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>build.buf</groupId>
+                  <artifactId>buf</artifactId>
+                  <version>${buf.version}</version>
+                  <type>exe</type>
+                  <classifier>${buf.platform}</classifier>
+                  <destFileName>buf</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Without a configuration file, buf applies its strictest category, FILE. -->
+            <id>released-protos</id>
+            <phase>integration-test</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <chmod file="${project.build.directory}/buf" perm="u+x"/>
+                <exec executable="${project.build.directory}/buf" dir="${project.basedir}/.."
+                      outputproperty="buf.findings" resultproperty="buf.status">
+                  <arg line="breaking proto/src/main/proto --against compatibility/baselines/protos.binpb"/>
+                </exec>
+                <fail message="The protos break the last release:${line.separator}${buf.findings}">
+                  <condition><isfailure code="${buf.status}"/></condition>
+                </fail>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>linux-aarch_64</id>
+      <activation><os><name>linux</name><arch>aarch64</arch></os></activation>
+      <properties><buf.platform>linux-aarch_64</buf.platform></properties>
+    </profile>
+    <profile>
+      <id>osx-x86_64</id>
+      <activation><os><name>mac os x</name><arch>x86_64</arch></os></activation>
+      <properties><buf.platform>osx-x86_64</buf.platform></properties>
+    </profile>
+    <profile>
+      <id>osx-aarch_64</id>
+      <activation><os><name>mac os x</name><arch>aarch64</arch></os></activation>
+      <properties><buf.platform>osx-aarch_64</buf.platform></properties>
+    </profile>
+  </profiles>
 </project>

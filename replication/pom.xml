@@ -53,15 +53,13 @@
           </execution>
         </executions>
       </plugin>
-      <!-- These JVMs run much code briefly, so the optimizing compiler costs more than it saves. -->
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration><argLine>${test.jvmArgs} -XX:TieredStopAtLevel=1</argLine></configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <!-- The heap holds four clusters at a time. -->
-        <configuration><argLine>${test.jvmArgs} -XX:TieredStopAtLevel=1 -Xmx768m</argLine></configuration>
+        <configuration>
+          <argLine>${test.jvmArgs} ${test.compiler} -Xmx768m</argLine>
+          <forkCount>3</forkCount>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -12,7 +12,8 @@
   <name>Skein :: system-tests</name>
 
   <properties>
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
+    <class.archive.skip>true</class.archive.skip>
     <installation>${maven.multiModuleProjectDirectory}/dist/target/skein</installation>
     <class.archive>${project.build.directory}/node.jsa</class.archive>
   </properties>
@@ -48,7 +49,6 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.github.centrifugal</groupId><artifactId>centrifuge-java</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -67,7 +67,7 @@
             <phase>pre-integration-test</phase>
             <goals><goal>run</goal></goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${class.archive.skip}</skip>
               <target>
                 <property name="cache" location="${project.build.directory}/class-archives"/>
                 <delete file="${class.archive}" quiet="true"/>
@@ -104,7 +104,7 @@
             <id>fixed-rate</id>
             <goals><goal>integration-test</goal><goal>verify</goal></goals>
             <configuration>
-              <groups>fixed-rate</groups>
+              <groups>fixed-rate &amp; (${test.tags})</groups>
               <forkCount>1</forkCount>
               <summaryFile>${project.build.directory}/failsafe-reports/fixed-rate-summary.xml</summaryFile>
             </configuration>
@@ -129,4 +129,11 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>slow</id>
+      <properties><class.archive.skip>${skipTests}</class.archive.skip></properties>
+    </profile>
+  </profiles>
 </project>

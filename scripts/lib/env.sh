@@ -24,12 +24,12 @@ skein_java() {
   fi
 }
 
-# Whether any source, resource or pom is newer than what was built last.
+# skein_is_stale FILE: whether any source, resource or pom is newer than this product of the build.
 skein_is_stale() {
-  [[ -f "$skein_jar" && -x "$skein_launcher" ]] || return 0
+  [[ -f "$1" && -x "$skein_launcher" ]] || return 0
   local newer
   newer="$(find "$skein_root/pom.xml" "$skein_root"/*/pom.xml "$skein_root"/*/src/main \
-    -type f -newer "$skein_jar" -print -quit)"
+    -type f -newer "$1" -print -quit)"
   [[ -n "$newer" ]]
 }
 
@@ -50,10 +50,13 @@ skein_build_progress() {
   done
 }
 
-# Builds what the scripts run, unless nothing has changed. SKEIN_BUILD=never trusts what is there.
+# skein_build [MODULE]: builds the skein command, and system-tests or benchmarks if named, unless nothing has changed.
+# SKEIN_BUILD=never trusts what is there.
 skein_build() {
   [[ "${SKEIN_BUILD:-auto}" == never ]] && return 0
-  skein_is_stale || return 0
+  local module="${1:-}" built="$skein_root/dist/target/assembled"
+  [[ -z "$module" ]] || built="$skein_root/$module/target/skein-$module.jar"
+  skein_is_stale "$built" || return 0
   command -v mvn > /dev/null || skein_fail "mvn: not found (expected: Maven 3.8 or later on the PATH)"
   mkdir -p "$skein_root/.skein"
   (
@@ -61,16 +64,18 @@ skein_build() {
     if command -v flock > /dev/null; then
       flock 9
     fi
-    skein_is_stale || exit 0
+    skein_is_stale "$built" || exit 0
     printf 'building (mvn -DskipTests package) ...\n' >&2
     cd "$skein_root"
     # Jars of earlier versions would stay beside the new ones.
-    rm -rf "$skein_modules/lib" "$skein_root/benchmarks/target/lib"
-    mvn -B -ntp -DskipTests -Dspotless.check.skip -Dmaven.javadoc.skip -Ddist.archive.skip \
-      -pl dist,system-tests,benchmarks -am package < /dev/null 2>&1 | skein_build_progress >&2 || exit 1
-    touch "$skein_jar"
-    printf '  class archives\n' >&2
+    [[ -z "$module" ]] || rm -rf "$skein_root/$module/target/lib"
+    mvn -B -ntp -Pscripts -Ddist.archive.skip -pl "dist${module:+,$module}" -am package < /dev/null 2>&1 |
+      skein_build_progress >&2 || exit 1
+    touch "$built"
     rm -rf "$skein_root/.skein/cache"
+    # Fault runs and benchmarks start many nodes. For one cluster, the archives cost more than they save.
+    [[ -n "$module" ]] || exit 0
+    printf '  class archives\n' >&2
     env -u SKEIN_MAIN -u SKEIN_CLASSPATH "$skein_launcher" --create-class-archives || true
   ) 9> "$skein_root/.skein/build.lock" || skein_fail "the build failed; see the lines above"
 }
@@ -84,6 +89,7 @@ skein_exec() {
 
 # skein_exec_test MAIN [ARG...]: the same for a program of the system tests, which are not in the archive.
 skein_exec_test() {
+  skein_build system-tests
   export SKEIN_MAIN="$1" SKEIN_CLASSPATH="$skein_jar"
   skein_exec "${@:2}"
 }

@@ -299,6 +299,7 @@ class ConversationIT {
         try (SkeinClient small = SkeinClient.builder()
                 .endpoints(us.endpoint())
                 .unansweredMessagesMax(2)
+                .publishTimeout(Duration.ofSeconds(2))
                 .build()) {
             small.publish("room", OutgoingMessage.of("a"));
             small.publish("room", OutgoingMessage.of("b"));

@@ -22,12 +22,16 @@ record Installation(Path root, Path home) {
             .toAbsolutePath();
 
     static Installation unpack(Path root) throws IOException {
+        return unpack(root, ARCHIVE);
+    }
+
+    static Installation unpack(Path root, Path archive) throws IOException {
         String name = ARCHIVE.getFileName().toString().replace(".tar.gz", "");
         Installation installation = new Installation(root, root.resolve("my apps/" + name));
         for (String directory : List.of("my apps", "bin", "user", "tmp", "work")) {
             Files.createDirectories(root.resolve(directory));
         }
-        Shell unpacked = installation.start("cd ../'my apps' && tar -xzf \"$ARCHIVE\" && chmod -R a-w skein-*");
+        Shell unpacked = installation.start("cd ../'my apps' && tar -xzf '" + archive + "' && chmod -R a-w skein-*");
         assertEquals(0, unpacked.waitForExit(), unpacked.output());
         Files.createSymbolicLink(root.resolve("bin/skein"), Path.of("../my apps", name, "bin/skein"));
         return installation;

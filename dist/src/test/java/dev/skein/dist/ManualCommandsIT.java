@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * before a block directs it: {@code test: skip REASON}, {@code test: expect TEXT}, {@code test: background TEXT}
  * (continue once TEXT is printed) or {@code test: interrupt} (stop the background commands first).
  */
+@Tag("slow")
 class ManualCommandsIT {
 
     /** Blocks are separate scripts. These lines carry exported variables and the working directory to the next. */

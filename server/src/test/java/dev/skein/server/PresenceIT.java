@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,6 +158,7 @@ class PresenceIT {
     }
 
     @Test
+    @Tag("slow")
     void fiftyThousandMembersAreCountedInAllRegionsAndLeaveWithTheirNode() {
         int many = 50_000;
         int atOnce = Limits.MEMBERS_PER_CHANGE_MAX;

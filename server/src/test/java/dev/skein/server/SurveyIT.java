@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ class SurveyIT {
     }
 
     @Test
+    @Tag("slow")
     void runningReplicasFollowTheCommittedRoundTripsAndTheLeaderCorrectsThem() {
         NetworkState far = NetworkState.newBuilder()
                 .addRoundTrips(RegionRoundTrip.newBuilder()

@@ -21,6 +21,7 @@ import javax.management.ObjectName;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -60,6 +61,7 @@ class ThreeRegionsIT {
     }
 
     @RepeatedTest(2)
+    @Tag("slow")
     void dataSurvivesATestThatLeavesAllRegionsStopped(RepetitionInfo repetition, SkeinClient client) {
         assertEquals(
                 repetition.getCurrentRepetition(),
@@ -102,6 +104,7 @@ class ThreeRegionsIT {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("slow")
     void theJvmKeepsItsSignalHandlers() throws Exception {
         skein.client();
         String info = (String) ManagementFactory.getPlatformMBeanServer()

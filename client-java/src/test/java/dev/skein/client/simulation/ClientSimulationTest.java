@@ -9,6 +9,7 @@ import dev.skein.core.testing.Schedules;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,6 +42,7 @@ final class ClientSimulationTest {
     }
 
     @Test
+    @Tag("simulation")
     void everyScheduleKeepsEveryPromise() {
         long[] told = {0};
         Schedules.run(SCHEDULES, seed -> {

@@ -118,11 +118,10 @@ final class ProbedCluster implements AutoCloseable {
     static String cli(String words, String... more) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int status = SkeinCli.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(Stream.concat(Stream.of(words.split(" ")), Stream.of(more))
-                        .toArray(String[]::new));
+        int status = SkeinCli.execute(
+                new PrintWriter(out),
+                new PrintWriter(err),
+                Stream.concat(Stream.of(words.split(" ")), Stream.of(more)).toArray(String[]::new));
         if (status != 0) {
             throw new IllegalStateException("skein " + words + ": exit status " + status + " (expected: 0): " + err);
         }

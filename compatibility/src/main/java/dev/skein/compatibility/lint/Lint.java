@@ -2,6 +2,7 @@ package dev.skein.compatibility.lint;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -13,14 +14,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ForwardingJavaFileManager;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
 /**
  * Runs Error Prone on a module's new source and test files, and NullAway on its new source files. Only those files are
  * compiled, against the module's finished classes, so exempt and generated code costs nothing.
  *
- * <p>The build launches this file from source before its own module exists, so it may use only the JDK. Arguments: the
- * repository, the module's directory, and its test class path. Error Prone and NullAway are on this JVM's class path.
+ * <p>The build compiles this file before its own module exists, so it may use only the JDK. It runs as an Ant task in
+ * Maven's JVM, where the compiler is warm. Error Prone and NullAway come from this class's loader.
  */
 public final class Lint {
     private static final String EXEMPT_LIST = "compatibility/lint-exempt.txt";
@@ -34,17 +39,35 @@ public final class Lint {
             + " -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,"
             + "picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand";
 
-    private Lint() {}
+    private Path root = Path.of("");
+    private Path module = Path.of("");
+    private String classPath = "";
 
-    public static void main(String[] args) throws IOException {
-        Path root = Path.of(args[0]).toAbsolutePath().normalize();
-        Path module = Path.of(args[1]).toAbsolutePath().normalize();
+    /** The repository. */
+    public void setRoot(String directory) {
+        root = Path.of(directory).toAbsolutePath().normalize();
+    }
+
+    public void setModule(String directory) {
+        module = Path.of(directory).toAbsolutePath().normalize();
+    }
+
+    /** The module's test class path. */
+    public void setClassPath(String path) {
+        classPath = path;
+    }
+
+    /** @throws IllegalStateException with the findings, if there are any */
+    public void execute() throws IOException {
         List<String> exempt = Files.readAllLines(root.resolve(EXEMPT_LIST));
         List<Path> files =
                 newFiles(exempt, javaFiles(root)).stream().map(root::resolve).toList();
-        boolean main = passes(files, module, "main", args[2], ERROR_PRONE + NULL_AWAY);
-        boolean test = passes(files, module, "test", args[2], ERROR_PRONE + " -Xep:NullAway:OFF");
-        System.exit(main && test ? 0 : 1);
+        StringWriter findings = new StringWriter();
+        boolean main = passes(files, "main", ERROR_PRONE + NULL_AWAY, findings);
+        boolean test = passes(files, "test", ERROR_PRONE + " -Xep:NullAway:OFF", findings);
+        if (!main || !test) {
+            throw new IllegalStateException("Static checks failed:" + System.lineSeparator() + findings);
+        }
     }
 
     /**
@@ -106,8 +129,7 @@ public final class Lint {
         }
     }
 
-    private static boolean passes(List<Path> files, Path module, String kind, String classPath, String plugin)
-            throws IOException {
+    private boolean passes(List<Path> files, String kind, String plugin, StringWriter findings) throws IOException {
         List<String> sources = files.stream()
                 .filter(file -> file.startsWith(module.resolve("src/" + kind + "/java")))
                 .sorted()
@@ -119,9 +141,32 @@ public final class Lint {
         Path output = Files.createDirectories(module.resolve("target/lint"));
         List<String> options = new ArrayList<>(List.of("--release", "17", "-encoding", "UTF-8", "-proc:none"));
         options.addAll(List.of("-Werror", "-Xlint:-options", "-implicit:none", "-d", output.toString()));
-        options.addAll(List.of("-classpath", classPath, "-processorpath", System.getProperty("java.class.path")));
+        options.addAll(List.of("-classpath", classPath));
         options.addAll(List.of("-XDcompilePolicy=simple", "--should-stop=ifError=FLOW", plugin));
-        options.addAll(sources);
-        return ToolProvider.getSystemJavaCompiler().run(null, null, null, options.toArray(String[]::new)) == 0;
+        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+        try (StandardJavaFileManager standard = compiler.getStandardFileManager(null, null, null)) {
+            var units = standard.getJavaFileObjectsFromStrings(sources);
+            return compiler.getTask(findings, new SharedPlugins(standard), null, options, null, units)
+                    .call();
+        }
+    }
+
+    /** Loads the checks once for all modules. */
+    private static final class SharedPlugins extends ForwardingJavaFileManager<StandardJavaFileManager> {
+        SharedPlugins(StandardJavaFileManager standard) {
+            super(standard);
+        }
+
+        /** Without a processor path, Error Prone looks for no further checks. */
+        @Override
+        public boolean hasLocation(Location location) {
+            return location.equals(StandardLocation.ANNOTATION_PROCESSOR_PATH) || super.hasLocation(location);
+        }
+
+        /** A child, because the compiler closes the loader that it gets. */
+        @Override
+        public ClassLoader getClassLoader(Location location) {
+            return new ClassLoader(Lint.class.getClassLoader()) {};
+        }
     }
 }

@@ -25,10 +25,12 @@ import org.bouncycastle.util.io.pem.PemReader;
 import org.bouncycastle.util.io.pem.PemWriter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged client inside applications that have other versions of its libraries, against three real nodes. */
+@Tag("slow")
 class PackagedClientIT {
 
     private static final String CONVERSATION = "serial 1, received hello, refused UNKNOWN_NAMESPACE, 3 nodes";

@@ -34,6 +34,7 @@ class ManualTest {
             import dev.skein.client.admin.*;
             import dev.skein.testkit.*;
             import java.nio.file.*;
+            import java.time.*;
             import java.util.*;
             import org.junit.jupiter.api.*;
             import org.junit.jupiter.api.extension.*;

@@ -46,6 +46,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -66,8 +67,23 @@ class StoredDataIT {
         }
     }
 
+    static Stream<Path> releases() {
+        return Stream.of("format-1.zip", "format-6-c790b26f.zip").map(name -> Path.of("fixtures", name));
+    }
+
+    static Stream<Path> otherFormats() throws IOException {
+        return fixtures().stream().filter(fixture -> releases().noneMatch(fixture::equals));
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("otherFormats")
+    @Tag("slow")
+    void keepsEverythingOfTheFormatsBetweenReleases(Path archive) throws IOException {
+        keepsEverythingThroughUpgradeRestartAndRebuild(archive);
+    }
+
     @ParameterizedTest
-    @MethodSource("fixtures")
+    @MethodSource("releases")
     void keepsEverythingThroughUpgradeRestartAndRebuild(Path archive) throws IOException {
         Fixture fixture = Fixture.unpack(archive, directory);
         try (FixtureCluster cluster = FixtureCluster.start(fixture)) {
@@ -95,6 +111,7 @@ class StoredDataIT {
 
     @ParameterizedTest
     @MethodSource("fixtures")
+    @Tag("slow")
     void rebuildsTheStoreFromTheSnapshotsAndLogOfTheRelease(Path archive) throws IOException {
         Fixture fixture = Fixture.unpack(archive, directory);
         for (String step : List.of("rebuild before the upgrade", "rebuild after the upgrade")) {

@@ -16,12 +16,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class LocalClusterIT {
 
     private static final Duration LED = Duration.ofSeconds(30);
@@ -92,6 +95,13 @@ class LocalClusterIT {
     }
 
     @Test
+    void givesClientCommandsItsEndpoints() throws IOException {
+        assertEquals(
+                Optional.of(String.join(",", cluster.endpoints())),
+                new ClusterDirectory(cluster.directory()).runningEndpoints());
+    }
+
+    @Test
     void namesTheKnownPlacesWhenOneIsUnknown() {
         Exception refused = assertThrows(IllegalArgumentException.class, () -> cluster.kill(PlaceName.region("mars")));
         assertEquals("region: mars (expected: one of eu, us)", refused.getMessage());
@@ -112,6 +122,7 @@ class LocalClusterIT {
         assertTrue(String.valueOf(failed.getMessage()).contains("us-a ended while starting"), failed.getMessage());
         assertTrue(String.valueOf(failed.getMessage()).contains("NoSuchMain"), failed.getMessage());
         assertFalse(new ClusterDirectory(other).require().isRunning());
+        assertEquals(Optional.empty(), new ClusterDirectory(other).runningEndpoints());
     }
 
     private static ClusterPlan plan(List<String> regions) {

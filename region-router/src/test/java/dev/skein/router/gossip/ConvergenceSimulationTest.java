@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.testing.Schedules;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,6 +21,7 @@ final class ConvergenceSimulationTest {
     private static final int SCHEDULES_TO_NOTICE = 100;
 
     @Test
+    @Tag("simulation")
     void everyScheduleConverges() {
         Schedules.run(SCHEDULES, seed -> new TroubledGossip(seed, TroubledGossip.Defect.NONE).run());
     }

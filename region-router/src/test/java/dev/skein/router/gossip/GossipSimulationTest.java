@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -274,6 +275,7 @@ class GossipSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void theCostPerNodeIsFlat() {
         GossipWorld small = settled(61);
         GossipWorld large = new GossipWorld(62).with("r1", "r2", "r3", "r4", "r5", "r6", "r7", "r8", "r9", "r10");

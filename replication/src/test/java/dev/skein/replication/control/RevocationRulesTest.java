@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ class RevocationRulesTest {
 
     @Test
     @SuppressWarnings("ReferenceEquality") // sharing is what is tested
+    @Tag("slow")
     void aMillionFitAreSharedBetweenStatesAndSurviveASnapshot(@TempDir Path directory) throws IOException {
         RevocationEdit edit = new RevocationEdit(machine.state(), 1, now);
         IntStream.range(0, 999_000).forEach(i -> edit.add(token("t" + i).build()));

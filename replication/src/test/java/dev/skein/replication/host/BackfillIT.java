@@ -19,6 +19,7 @@ import dev.skein.replication.ShardReplica;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ class BackfillIT {
 
     /** An election appends a configuration entry, and on a quiet shard no command follows it. */
     @Test
+    @Tag("slow")
     void aWipedReplicaOfAQuietShardBecomesCompleteFromASnapshotThatEndsInAConfigurationEntry() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, "us/a", "eu/a", "ap/a").startAll()) {
             cluster.awaitNewestLevel();

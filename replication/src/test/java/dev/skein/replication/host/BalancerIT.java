@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ class BalancerIT {
     }
 
     @Test
+    @Tag("slow")
     void aVoterKeepsItsVoteUntilItsReplacementHasEveryMessage() throws IOException {
         start(1, 16 << 10);
         configure(ConfigureBalancerRequest.newBuilder().setPaused(true));

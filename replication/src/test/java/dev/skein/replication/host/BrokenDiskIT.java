@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +95,7 @@ class BrokenDiskIT {
     }
 
     @Test
+    @Tag("slow")
     void aStoreThatCanNotBeWrittenEndsTheNodeAndItsRestartHasWhatWasAcknowledged() throws Exception {
         try (TestCluster cluster = started()) {
             publish(cluster, 1);

@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -180,6 +181,7 @@ class HistoryIT {
     }
 
     @Test
+    @Tag("slow")
     void shorterRetentionFreesFullDisksWithoutTrafficAndAcrossARestart() throws IOException {
         ShardId kept = new ShardId("kept", 0);
         try (TestCluster cluster = cluster().startAll()) {

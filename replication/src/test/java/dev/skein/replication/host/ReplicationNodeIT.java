@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -199,6 +200,7 @@ class ReplicationNodeIT {
     }
 
     @Test
+    @Tag("slow")
     void aQuietChannelDoesNotKeepTheLogAndAWipedNodeGetsWhatIsLeft() throws Exception {
         try (TestCluster cluster = threeRegions().snapshotEvery(100).startAll()) {
             cluster.createNamespace(spec(1).toBuilder()
@@ -220,6 +222,7 @@ class ReplicationNodeIT {
     }
 
     @Test
+    @Tag("slow")
     void aWipedNodeWithMuchStateToGetThroughANarrowWireVotesAgain() throws Exception {
         try (TestCluster cluster = threeRegions().startAll()) {
             cluster.createNamespace(spec(1));
@@ -252,6 +255,7 @@ class ReplicationNodeIT {
 
     /** What is sent anew for being late makes a busy node busier. Two shards have more to send than a link keeps. A new leader may send some again. */
     @Test
+    @Tag("slow")
     void aFollowerThatIsLateGetsEachEntryOnce() throws Exception {
         try (TestCluster cluster = threeRegions()) {
             cluster.offerAll();
@@ -266,7 +270,9 @@ class ReplicationNodeIT {
             double bytesMax = 1.2 * 2 * rounds * large.length();
             // A stall of the whole JVM ends terms, and entries are then rightly sent again. Lateness alone must not.
             long carried = Long.MAX_VALUE;
-            for (int attempt = 0; attempt < 3 && carried >= bytesMax; attempt++) {
+            long terms = 0;
+            for (int attempt = 0; attempt < 3 && carried >= bytesMax && terms != terms(cluster); attempt++) {
+                terms = terms(cluster);
                 long before = cluster.carried();
                 for (int i = attempt * rounds + 1; i <= (attempt + 1) * rounds; i++) {
                     cluster.publish(SHARD, section("chat:room", PRODUCER, i, large));
@@ -278,6 +284,11 @@ class ReplicationNodeIT {
             }
             assertTrue(carried < bytesMax, "carried " + carried);
         }
+    }
+
+    private static long terms(TestCluster cluster) {
+        return cluster.leader(SHARD).report().term()
+                + cluster.leader(OTHER_SHARD).report().term();
     }
 
     @Test

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -193,6 +194,7 @@ class RotIT {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 12, 34, 50, 70})
+    @Tag("slow")
     void aNodeIsQuarantinedWhoseSnapshotDescribesTheGroupWrongly(int place) throws Exception {
         try (TestCluster cluster = filled(cluster())) {
             cluster.node(NODE).replica(SHARD).orElseThrow().snapshot().join();

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -247,6 +248,7 @@ class SickDiskIT {
 
     @Test
     @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
+    @Tag("slow")
     void whatRetentionTookMakesRoomOnANearlyFullDisk() throws Exception {
         try (TestCluster cluster = started(ROOM_TO_COPY)) {
             for (int i = 1; i <= 20; i++) {
@@ -266,6 +268,7 @@ class SickDiskIT {
 
     @Test
     @ResourceLock(value = ELECTION_TIMERS, mode = ResourceAccessMode.READ)
+    @Tag("slow")
     void whatLiesBehindAQuietChannelsMessageMakesRoomToo() throws Exception {
         try (TestCluster cluster = started(ROOM_TO_COPY)) {
             cluster.alterNamespace(AlterNamespaceRequest.newBuilder()

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ class TopologyIT {
     private Path directory;
 
     @Test
+    @Tag("slow")
     void theClusterContinuesWhenAllFoundersAreGone() throws Exception {
         try (TestCluster cluster = elastic()) {
             cluster.add("us/b").add("eu/b").add("sa/a");
@@ -70,6 +72,7 @@ class TopologyIT {
     }
 
     @Test
+    @Tag("slow")
     void aDeadVoterIsReplaced() throws Exception {
         try (TestCluster cluster = elastic()) {
             cluster.add("ap/b").start("ap-b");

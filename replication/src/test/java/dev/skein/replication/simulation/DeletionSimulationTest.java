@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ final class DeletionSimulationTest {
     Path directory;
 
     @Test
+    @Tag("simulation")
     void everyScheduleShowsAndStoresOnlyWhatIsLeft() {
         Schedules.run(SCHEDULES, seed -> {
             try {

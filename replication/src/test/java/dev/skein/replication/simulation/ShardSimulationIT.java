@@ -6,6 +6,7 @@ import dev.skein.core.testing.OtherJvm;
 import dev.skein.replication.Mutation;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The long runs of {@link ShardSimulationTest}.  */
+@Tag("slow")
 final class ShardSimulationIT {
 
     private static final int SCHEDULES = 28_000;

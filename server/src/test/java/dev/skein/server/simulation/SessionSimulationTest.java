@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,7 @@ final class SessionSimulationTest {
     }
 
     @Test
+    @Tag("simulation")
     void everyScheduleKeepsEveryPromise() {
         long[] messages = {0};
         Schedules.run(SCHEDULES, seed -> {
@@ -76,6 +78,7 @@ final class SessionSimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("slow")
     void aDefectAroundTheNodeIsNoticed(Defect defect) {
         assertNoticed(defect);
     }

@@ -53,6 +53,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +103,7 @@ class AccessClientIT {
     }
 
     @Test
+    @Tag("slow")
     void aSessionOutlivesItsTokensWhenTheSupplierHasNewOnes() {
         for (int round = 0; ; round++) {
             List<JsonNode> before = terms();
@@ -360,10 +362,7 @@ class AccessClientIT {
         all.addAll(List.of("--json", "--api-key", ROOT, "--endpoints", String.join(",", nodes.endpoints())));
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int exit = SkeinCli.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(all.toArray(String[]::new));
+        int exit = SkeinCli.execute(new PrintWriter(out, true), new PrintWriter(err, true), all.toArray(String[]::new));
         assertEquals(0, exit, err::toString);
         return new Said(out.toString(), err.toString());
     }

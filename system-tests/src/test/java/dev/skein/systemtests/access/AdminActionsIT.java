@@ -186,10 +186,8 @@ class AdminActionsIT {
         StringWriter printed = new StringWriter();
         String connection =
                 " --endpoints " + cluster.server(node).clientAddress() + " --region " + node + " --api-key " + key;
-        int actual = SkeinCli.commandLine()
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(printed))
-                .execute((command + connection).split(" "));
+        int actual =
+                SkeinCli.execute(new PrintWriter(printed), new PrintWriter(printed), (command + connection).split(" "));
         assertEquals(exitCode, actual, printed::toString);
         return printed.toString();
     }

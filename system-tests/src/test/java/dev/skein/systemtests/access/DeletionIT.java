@@ -247,10 +247,8 @@ class DeletionIT {
     private static String skein(int exitCode, String command) {
         StringWriter printed = new StringWriter();
         String options = " --endpoints " + nodes.endpoints().get(0) + " --timeout 60s --api-key " + ROOT;
-        int actual = SkeinCli.commandLine()
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(printed))
-                .execute((command + options).split(" "));
+        int actual =
+                SkeinCli.execute(new PrintWriter(printed), new PrintWriter(printed), (command + options).split(" "));
         assertEquals(exitCode, actual, printed::toString);
         return printed.toString();
     }

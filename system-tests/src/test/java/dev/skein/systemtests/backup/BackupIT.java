@@ -64,6 +64,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.function.Executable;
@@ -364,6 +365,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag("slow")
     void aBackupAndARestoreOutliveTheNodeThatServesThem() {
         await(source.admin().createNamespace(NamespaceSpec.named("moving").withShards(1)));
         fillLarge("moving", 150);
@@ -596,10 +598,8 @@ class BackupIT {
     private static String skein(RunningCluster cluster, int exitCode, String command) {
         StringWriter printed = new StringWriter();
         String endpoints = command.contains("verify") ? "" : " --endpoints " + String.join(",", cluster.endpoints());
-        int actual = SkeinCli.commandLine()
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(printed))
-                .execute((command + endpoints).split(" "));
+        int actual =
+                SkeinCli.execute(new PrintWriter(printed), new PrintWriter(printed), (command + endpoints).split(" "));
         assertEquals(exitCode, actual, printed::toString);
         return printed.toString();
     }

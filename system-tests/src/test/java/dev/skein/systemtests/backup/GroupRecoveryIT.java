@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Lists;
 import dev.skein.client.Deletion;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.Receipt;
@@ -176,10 +177,10 @@ class GroupRecoveryIT {
         publish("wide:first", "done");
         drain("wide");
         int channels = RestoreLimits.PENDING_CHANNELS_MAX + 10;
-        IntStream.range(0, channels)
-                .mapToObj(i -> client.publish("wide:" + i, OutgoingMessage.of("" + i)))
+        Lists.partition(IntStream.range(0, channels).boxed().toList(), 4_096).forEach(some -> some.stream()
+                .map(i -> client.publish("wide:" + i, OutgoingMessage.of("" + i)))
                 .toList()
-                .forEach(CompletableFuture::join);
+                .forEach(CompletableFuture::join));
         backUp("wide");
         deleteNamespace("wide");
 

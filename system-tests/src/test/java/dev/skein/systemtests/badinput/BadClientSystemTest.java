@@ -44,10 +44,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that ask for what can't be had, at a node whose other clients must not notice. */
+@Tag("slow")
 class BadClientSystemTest {
 
     /** The server ends a client that takes nothing after 30 s. */

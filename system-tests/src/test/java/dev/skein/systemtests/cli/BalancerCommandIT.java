@@ -46,10 +46,10 @@ class BalancerCommandIT {
 
     private void prints(String expected, int exitCode, String command) {
         StringWriter printed = new StringWriter();
-        int actual = SkeinCli.commandLine()
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(printed))
-                .execute(("--endpoints " + node.clientAddress() + " " + command).split(" "));
+        int actual = SkeinCli.execute(
+                new PrintWriter(printed),
+                new PrintWriter(printed),
+                ("--endpoints " + node.clientAddress() + " " + command).split(" "));
         assertEquals(exitCode, actual, printed::toString);
         assertTrue(printed.toString().contains(expected), printed::toString);
     }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The command line in a shell with the C locale and a small heap, against a real node. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class CommandLineSystemTest {
 
     private static final String FUNCTIONS =
@@ -174,10 +176,7 @@ class CommandLineSystemTest {
         StringWriter err = new StringWriter();
         List<String> all = new ArrayList<>(List.of("--endpoints", node.clientAddress()));
         all.addAll(List.of(arguments));
-        int exitCode = SkeinCli.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(all.toArray(String[]::new));
+        int exitCode = SkeinCli.execute(new PrintWriter(out), new PrintWriter(err), all.toArray(String[]::new));
         return new Result(exitCode, out.toString(), err.toString());
     }
 

@@ -81,10 +81,10 @@ class RecoverCommandIT {
 
     private String skein(int exitCode, String command) {
         StringWriter printed = new StringWriter();
-        int actual = SkeinCli.commandLine()
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(printed))
-                .execute(("--endpoints " + nodes.get(nodes.size() - 1).clientAddress() + " " + command).split(" "));
+        int actual = SkeinCli.execute(
+                new PrintWriter(printed),
+                new PrintWriter(printed),
+                ("--endpoints " + nodes.get(nodes.size() - 1).clientAddress() + " " + command).split(" "));
         assertEquals(exitCode, actual, printed::toString);
         return printed.toString();
     }

@@ -32,12 +32,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who is in a channel, as the Java client tells and is told, over three regions of which one is lost. */
 @Timeout(240)
+@Tag("slow")
 class MembersSystemTest {
 
     private static final String ROOM = "default:room";

@@ -16,6 +16,7 @@ import dev.skein.client.admin.Admin;
 import dev.skein.client.balancer.BalancerChange;
 import dev.skein.client.topology.Region;
 import dev.skein.client.topology.Regions;
+import dev.skein.server.runtime.startup.StartException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,12 +72,13 @@ class NodeRemovalIT {
                             .toList()));
             eventually(() -> assertTrue(cluster.status().getNamespaces(0).getGoalMet()));
 
-            CompletionException removed = assertThrows(CompletionException.class, () -> cluster.start(List.of("us-d")));
+            StartException removed = assertThrows(StartException.class, () -> cluster.start(List.of("us-d")));
             assertTrue(removed.getMessage().contains("was removed from the cluster"), removed::getMessage);
         }
     }
 
     @Test
+    @Tag("slow")
     void theFirstRegionLeavesWithItsControlVoteAndTheNextIsRefused() throws IOException {
         try (RunningCluster cluster = aCluster()
                         .withRegions("us", "eu", "ap", "sa")

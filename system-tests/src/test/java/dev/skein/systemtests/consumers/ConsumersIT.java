@@ -49,6 +49,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -406,6 +407,7 @@ class ConsumersIT {
     }
 
     @Test
+    @Tag("slow")
     void aSignalOrAClosedPipeEndsTheCommandWithNothingLostOrRepeated(@TempDir Path files) throws Exception {
         create(GroupSpec.of("signal", "signal.*"));
         publish(client, "signal.", 10, 500);

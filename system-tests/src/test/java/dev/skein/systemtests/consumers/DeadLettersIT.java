@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -79,6 +80,7 @@ class DeadLettersIT {
     }
 
     @Test
+    @Tag("slow")
     void aLetterOfALetterOutlivesRetentionAndGroupsAndStillFollowsTheFirstOriginal() {
         create("first");
         create("second");
@@ -99,6 +101,7 @@ class DeadLettersIT {
     }
 
     @Test
+    @Tag("slow")
     void restoredLettersWaitForTheirSourceAndThenFollowIt(@TempDir Path backup) {
         create("shop");
         create("ops");

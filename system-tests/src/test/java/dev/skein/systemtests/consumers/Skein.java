@@ -43,10 +43,10 @@ record Skein(List<String> out, String err) {
             @Override
             public void close() {}
         };
-        int actual = SkeinCli.commandLine()
-                .setOut(new PrintWriter(limited))
-                .setErr(new PrintWriter(err))
-                .execute((command + " --timeout 30s --endpoints " + endpoint).split(" "));
+        int actual = SkeinCli.execute(
+                new PrintWriter(limited),
+                new PrintWriter(err),
+                (command + " --timeout 30s --endpoints " + endpoint).split(" "));
         assertEquals(exitCode, actual, () -> out + "" + err);
         return new Skein(out.toString().lines().toList(), err.toString());
     }

@@ -28,10 +28,12 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A publish in flight whose answer is cut off takes effect once, and its retry in another region is told where. */
+@Tag("slow")
 class AckLossSystemTest {
 
     private static final List<String> REGIONS = List.of("us", "eu", "ap");

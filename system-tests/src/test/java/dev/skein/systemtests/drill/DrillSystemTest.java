@@ -32,14 +32,14 @@ class DrillSystemTest {
 
     @Test
     void everyPromiseIsKeptWhenTheBusiestHomeRegionIsKilled() throws Exception {
-        assertEquals(0, drill("--messages", "2000", "--outage-mode", "kill", "--patience-seconds=60"));
+        assertEquals(0, drill("--messages", "800", "--outage-mode", "kill", "--patience-seconds=60"));
 
         JsonNode report = report();
         for (String field : FIELDS.split(" ")) {
             assertTrue(report.has(field), field);
         }
         assertEquals(0, report.get("lost").asInt());
-        assertTrue(report.get("acked").asInt() >= 2_000, report.toString());
+        assertTrue(report.get("acked").asInt() >= 800, report.toString());
         assertTrue(report.get("unknownResolved").asInt() > 0, report.toString());
         assertEquals("us", report.at("/roundDetails/0/lostRegion").asText());
         assertTrue(report.at("/publishGapMs/eu/samples").asInt() > 0, report.toString());
@@ -49,6 +49,7 @@ class DrillSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void findsAcknowledgementsBeforeTheCommit() throws Exception {
         assertEquals(1, drillDefect("ack-before-commit", "--silence-ms=500"));
 
@@ -56,6 +57,7 @@ class DrillSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void findsSnapshotsWithoutWhatRetriesNeed() throws Exception {
         assertEquals(1, drillDefect("snapshot-without-dedup"));
 

@@ -25,12 +25,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console's channel and group pages in a browser, at a node that controls access. */
 @Timeout(180)
+@Tag("slow")
 class ConsoleBrowsingSystemTest {
 
     private static final String ROOT = "root.0123456789abcdef0123456789abcdef";

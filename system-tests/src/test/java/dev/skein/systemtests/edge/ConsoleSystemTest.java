@@ -25,12 +25,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console and the chat page in a browser, over a cluster of processes of which a region is lost. */
 @Timeout(240)
+@Tag("slow")
 class ConsoleSystemTest {
 
     private static final List<String> REGIONS = List.of("us", "eu", "ap");

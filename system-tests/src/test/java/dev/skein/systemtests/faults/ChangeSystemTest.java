@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The shortest change scenario. Its time limits are wide, because they belong to quiet machines. */
 @Tag("fixed-rate")
+@Tag("slow")
 class ChangeSystemTest {
 
     @Test

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The conductor is green on a whole product and red on a broken one. Bounds on time are wide open here: they belong to quiet machines. */
 @Tag("fixed-rate")
+@Tag("slow")
 class FaultsSystemTest {
 
     @TempDir

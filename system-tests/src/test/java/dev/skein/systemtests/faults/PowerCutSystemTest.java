@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Power cuts of one node and of all, where disks can be made. Bounds on time are wide open: they belong to quiet machines. */
 @Tag("fixed-rate")
+@Tag("slow")
 class PowerCutSystemTest {
 
     @TempDir

@@ -38,11 +38,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sick disks below real processes. How long publishing stands still meanwhile is judged by the conductor's scenarios, on quiet machines. */
+@Tag("slow")
 class SickDiskSystemTest {
 
     private static final List<String> REGIONS = List.of("us", "eu", "ap");

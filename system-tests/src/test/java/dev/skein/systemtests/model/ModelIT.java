@@ -6,12 +6,14 @@ import dev.skein.local.process.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Fixed seeds, which together have every kind of operation. {@code scripts/model} runs fresh ones. */
 class ModelIT {
+    private static final Seed LONG = new Seed(31_608, 40);
+    private static final Seed SHORT = new Seed(553, 14);
 
     record Seed(long number, int steps) {
         List<Operation> sequence() {
@@ -20,12 +22,21 @@ class ModelIT {
     }
 
     static List<Seed> seeds() {
-        return List.of(new Seed(31_608, 40), new Seed(553, 14));
+        return List.of(LONG, SHORT);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void everyReaderAgreesWithTheModel(Seed seed, @TempDir Path directory) throws IOException {
+    @Test
+    @Tag("slow")
+    void everyReaderAgreesWithTheModelInALongSequence(@TempDir Path directory) throws IOException {
+        run(LONG, directory);
+    }
+
+    @Test
+    void everyReaderAgreesWithTheModelThroughARecovery(@TempDir Path directory) throws IOException {
+        run(SHORT, directory);
+    }
+
+    private static void run(Seed seed, Path directory) throws IOException {
         Trial.run(seed.sequence(), directory, Progress.timed())
                 .ifPresent(failure -> fail(
                         "step %d: %s; to shrink it: scripts/model --seed %d --steps %d"

@@ -15,10 +15,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The faults of a disk are what they say, where disks can be made. */
+@Tag("slow")
 class NodeDisksSystemTest {
 
     private static final List<String> NODE = List.of("us-a");

@@ -14,10 +14,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Calls any RPC as anybody, each over a connection of its own. */
+/** Calls any RPC as anybody. */
 final class Caller {
 
     private static final long DEADLINE_SECONDS = 10;
@@ -67,22 +70,40 @@ final class Caller {
     Outcome call(MethodDescriptor<?, ?> method, byte[] message) {
         ManagedChannel channel = connect();
         try {
-            ClientCall<byte[], byte[]> call = channel.newCall(
-                    method.toBuilder(Bytes.MARSHALLER, Bytes.MARSHALLER).build(),
-                    CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS));
-            FirstAnswer answer = new FirstAnswer();
-            call.start(answer, headers());
-            call.request(1);
-            call.sendMessage(message);
-            if (method.getType().clientSendsOneMessage()) {
-                call.halfClose();
-            }
-            Outcome outcome = answer.outcome.join();
-            call.cancel("enough", null);
-            return outcome;
+            return call(channel, method, message);
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    /** Calls several RPCs on one connection: a handshake succeeds or fails before any RPC is named. */
+    Map<MethodDescriptor<?, ?>, Outcome> callAll(
+            List<MethodDescriptor<?, ?>> methods, Map<String, ? extends MessageLite> messages) {
+        ManagedChannel channel = connect();
+        try {
+            Map<MethodDescriptor<?, ?>, Outcome> outcomes = new LinkedHashMap<>();
+            for (MethodDescriptor<?, ?> method : methods) {
+                MessageLite message = messages.get(method.getFullMethodName());
+                outcomes.put(method, call(channel, method, message == null ? new byte[0] : message.toByteArray()));
+            }
+            return outcomes;
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private Outcome call(ManagedChannel channel, MethodDescriptor<?, ?> method, byte[] message) {
+        ClientCall<byte[], byte[]> call = channel.newCall(
+                method.toBuilder(Bytes.MARSHALLER, Bytes.MARSHALLER).build(),
+                CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS));
+        FirstAnswer answer = new FirstAnswer();
+        call.start(answer, headers());
+        call.request(1);
+        call.sendMessage(message);
+        call.halfClose();
+        Outcome outcome = answer.outcome.join();
+        call.cancel("enough", null);
+        return outcome;
     }
 
     private Metadata headers() {

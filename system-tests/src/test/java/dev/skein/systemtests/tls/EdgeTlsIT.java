@@ -36,6 +36,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,7 @@ class EdgeTlsIT {
     }
 
     @Test
+    @Tag("slow")
     void aCrowdComesInOneAfterTheOther() throws Exception {
         List<SSLSocket> crowd = new ArrayList<>();
         try {
@@ -125,6 +127,7 @@ class EdgeTlsIT {
     }
 
     @Test
+    @Tag("slow")
     void aHandshakeThatStandsStillIsEnded() throws Exception {
         try (Socket still = connect()) {
             still.getOutputStream().write(new byte[] {0x16, 3, 1});

@@ -292,10 +292,7 @@ class GatewayNodesIT {
         StringWriter err = new StringWriter();
         String options = " --json --timeout 30s --endpoints %s --tls-trust %s --api-key %s"
                 .formatted(gateway.clientAddress(), nodes.trust(), ROOT);
-        int exitCode = SkeinCli.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute((command + options).split(" "));
+        int exitCode = SkeinCli.execute(new PrintWriter(out), new PrintWriter(err), (command + options).split(" "));
         assertEquals(0, exitCode, err::toString);
         return new ObjectMapper().readTree(out.toString());
     }

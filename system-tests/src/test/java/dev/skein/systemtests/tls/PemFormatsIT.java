@@ -60,15 +60,14 @@ class PemFormatsIT {
 
     private int status(TlsNodes nodes, Path certificate, Path key) {
         PrintWriter writer = new PrintWriter(output, true);
-        return SkeinCli.commandLine()
-                .setOut(writer)
-                .setErr(writer)
-                .execute(
-                        "status",
-                        "--endpoints=" + nodes.client("us"),
-                        "--tls-trust=" + nodes.trust(),
-                        "--tls-certificate=" + certificate,
-                        "--tls-key=" + key);
+        return SkeinCli.execute(
+                writer,
+                writer,
+                "status",
+                "--endpoints=" + nodes.client("us"),
+                "--tls-trust=" + nodes.trust(),
+                "--tls-certificate=" + certificate,
+                "--tls-key=" + key);
     }
 
     /** EC PARAMETERS, a SEC 1 key, the authority and the certificate, with bag attributes, a BOM and CRLF. */

@@ -20,10 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes and the command line, whose TLS connections go through the WAN emulator. */
+@Tag("slow")
 class TlsThroughWanSystemTest {
 
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
@@ -88,10 +90,8 @@ class TlsThroughWanSystemTest {
                 List.of("--endpoints", nodes.client("eu"), "--http-connect-proxy", "127.0.0.1:" + proxy.getPort()));
         arguments.addAll(List.of("--tls-trust", nodes.trust().toString()));
         arguments.addAll(List.of(identity));
-        return SkeinCli.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(out, true))
-                .execute(arguments.toArray(String[]::new));
+        return SkeinCli.execute(
+                new PrintWriter(out, true), new PrintWriter(out, true), arguments.toArray(String[]::new));
     }
 
     private long bytesBetween(String from, String to) {

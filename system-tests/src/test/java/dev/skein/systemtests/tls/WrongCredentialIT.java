@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -66,16 +67,15 @@ class WrongCredentialIT {
                 "a token cut short", "Bearer " + issuer.token("ann", HOUR).replaceAll(".$", ""),
                 "a key as a token", "Bearer " + ROOT));
         Map<String, Outcome> let = new TreeMap<>();
-        for (MethodDescriptor<?, ?> method : EveryRpc.list()) {
-            if (isServed(method) && !HealthGrpc.SERVICE_NAME.equals(method.getServiceName())) {
-                wrong.forEach((name, authorization) -> {
-                    Outcome outcome = call(method, authorization);
-                    if (outcome != Outcome.UNAUTHENTICATED) {
-                        let.put(name + " calling " + method.getFullMethodName(), outcome);
-                    }
-                });
+        List<MethodDescriptor<?, ?>> methods = EveryRpc.list().stream()
+                .filter(method -> isServed(method) && !HealthGrpc.SERVICE_NAME.equals(method.getServiceName()))
+                .toList();
+        wrong.forEach((name, authorization) -> call(methods, authorization).forEach((method, outcome) -> {
+            if (outcome != Outcome.UNAUTHENTICATED) {
+                let.put(name + " calling " + method.getFullMethodName(), outcome);
             }
-        }
+        }));
+
         assertEquals(Map.of(), let);
     }
 
@@ -83,11 +83,11 @@ class WrongCredentialIT {
     @Test
     void theRootKeyReachesEveryServiceOfThePort() throws Exception {
         Set<String> served = new HashSet<>();
-        for (MethodDescriptor<?, ?> method : EveryRpc.list()) {
-            if (call(method, "apikey " + ROOT) == Outcome.SERVED) {
+        call(EveryRpc.list(), "apikey " + ROOT).forEach((method, outcome) -> {
+            if (outcome == Outcome.SERVED) {
                 served.add(method.getServiceName());
             }
-        }
+        });
         Set<String> wanted = new HashSet<>(WrongIdentityIT.CLIENT_SERVICES);
         wanted.add(ServerApiGrpc.SERVICE_NAME);
         assertEquals(wanted, served);
@@ -98,7 +98,7 @@ class WrongCredentialIT {
                 || ServerApiGrpc.SERVICE_NAME.equals(method.getServiceName());
     }
 
-    private Outcome call(MethodDescriptor<?, ?> method, String authorization) {
-        return new Caller(address, Credential.none(), authorization).call(method);
+    private Map<MethodDescriptor<?, ?>, Outcome> call(List<MethodDescriptor<?, ?>> methods, String authorization) {
+        return new Caller(address, Credential.none(), authorization).callAll(methods, Map.of());
     }
 }

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.Empty;
-import com.google.protobuf.MessageLite;
 import dev.skein.client.ClientTls;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.Reason;
@@ -38,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every RPC of every service, called by everybody who must not. */
 class WrongIdentityIT {
 
-    private static final MessageLite EMPTY = Empty.getDefaultInstance();
     private static final String SELF = "skein://test/node/us/us-a";
 
     /** What a node that isn't a member yet may call on the peer port. */
@@ -227,31 +224,30 @@ class WrongIdentityIT {
     private static void assertAllDenied(
             String address, List<Credential> credentials, Predicate<MethodDescriptor<?, ?>> which) throws Exception {
         Map<String, Outcome> let = new TreeMap<>();
-        int calls = 0;
-        for (MethodDescriptor<?, ?> method : EveryRpc.list()) {
-            for (Credential credential : which.test(method) ? credentials : List.<Credential>of()) {
-                Outcome outcome = new Caller(address, credential).call(method);
-                calls++;
+        List<MethodDescriptor<?, ?>> methods =
+                EveryRpc.list().stream().filter(which).toList();
+        for (Credential credential : credentials) {
+            new Caller(address, credential).callAll(methods, Map.of()).forEach((method, outcome) -> {
                 if (!outcome.isDenied()) {
                     let.put(credential + " calling " + method.getFullMethodName(), outcome);
                 }
-            }
+            });
         }
-        assertTrue(calls >= 15, "calls: " + calls);
+        assertTrue(methods.size() >= 15, methods::toString);
         assertEquals(Map.of(), let);
     }
 
     /** So that the refusals above are known to be for who called, and no RPC lacks its rule. */
     private static void assertServes(String address, Credential credential, Set<String> services) throws Exception {
         Map<String, Outcome> wrong = new TreeMap<>();
-        for (MethodDescriptor<?, ?> method : EveryRpc.list()) {
-            Outcome wanted = services.contains(method.getServiceName()) ? Outcome.SERVED : Outcome.UNKNOWN_RPC;
-            MessageLite message = Claims.honest("us", "us-a").getOrDefault(method.getFullMethodName(), EMPTY);
-            Outcome outcome = new Caller(address, credential).call(method, message);
-            if (outcome != wanted) {
-                wrong.put(method.getFullMethodName(), outcome);
-            }
-        }
+        new Caller(address, credential)
+                .callAll(EveryRpc.list(), Claims.honest("us", "us-a"))
+                .forEach((method, outcome) -> {
+                    Outcome wanted = services.contains(method.getServiceName()) ? Outcome.SERVED : Outcome.UNKNOWN_RPC;
+                    if (outcome != wanted) {
+                        wrong.put(method.getFullMethodName(), outcome);
+                    }
+                });
         assertEquals(Map.of(), wrong);
         Set<String> all =
                 EveryRpc.list().stream().map(MethodDescriptor::getServiceName).collect(Collectors.toSet());

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Seeded histories of clusters. {@link SimulatedCluster} checks the goal and the residency of every move. */
@@ -109,6 +110,7 @@ final class PlannerSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void twoHundredNodesAndTenThousandShards() {
         Random random = new Random(1);
         SimulatedCluster cluster = SimulatedCluster.of(24, REGIONS.toArray(String[]::new));

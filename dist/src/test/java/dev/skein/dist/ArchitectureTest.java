@@ -1,6 +1,7 @@
-package dev.skein.compatibility;
+package dev.skein.dist;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -12,11 +13,12 @@ import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.skein.replication.Mutation;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -24,20 +26,30 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The arrows of docs/architecture.md. This module is built last, so the classes of all modules are there. */
+/** The arrows of docs/architecture.md. It covers the modules that are shipped, and runs before the system tests. */
 class ArchitectureTest {
 
     private static final Pattern GENERATED = Pattern.compile(".*/dev/skein/proto/\\w+/v1/.*");
 
+    private static final List<String> MODULES = List.of(
+            "proto core jraft-queues replication region-router server client-java cli local-cluster dist".split(" "));
+
+    /** Each uses only those before it. The composition root is between the last two. */
+    private static final List<String> LAYERS = List.of(
+            "config runtime access peer audit messaging cluster consumer admin grpc gateway embedded".split(" "));
+
+    private static final String SERVER = "dev.skein.server";
+
+    /** The classes that open streams to other nodes. */
+    private static final String STREAMS =
+            "ForwardLink|FollowLink|MemberWatch|LeaderLink|RemoteChunks|ControlSource|AdminRelay";
+
     private static JavaClasses skein;
 
     @BeforeAll
-    static void readClasses() throws IOException {
-        List<Path> built = Pattern.compile("<module>(.+)</module>")
-                .matcher(Files.readString(Path.of("../pom.xml")))
-                .results()
-                .map(module -> Path.of("..", module.group(1), "target", "classes"))
-                .filter(Files::isDirectory)
+    static void readClasses() {
+        List<Path> built = MODULES.stream()
+                .map(module -> Path.of("..", module, "target", "classes"))
                 .toList();
         // The rules need only the names of libraries and generated messages, and reading them would take most of the
         // time.
@@ -62,6 +74,68 @@ class ArchitectureTest {
                 // which SkeinClient returns, uses Payload.
                 .ignoreDependency(name("dev.skein.client.SkeinClientBuilder"), resideInAPackage("..client.internal.."))
                 .ignoreDependency(name("dev.skein.client.admin.ReplicaRow"), name("dev.skein.client.Payload"))
+                .check(skein);
+    }
+
+    @Test
+    void everyPackageOfTheServerIsInALayer() {
+        classes()
+                .that()
+                .resideInAPackage(SERVER + ".*..")
+                .should()
+                .resideInAnyPackage(packagesOf(LAYERS))
+                .check(skein);
+    }
+
+    @Test
+    void aLayerUsesOnlyTheLayersBeforeIt() {
+        for (int layer = 0; layer < LAYERS.size() - 1; layer++) {
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(packagesOf(LAYERS.subList(layer, layer + 1)))
+                    .should()
+                    .dependOnClassesThat(resideInAnyPackage(packagesOf(LAYERS.subList(layer + 1, LAYERS.size())))
+                            .or(resideInAPackage(SERVER)))
+                    .check(skein);
+        }
+    }
+
+    @Test
+    void unaryCallsToOtherNodesGoThroughThePeerLayer() {
+        DescribedPredicate<JavaMethodCall> startsACall = DescribedPredicate.describe(
+                "it starts a gRPC call",
+                call -> call.getName().matches("new\\w*Stub|newCall")
+                        && !call.getOrigin().getName().equals("interceptCall"));
+        noClasses()
+                .that()
+                .resideInAPackage(SERVER + "..")
+                .and()
+                .resideOutsideOfPackages(SERVER + ".peer", SERVER + ".cluster.discovery")
+                .and()
+                .haveNameNotMatching(".*\\.(" + STREAMS + ")(\\$.*)?")
+                .should()
+                .callMethodWhere(startsACall)
+                .check(skein);
+    }
+
+    @Test
+    void noClassesOfTheConfigurationOrTheGatewayFormACycle() {
+        slices().assignedFrom(new SliceAssignment() {
+                    @Override
+                    public SliceIdentifier getIdentifierOf(JavaClass type) {
+                        return resideInAnyPackage(packagesOf(List.of("config", "gateway")))
+                                        .test(type)
+                                ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
+                                : SliceIdentifier.ignore();
+                    }
+
+                    @Override
+                    public String getDescription() {
+                        return "source files";
+                    }
+                })
+                .should()
+                .beFreeOfCycles()
                 .check(skein);
     }
 
@@ -117,27 +191,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void theFrontEndsNeverSeeEachOtherAndMessagingSeesNeither() {
-        noClasses()
-                .that()
-                .resideInAPackage("dev.skein.server.grpc..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("dev.skein.server.gateway..")
-                .check(skein);
+    void theGatewayNeverSeesTheOtherFrontEnd() {
         noClasses()
                 .that()
                 .resideInAPackage("dev.skein.server.gateway..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("dev.skein.server.grpc..")
-                .check(skein);
-        noClasses()
-                .that()
-                .resideInAPackage("dev.skein.server.messaging..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("dev.skein.server.grpc..", "dev.skein.server.gateway..")
                 .check(skein);
     }
 
@@ -201,6 +261,10 @@ class ArchitectureTest {
                 .should()
                 .accessField("com.alipay.sofa.jraft.option.ReadOnlyOption", "ReadOnlyLeaseBased")
                 .check(skein);
+    }
+
+    private static String[] packagesOf(List<String> layers) {
+        return layers.stream().map(layer -> SERVER + "." + layer + "..").toArray(String[]::new);
     }
 
     private static DescribedPredicate<JavaClass> isPublic() {

@@ -1,0 +1,41 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- An Ant build that turns target/skein into one archive per platform, without the others' native libraries. -->
+<project default="all">
+  <macrodef name="platform">
+    <attribute name="id"/>
+    <attribute name="rocksdb"/>
+    <attribute name="zstd"/>
+    <sequential>
+      <delete dir="${work}"/>
+      <mkdir dir="${work}"/>
+      <zip destfile="${work}/${rocksdb.jar}">
+        <zipfileset src="${installation}/lib/${rocksdb.jar}" excludes="librocksdbjni-*"/>
+        <zipfileset src="${installation}/lib/${rocksdb.jar}" includes="librocksdbjni-@{rocksdb}"/>
+      </zip>
+      <zip destfile="${work}/${zstd.jar}">
+        <zipfileset src="${installation}/lib/${zstd.jar}" excludes="**/libzstd-jni-*"/>
+        <zipfileset src="${installation}/lib/${zstd.jar}" includes="@{zstd}/libzstd-jni-*"/>
+      </zip>
+      <tar destfile="${output}/${archive.name}-@{id}.tar.gz" compression="gzip" longfile="posix">
+        <tarfileset dir="${installation}" prefix="${archive.name}" excludes="bin/* lib/${rocksdb.jar} lib/${zstd.jar}"/>
+        <tarfileset dir="${installation}" prefix="${archive.name}" includes="bin/*" filemode="755"/>
+        <tarfileset dir="${work}" prefix="${archive.name}/lib" includes="*.jar"/>
+      </tar>
+      <delete dir="${work}"/>
+    </sequential>
+  </macrodef>
+
+  <target name="all">
+    <property name="installation" location="${project.build.directory}/skein"/>
+    <property name="output" location="${project.build.directory}/platforms"/>
+    <property name="work" location="${output}/work"/>
+    <property name="archive.name" value="skein-${project.version}"/>
+    <property name="rocksdb.jar" value="rocksdbjni-${rocksdb.version}.jar"/>
+    <property name="zstd.jar" value="zstd-jni-${zstd.version}.jar"/>
+    <delete dir="${output}"/>
+    <platform id="linux-x86_64" rocksdb="linux64.so" zstd="linux/amd64"/>
+    <platform id="linux-aarch64" rocksdb="linux-aarch64.so" zstd="linux/aarch64"/>
+    <platform id="macos-x86_64" rocksdb="osx-x86_64.jnilib" zstd="darwin/x86_64"/>
+    <platform id="macos-aarch64" rocksdb="osx-arm64.jnilib" zstd="darwin/aarch64"/>
+  </target>
+</project>
