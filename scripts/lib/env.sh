@@ -90,6 +90,7 @@ skein_exec() {
 # skein_exec_test MAIN [ARG...]: the same for a program of the system tests, which are not in the archive.
 skein_exec_test() {
   skein_build system-tests
-  export SKEIN_MAIN="$1" SKEIN_CLASSPATH="$skein_jar"
+  local support=("$skein_modules"/lib/skein-core-*-tests.jar)
+  export SKEIN_MAIN="$1" SKEIN_CLASSPATH="$skein_jar:${support[0]}"
   skein_exec "${@:2}"
 }

@@ -76,7 +76,7 @@ final class EdgeFuzzTest {
                     .forEach(command -> assertTrue(json.carries(command.params().toByteArray())));
         } catch (BadFrameException refused) {
             // A refusal may quote the body, also what was escaped there, but never names the parser.
-            String text = new String(body, StandardCharsets.ISO_8859_1);
+            String text = new String(body, StandardCharsets.UTF_8).toLowerCase(Locale.ROOT);
             boolean mayBeQuoted = text.contains("jackson") || text.contains("\\u");
             assertTrue(mayBeQuoted || !refused.getMessage().contains("jackson"), refused::getMessage);
         }
