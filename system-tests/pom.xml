@@ -13,7 +13,7 @@
 
   <properties>
     <test.forks>3</test.forks>
-    <class.archive.skip>true</class.archive.skip>
+    <slow.skip>true</slow.skip>
     <installation>${maven.multiModuleProjectDirectory}/dist/target/skein</installation>
     <class.archive>${project.build.directory}/node.jsa</class.archive>
   </properties>
@@ -67,7 +67,7 @@
             <phase>pre-integration-test</phase>
             <goals><goal>run</goal></goals>
             <configuration>
-              <skip>${class.archive.skip}</skip>
+              <skip>${slow.skip}</skip>
               <target>
                 <property name="cache" location="${project.build.directory}/class-archives"/>
                 <delete file="${class.archive}" quiet="true"/>
@@ -104,7 +104,8 @@
             <id>fixed-rate</id>
             <goals><goal>integration-test</goal><goal>verify</goal></goals>
             <configuration>
-              <groups>fixed-rate &amp; (${test.tags})</groups>
+              <skipITs>${slow.skip}</skipITs>
+              <groups>fixed-rate</groups>
               <forkCount>1</forkCount>
               <summaryFile>${project.build.directory}/failsafe-reports/fixed-rate-summary.xml</summaryFile>
             </configuration>
@@ -133,7 +134,11 @@
   <profiles>
     <profile>
       <id>slow</id>
-      <properties><class.archive.skip>${skipTests}</class.archive.skip></properties>
+      <properties>
+        <slow.skip>false</slow.skip>
+        <!-- Each of these tests runs several processes. -->
+        <test.forks>2</test.forks>
+      </properties>
     </profile>
   </profiles>
 </project>

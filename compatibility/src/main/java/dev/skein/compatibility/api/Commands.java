@@ -1,5 +1,6 @@
 package dev.skein.compatibility.api;
 
+import dev.skein.cli.SkeinCli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.Constructor;
@@ -18,8 +19,6 @@ import picocli.CommandLine.Model.OptionSpec;
 final class Commands {
     /** The other scripts call a subcommand of one of these. */
     private static final Map<String, String> PROGRAMS = Map.of(
-            "skein",
-            "dev.skein.cli.SkeinCli",
             "server",
             "dev.skein.server.SkeinServerMain",
             "dev",
@@ -52,6 +51,7 @@ final class Commands {
                         .forEach(flag -> lines.add(name + " " + flag.group(1)));
             }
         }
+        add("skein", SkeinCli.commandLine().getCommandSpec(), lines);
         for (var program : PROGRAMS.entrySet()) {
             add(program.getKey(), new CommandLine(Class.forName(program.getValue())).getCommandSpec(), lines);
         }

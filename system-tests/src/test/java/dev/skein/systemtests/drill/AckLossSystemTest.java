@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A publish in flight whose answer is cut off takes effect once, and its retry in another region is told where. */
-@Tag("slow")
 class AckLossSystemTest {
 
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
@@ -68,6 +67,7 @@ class AckLossSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void theRetryOfACommittedPublishGetsItsOriginalSerial() throws Exception {
         List<CutOff> sent = retries.publishUnheard("us", homes.retryChannels());
         assertTrue(retries.awaitCommitted(sent, TIMEOUT));

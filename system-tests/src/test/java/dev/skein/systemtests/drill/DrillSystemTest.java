@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The drill is green on a whole product and red on a broken one. Bounds on time are wide open here: they belong to quiet machines. */
 @Tag("fixed-rate")
+@Tag("slow")
 class DrillSystemTest {
 
     private static final String FIELDS =
@@ -49,7 +50,6 @@ class DrillSystemTest {
     }
 
     @Test
-    @Tag("slow")
     void findsAcknowledgementsBeforeTheCommit() throws Exception {
         assertEquals(1, drillDefect("ack-before-commit", "--silence-ms=500"));
 
@@ -57,7 +57,6 @@ class DrillSystemTest {
     }
 
     @Test
-    @Tag("slow")
     void findsSnapshotsWithoutWhatRetriesNeed() throws Exception {
         assertEquals(1, drillDefect("snapshot-without-dedup"));
 
