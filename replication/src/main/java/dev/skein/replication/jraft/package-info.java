@@ -30,8 +30,10 @@
  *   <li>{@code TermGuard} hides higher terms from a leader whose disk is stalled. Assumes: a leader steps down without
  *       a quorum's responses. Guard: {@code TermGuardTest},
  *       {@code RaftLinksIT#aLeaderWhoseDiskStandsStillFallsSilentAndIsSucceeded}.
- *   <li>{@code SenderGate} refuses non-members while a leader is known. Assumes: {@code getCurrentConf} lists the
- *       members. Guard: {@code RaftLinksIT#aStrangersVoteDoesNotUnseatALeader}.
+ *   <li>{@code SenderGate} refuses non-members while a leader is known, and admits their pre-votes otherwise.
+ *       Assumes: {@code getCurrentConf} lists the members; a follower does not record a pre-vote. Guard:
+ *       {@code RaftLinksIT#aStrangersVoteDoesNotUnseatALeader},
+ *       {@code RaftLinksIT#aLeaderlessVoterSupportsACandidateWhoseAdditionItHasMissed}.
  *   <li>{@code PushedCommit} injects an empty append for each commit, and {@code TimeoutNow} for a leadership transfer.
  *       Assumes: an empty append advances the commit index; any voter may start an election. Guard:
  *       {@code PushedCommitTest}, {@code RaftLinksIT#followersApplyAPushedCommitAtOnce},

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import dev.skein.core.TimeSource;
 import java.util.Collections;
 import java.util.Map;
@@ -53,5 +54,19 @@ public final class SenderGate {
         Heard last = heard.get(node);
         long leaseNanos = TimeUnit.MILLISECONDS.toNanos(node.getOptions().getElectionTimeoutMs());
         return node.isLeader(false) || (last != null && time.nanoTime() - last.nanos < leaseNanos);
+    }
+
+    /**
+     * A pre-vote as JRaft must see it. JRaft refuses candidates outside its own configuration, so a voter that missed a
+     * membership change could leave a majority without a leader. A follower uses the name only for that check.
+     */
+    public RequestVoteRequest asMember(NodeImpl node, PeerId candidate, RequestVoteRequest preVote) {
+        Configuration members = node.getCurrentConf();
+        if (members == null || members.isEmpty() || members.contains(candidate) || isLed(node)) {
+            return preVote;
+        }
+        return preVote.toBuilder()
+                .setServerId(members.getPeers().get(0).toString())
+                .build();
     }
 }

@@ -275,7 +275,7 @@ final class RaftRequests {
             if (node.getOptions() instanceof LinkedNodeOptions options) {
                 options.preVotes().received(request);
             }
-            return earlyPreVotes.handle(node, request, done);
+            return earlyPreVotes.handle(node, gate.asMember(node, candidate, request), done);
         }
         if (!gate.admitsCandidate(node, candidate)) {
             throw stranger(candidate, frame);

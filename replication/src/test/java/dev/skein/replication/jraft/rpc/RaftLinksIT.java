@@ -409,6 +409,25 @@ class RaftLinksIT {
     }
 
     @Test
+    void aLeaderlessVoterSupportsACandidateWhoseAdditionItHasMissed() throws Exception {
+        try (LinkedNodes nodes =
+                LinkedNodes.three().add("us-x", "test", LinkedNodes.NO_ENTRIES).wire()) {
+            LinkedNodes.Member added = nodes.connected().members.remove(3);
+            nodes.group("g", QUIET, 5);
+            nodes.members.add(added);
+            LinkedNodes.Member voter = nodes.member(0);
+            RaftMessage preVote = vote(added, voter.peer(), 1_000, true);
+            assertTrue(((RequestVoteResponse) invoke(added, voter, preVote)).getGranted());
+
+            nodes.elect(nodes.member(1), "g");
+            eventually(
+                    "it follows",
+                    () -> nodes.member(1).peer().equals(voter.replica("g").getLeaderId()));
+            assertFalse(((RequestVoteResponse) invoke(added, voter, preVote)).getGranted());
+        }
+    }
+
+    @Test
     void aPreVoteShortlyBeforeTheVotersOwnTimeoutIsGranted() throws Exception {
         try (LinkedNodes nodes = LinkedNodes.three().connected()) {
             LinkedNodes.Member leader = nodes.member(0);
