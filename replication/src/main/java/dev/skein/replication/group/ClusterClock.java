@@ -2,6 +2,7 @@ package dev.skein.replication.group;
 
 import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -95,6 +96,11 @@ public final class ClusterClock implements TimeSource {
         return stepMillis > 0
                 && nanos - stepNanos < CONFIRMATION_NANOS_MAX
                 && readings.values().stream().anyMatch(reading -> reading.requestNanos() - stepNanos < 0);
+    }
+
+    /** Drops the readings of nodes that have left the cluster, so that they do not delay a step. */
+    public synchronized void retainOnly(Collection<NodeId> members) {
+        readings.keySet().retainAll(members);
     }
 
     /** How many other nodes have reported their clock in the last 30 seconds. */

@@ -41,6 +41,7 @@ final class ClockPoller {
     private void tick() {
         List<NodeId> nodes = otherNodes.get();
         requestNanos.keySet().retainAll(nodes);
+        clock.retainOnly(nodes);
         boolean urgent = clock.awaitsConfirmation();
         for (NodeId node : nodes) {
             Long last = requestNanos.get(node);

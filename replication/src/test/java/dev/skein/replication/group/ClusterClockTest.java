@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.NodeId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterClockTest {
@@ -69,6 +70,16 @@ class ClusterClockTest {
 
         time.passNanos(ClusterClock.READING_AGE_NANOS_MAX);
         reports("eu", HOUR);
+        assertEquals(HOUR, offset());
+    }
+
+    @Test
+    void aRemovedNodeDoesNotDelayAStep() {
+        othersReport(0, 0);
+        time.pass(100);
+        time.jump(HOUR);
+        reports("eu", HOUR);
+        clock.retainOnly(List.of(new NodeId("eu")));
         assertEquals(HOUR, offset());
     }
 
