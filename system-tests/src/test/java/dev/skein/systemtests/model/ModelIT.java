@@ -1,11 +1,16 @@
 package dev.skein.systemtests.model;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.skein.local.process.Progress;
+import dev.skein.systemtests.model.nodes.Site;
+import dev.skein.systemtests.model.reference.GroupModel;
+import dev.skein.systemtests.model.reference.Policy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +39,24 @@ class ModelIT {
     @Test
     void everyReaderAgreesWithTheModelThroughARecovery(@TempDir Path directory) throws IOException {
         run(SHORT, directory);
+    }
+
+    @Test
+    @Tag("slow")
+    void aRestoreToBeforeAResetKeepsTheProgressOfThatTime(@TempDir Path directory) throws IOException {
+        List<Operation> steps = List.of(
+                new Operation.CreateNamespace("red", 1, new Policy(0, false, 0, false, false), false),
+                new Operation.CreateGroup("first", "red", "", GroupModel.Kind.ORDERED, true),
+                new Operation.Publish(Site.US, "red:room.1", 2, "", 0, false),
+                new Operation.Consume(Site.US, "first", false),
+                new Operation.Publish(Site.US, "red:room.2", 1, "", 0, false),
+                new Operation.Backup(Site.US),
+                new Operation.ResetGroup("first", true),
+                new Operation.Publish(Site.US, "red:room.1", 1, "", 0, false),
+                new Operation.Backup(Site.US),
+                new Operation.Restore("red", "red", 2, 1),
+                new Operation.Consume(Site.US, "first", false));
+        assertEquals(Optional.empty(), Trial.run(steps, directory, Progress.silent()));
     }
 
     private static void run(Seed seed, Path directory) throws IOException {

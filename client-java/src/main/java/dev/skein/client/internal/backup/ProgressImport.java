@@ -3,6 +3,7 @@ package dev.skein.client.internal.backup;
 import com.google.protobuf.ByteString;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileReader;
+import dev.skein.core.ChannelPattern;
 import dev.skein.core.RestoreLimits;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.Namespace;
@@ -56,7 +57,11 @@ final class ProgressImport {
         boolean rewound = false;
         for (RestorePlan.Shard shard : RestoredGroups.shardsOf(group.getSpec().getChannels(), plan.shards())) {
             rewound |= rewind(shard);
-            forEachPending(shard.last(), this::add);
+            ShardFile known = RestoredGroups.progressFile(group, shard);
+            forEachPending(known, this::add);
+            if (!known.equals(shard.last())) {
+                addGrown(known, shard.last());
+            }
         }
         RestoredGroups.shardsOf(rename(group.getSpec().getChannels()), batches).forEach(this::send);
         if (batches.stream().anyMatch(batch -> batch.channels > RestoreLimits.PENDING_CHANNELS_MAX)) {
@@ -89,6 +94,22 @@ final class ProgressImport {
             }
         }
         return channelsAdded() > before;
+    }
+
+    /** All messages after the last file that knows the group are pending. */
+    private void addGrown(ShardFile known, ShardFile last) {
+        ChannelPattern pattern = ChannelPattern.parse(group.getSpec().getChannels());
+        try (ChannelCursor then = new ChannelCursor(Optional.of(known))) {
+            last.forEachChannel(channel -> {
+                long done = then.lastSerial(channel.getChannelBytes());
+                if (channel.getLastSerial() > done && pattern.covers(channel.getChannel())) {
+                    add(ChannelProgress.newBuilder()
+                            .setChannel(channel.getChannel())
+                            .setDoneThrough(done)
+                            .build());
+                }
+            });
+        }
     }
 
     /** Whether a range of serials has a removal of a kind that the restore undoes. */

@@ -179,7 +179,7 @@ final class RestoreRun {
                     Reason.UNKNOWN_NAMESPACE, name + " was deleted during the restore", RetryAdvice.NEVER, Map.of());
         }
         List<RestoredGroups.Progress> progress = plan.groups().stream()
-                .map(group -> importProgress(plan, group, shards, created))
+                .map(group -> importProgress(plan, group, created))
                 .toList();
         FinishRestoreResponse response = calls.finishRestore(name, request.getRestoreId(), groups);
         for (int i = 0; i < groups.size(); i++) {
@@ -189,10 +189,10 @@ final class RestoreRun {
     }
 
     private RestoredGroups.Progress importProgress(
-            RestorePlan plan, ConsumerGroup group, List<ShardRecord> shards, BeginRestoreResponse created) {
+            RestorePlan plan, ConsumerGroup group, BeginRestoreResponse created) {
         long generation = created.getGenerationsOrDefault(group.getSpec().getName(), 0);
         meter.add(0, 0, 0);
-        return generation != 0 && RestoredGroups.isListed(group, shards)
+        return generation != 0 && RestoredGroups.isListed(group, plan.shards())
                 ? new ProgressImport(calls, created.getNamespace(), group, generation).run(plan)
                 : RestoredGroups.Progress.BY_TIME;
     }

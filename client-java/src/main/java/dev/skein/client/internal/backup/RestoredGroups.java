@@ -1,5 +1,6 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.RestoreLimits;
 import dev.skein.core.text.Printable;
@@ -100,11 +101,20 @@ final class RestoredGroups {
         return notes;
     }
 
+    /** The last of a shard's files that knows the group. Later ones do not if the group was reset or deleted. */
+    static ShardFile progressFile(ConsumerGroup group, RestorePlan.Shard shard) {
+        return shard.files().stream()
+                .filter(file -> backlog(group, file.record()).isPresent())
+                .reduce((earlier, later) -> later)
+                .orElse(shard.last());
+    }
+
     /** Whether the files list all pending channels of the group. */
-    static boolean isListed(ConsumerGroup group, List<ShardRecord> shards) {
+    static boolean isListed(ConsumerGroup group, List<RestorePlan.Shard> shards) {
         return shardsOf(group.getSpec().getChannels(), shards).stream()
-                .allMatch(shard ->
-                        backlog(group, shard).filter(ConsumerBacklog::getListed).isPresent());
+                .allMatch(shard -> backlog(group, progressFile(group, shard).record())
+                        .filter(ConsumerBacklog::getListed)
+                        .isPresent());
     }
 
     /** A group of one channel may exist in that channel's shard only. */
