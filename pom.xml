@@ -449,7 +449,6 @@
         <lint.skip>true</lint.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <japicmp.skip>true</japicmp.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>
     </profile>
     <profile>
