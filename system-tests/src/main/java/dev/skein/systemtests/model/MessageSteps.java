@@ -94,7 +94,7 @@ final class MessageSteps {
     }
 
     void passHour() {
-        nodes.clock().step(Duration.ofHours(1));
+        nodes.stepClocks(Duration.ofHours(1));
         model.passHour();
         readers.awaitRemovals("");
     }

@@ -5,6 +5,7 @@ import static dev.skein.systemtests.model.nodes.Calls.eventually;
 import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 import static dev.skein.systemtests.model.nodes.Mismatch.expectEqual;
 
+import com.codahale.metrics.Gauge;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -20,6 +21,7 @@ import dev.skein.systemtests.model.reference.Model;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -110,6 +112,21 @@ public final class Nodes implements AutoCloseable {
             BalancerStatus balancer = await(operator().balancer().status());
             expect(balancer.movesRunning() + balancer.movesPending() == 0, "balancer", balancer, "no moves");
         });
+    }
+
+    /** Steps all clocks, and waits until every storage node has confirmed the step with the others. */
+    public void stepClocks(Duration step) {
+        clock.step(step);
+        eventually(() -> running().stream()
+                .filter(node -> node.site() != Site.GATEWAY)
+                .forEach(node -> {
+                    Gauge<Long> offset = cluster.server(node.id()).metrics().gauge("clock.offset_millis");
+                    expect(
+                            offset.getValue() < step.toMillis() / 2,
+                            "clock offset of " + node.id(),
+                            offset.getValue(),
+                            "none");
+                }));
     }
 
     /** A token that reads everything for 23 hours. Its user is also its id. */

@@ -42,7 +42,7 @@ public final class Receiver implements AutoCloseable {
         }
     }
 
-    /** Delays all responses until {@link #release}. */
+    /** Delays responses until {@link #release}, except to requests that carry only gaps. */
     public void hold() {
         released = new CompletableFuture<>();
     }
@@ -78,7 +78,9 @@ public final class Receiver implements AutoCloseable {
 
     private boolean accepts(List<Seen> batch) {
         received.addAll(batch);
-        await(released);
+        if (!batch.isEmpty()) {
+            await(released);
+        }
         return batch.stream().noneMatch(message -> message.payload().contains("poison"));
     }
 
