@@ -51,6 +51,8 @@
  *   <li>{@code jraft-queues} replaces the Disruptor, so that groups share threads. Assumes: JRaft uses only these
  *       types; only the log's queue has a {@code TimeoutBlockingWaitStrategy}. Guard: {@code RingBufferTest},
  *       {@code RaftLinksIT#onlyTheQueueOfTheLogRunsOnTheLogsThread}.
+ *   <li>{@code GroupNode.afterReadRequest} flushes the heartbeats that confirm a read. Assumes: the leader queues them
+ *       inside the handler. Guard: {@code RaftLinksIT#aReadDoesNotWaitForHeldHeartbeats}.
  *   <li>{@code GroupThreads} runs callbacks on the same threads. Assumes: JRaft only submits tasks to a group's pool.
  *       Guard: {@code GroupThreadsTest}.
  *   <li>{@code RaftTimers} counts election timeouts from the leader's last message, and sends all heartbeats together.

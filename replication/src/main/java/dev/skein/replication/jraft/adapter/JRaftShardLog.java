@@ -106,6 +106,7 @@ public final class JRaftShardLog implements ShardLog {
                 () -> earliestOf(runtime, setup.group(), adapter.installed()),
                 () -> lastOf(runtime, setup.group()),
                 mayVote);
+        node.afterReadRequest(runtime.links()::flushHeartbeats);
         if (!initialised(node, runtime, setup, adapter, mayVote)) {
             node.shutdown();
             throw new ReplicationException(

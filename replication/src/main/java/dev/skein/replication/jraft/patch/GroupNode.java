@@ -9,8 +9,11 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import dev.skein.core.NodeId;
@@ -44,6 +47,8 @@ public final class GroupNode extends NodeImpl {
     private final CatchUp catchUp = new CatchUp(System.nanoTime());
     private volatile Sight last = new Sight(new Configuration(), 0, 0, 0);
     private volatile @Nullable Vote lastVote;
+
+    private volatile Runnable afterRead = () -> {};
 
     private record Vote(NodeId candidate, long nanos) {}
 
@@ -102,6 +107,19 @@ public final class GroupNode extends NodeImpl {
         return response instanceof AppendEntriesResponse answer && !answer.getSuccess() && answer.hasLastLogIndex()
                 ? LackingEntries.refusal(answer, request.getPrevLogIndex(), look().committedIndex)
                 : response;
+    }
+
+    /** Sets what runs once a leader has queued the heartbeats that confirm a read. */
+    public void afterReadRequest(Runnable action) {
+        afterRead = action;
+    }
+
+    @Override
+    public void handleReadIndexRequest(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
+        super.handleReadIndexRequest(request, done);
+        if (isLeader(false)) {
+            afterRead.run();
+        }
     }
 
     @Override

@@ -158,6 +158,11 @@ public final class RaftLinks implements AutoCloseable {
         });
     }
 
+    /** Sends the heartbeats that are waiting for others to share a message. */
+    public void flushHeartbeats() {
+        peers.values().forEach(link -> link.stream().ifPresent(OutgoingStream::flush));
+    }
+
     /** Whether the stream to a peer is up. */
     public boolean isUp(NodeId peer) {
         PeerLink link = peers.get(peer);

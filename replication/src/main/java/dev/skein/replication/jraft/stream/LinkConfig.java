@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param clusterId must be equal at both ends of a link
  * @param storageIncarnation identity of this node's storage, part of its Raft identity; at least 1
  * @param heartbeatHold how long a heartbeat waits for others to share a message; higher saves CPU when idle, but delays the
- *     detection of commits and reads by it
+ *     detection of commits by it
  * @param connectTimeout from starting to connect to the peer's hello; must exceed about four round trips
  * @param pingInterval silence after which the peer is asked for a sign of life
  * @param silenceMax silence after which a link is given up and made anew; lower recovers sooner from a silent cut, too low cuts

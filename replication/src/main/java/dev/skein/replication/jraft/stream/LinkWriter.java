@@ -59,6 +59,13 @@ final class LinkWriter {
         drain.signal();
     }
 
+    /** Sends held heartbeats now. */
+    void flush() {
+        if (holding.get()) {
+            drain.signal();
+        }
+    }
+
     /** The stream can take more. */
     void ready() {
         drain.signal();

@@ -160,6 +160,14 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         }
     }
 
+    /** Sends held heartbeats now. */
+    public void flush() {
+        LinkWriter current = writer;
+        if (current != null) {
+            current.flush();
+        }
+    }
+
     void push(CommitPush push) {
         LinkWriter current = writer;
         if (current != null) {

@@ -5,6 +5,7 @@ import static dev.skein.core.testing.Eventually.eventually;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.RaftOptions;
@@ -17,6 +18,7 @@ import dev.skein.core.TimeSource;
 import dev.skein.replication.ElectionTiming;
 import dev.skein.replication.LiveTiming;
 import dev.skein.replication.RaftTiming;
+import dev.skein.replication.jraft.patch.GroupNode;
 import dev.skein.replication.jraft.stream.EntrySource;
 import dev.skein.replication.jraft.stream.LinkConfig;
 import dev.skein.replication.jraft.stream.LinkEnvironment;
@@ -58,6 +60,8 @@ final class LinkedNodes implements AutoCloseable {
 
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
 
+    private static final Duration NEVER = Duration.ofHours(1);
+
     final class Member {
         final NodeId id;
         final RaftLinks links;
@@ -71,15 +75,14 @@ final class LinkedNodes implements AutoCloseable {
 
         Member(NodeId id, String cluster, EntrySource entries) throws IOException {
             this.id = id;
-            LinkConfig defaults = LinkConfig.of(cluster, id, 1);
             LinkConfig config = new LinkConfig(
                     cluster,
                     id,
                     1,
-                    defaults.heartbeatHold(),
+                    silent ? NEVER : Duration.ofMillis(10),
                     Duration.ofSeconds(2),
-                    Duration.ofMillis(300),
-                    Duration.ofMillis(1_500));
+                    silent ? NEVER : Duration.ofMillis(300),
+                    silent ? NEVER.multipliedBy(2) : Duration.ofMillis(1_500));
             links = new RaftLinks(
                     config,
                     new LinkEnvironment(
@@ -127,6 +130,7 @@ final class LinkedNodes implements AutoCloseable {
     final List<Member> members = new ArrayList<>();
     private @Nullable Path snapshots;
     private @Nullable Member onlyVoter;
+    private boolean silent;
 
     /** Lets replicas started from now on take and install snapshots. */
     LinkedNodes withSnapshots(Path directory) {
@@ -168,6 +172,12 @@ final class LinkedNodes implements AutoCloseable {
         return this;
     }
 
+    /** Members that are added from now on hold their heartbeats indefinitely, and send no pings. */
+    LinkedNodes silent() {
+        silent = true;
+        return this;
+    }
+
     Member member(int i) {
         return members.get(i);
     }
@@ -205,7 +215,8 @@ final class LinkedNodes implements AutoCloseable {
             options.setRaftOptions(raftOptions(heartbeatFactor));
             options.setRpcProcessorThreadPoolSize(3);
             options.setRpcDefaultTimeout(2_000);
-            NodeImpl node = new NodeImpl(group, member.peer());
+            GroupNode node = new GroupNode(group, member.peer(), LogId::new, LogId::new, () -> true);
+            node.afterReadRequest(member.links::flushHeartbeats);
             LiveTiming timing = LiveTiming.fixed(new RaftTiming(electionTimeoutMs, 200, 2));
             member.replicas.put(group, node);
             member.machines.put(group, machine);

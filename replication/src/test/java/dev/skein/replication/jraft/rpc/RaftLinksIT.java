@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
@@ -424,6 +425,30 @@ class RaftLinksIT {
                     "it follows",
                     () -> nodes.member(1).peer().equals(voter.replica("g").getLeaderId()));
             assertFalse(((RequestVoteResponse) invoke(added, voter, preVote)).getGranted());
+        }
+    }
+
+    @Test
+    void aReadDoesNotWaitForHeldHeartbeats() throws Exception {
+        try (LinkedNodes nodes = new LinkedNodes().silent()) {
+            nodes.add("us-a", "test", LinkedNodes.NO_ENTRIES)
+                    .add("us-b", "test", LinkedNodes.NO_ENTRIES)
+                    .wire()
+                    .connected()
+                    .group("g", QUIET, 5)
+                    .elect(nodes.member(0), "g");
+            LinkedNodes.Member leader = nodes.leader("g");
+            LinkedNodes.propose(leader.replica("g"), "entry");
+            eventually("applied", () -> !leader.machine("g").applied.isEmpty());
+
+            CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+            leader.replica("g").readIndex(new byte[0], new ReadIndexClosure(QUIET) {
+                @Override
+                public void run(com.alipay.sofa.jraft.Status status, long index, byte[] context) {
+                    confirmed.complete(status.isOk());
+                }
+            });
+            assertTrue(confirmed.get(1, TimeUnit.MINUTES));
         }
     }
 
