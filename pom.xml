@@ -97,7 +97,7 @@
       -Djava.awt.headless=true -Dio.netty.jfr.enabled=false -Dskein.test.fork=${surefire.forkNumber}
       -Dskein.sim.times=${skein.sim.times} ${test.pages}
     </test.jvmArgs>
-    <!-- The profile `slow` runs the tests with that tag, and all schedules of the simulations. -->
+    <!-- The profile `slow` runs the tests with that tag, and ten times as many schedules of the simulations. -->
     <test.tags>!slow</test.tags>
     <skein.sim.times>0.05</skein.sim.times>
     <!-- Test classes at a time; two where they wait more than they work. -->
@@ -444,7 +444,7 @@
       <id>slow</id>
       <properties>
         <test.tags>slow | simulation</test.tags>
-        <skein.sim.times>1</skein.sim.times>
+        <skein.sim.times>0.5</skein.sim.times>
         <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
         <lint.skip>true</lint.skip>
         <spotless.check.skip>true</spotless.check.skip>

@@ -17,6 +17,7 @@
     <dist.platforms.skip>true</dist.platforms.skip>
     <!-- Tests with this tag need helm, promtool, prometheus and curl. The profile `deploy` runs them. -->
     <dist.excludedGroups>deploy</dist.excludedGroups>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -109,19 +109,6 @@ class StoredDataIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("fixtures")
-    @Tag("slow")
-    void rebuildsTheStoreFromTheSnapshotsAndLogOfTheRelease(Path archive) throws IOException {
-        Fixture fixture = Fixture.unpack(archive, directory);
-        for (String step : List.of("rebuild before the upgrade", "rebuild after the upgrade")) {
-            deleteStore(fixture);
-            try (FixtureCluster cluster = FixtureCluster.start(fixture)) {
-                check(step, fixture, cluster);
-            }
-        }
-    }
-
     private static boolean hasGroups(Fixture fixture) throws IOException {
         return Files.readAllLines(fixture.state()).stream().anyMatch(line -> line.startsWith("group "));
     }
@@ -200,7 +187,7 @@ class StoredDataIT {
                         .toList());
     }
 
-    private static void deleteStore(Fixture fixture) throws IOException {
+    static void deleteStore(Fixture fixture) throws IOException {
         for (String node : Fixture.NODES) {
             Path store = fixture.data(node).resolve("store");
             assertTrue(Files.isDirectory(store), store + " is missing");
@@ -209,7 +196,7 @@ class StoredDataIT {
     }
 
     /** The state is read again after the retries, which must not have changed it. */
-    private static void check(String step, Fixture fixture, FixtureCluster cluster) throws IOException {
+    static void check(String step, Fixture fixture, FixtureCluster cluster) throws IOException {
         FixtureNode node = cluster.first();
         checkState(step, fixture, cluster);
         cluster.awaitFeatureLevel();

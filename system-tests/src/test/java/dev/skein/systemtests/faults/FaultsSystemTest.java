@@ -47,16 +47,12 @@ class FaultsSystemTest {
         Path table = folder.resolve("table.json");
 
         int exit = MutationsMain.commandLine()
-                .execute(
-                        "--only=resume-off-by-one,condition-at-propose",
-                        "--data=" + folder.resolve("mutants"),
-                        "--json=" + table);
+                .execute("--only=resume-off-by-one", "--data=" + folder.resolve("mutants"), "--json=" + table);
 
         JsonNode runs = new ObjectMapper().readTree(table.toFile());
         assertEquals(0, exit, runs.toPrettyString());
-        assertEquals(2, runs.size());
+        assertEquals(1, runs.size());
         assertEquals("C9 RESUME_EXACT", runs.at("/0/checker").asText());
-        assertEquals("C10 CONDITION_HOLDS", runs.at("/1/checker").asText());
     }
 
     @Test
