@@ -1,6 +1,7 @@
 package dev.skein.systemtests.release;
 
 import dev.skein.local.history.History;
+import dev.skein.local.run.ReleasedBuild;
 import dev.skein.local.traffic.Tally;
 import java.io.IOException;
 import java.net.InetSocketAddress;

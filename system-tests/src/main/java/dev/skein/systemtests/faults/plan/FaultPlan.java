@@ -2,8 +2,8 @@ package dev.skein.systemtests.faults.plan;
 
 import dev.skein.core.Checks;
 import dev.skein.local.check.Recovers;
+import dev.skein.local.run.ReleasedBuild;
 import dev.skein.local.wan.WanProfile;
-import dev.skein.systemtests.release.ReleasedBuild;
 import dev.skein.systemtests.rig.Need;
 import java.nio.file.Files;
 import java.nio.file.Path;

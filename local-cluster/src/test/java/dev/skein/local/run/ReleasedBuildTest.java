@@ -1,4 +1,4 @@
-package dev.skein.systemtests.release;
+package dev.skein.local.run;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;

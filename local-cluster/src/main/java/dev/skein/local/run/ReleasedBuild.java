@@ -1,4 +1,4 @@
-package dev.skein.systemtests.release;
+package dev.skein.local.run;
 
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
@@ -126,7 +126,7 @@ public record ReleasedBuild(Path root) {
         }
     }
 
-    List<URL> urls() throws IOException {
+    public List<URL> urls() throws IOException {
         List<URL> urls = new ArrayList<>();
         for (Path jar : jars()) {
             urls.add(jar.toUri().toURL());
