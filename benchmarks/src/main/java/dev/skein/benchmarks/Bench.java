@@ -15,7 +15,9 @@ import dev.skein.local.process.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -86,7 +88,8 @@ final class Bench {
     private Row row(Workload workload, Shape shape, Target target, Durability durability) throws IOException {
         progress.say("  " + target.name() + ", " + durability + ": " + shape.describe());
         Path directory = Files.createDirectories(plan.data().resolve(++started + "-" + target.name()));
-        TargetPlan targetPlan = new TargetPlan(durability, shape.shards(), shape.nodes(), plan.tls(), directory);
+        TargetPlan targetPlan = new TargetPlan(
+                durability, shape.shards(), shape.nodes(), plan.tls(), directory, workload.retention(plan.settings()));
         try (RunningTarget running = target.start(targetPlan, progress)) {
             return measure(workload, shape, target, durability, running);
         } catch (IOException | RuntimeException failure) {
@@ -104,8 +107,9 @@ final class Bench {
             throws IOException {
         List<Figures> runs = new ArrayList<>();
         progress.say("    warming up");
-        Settings settings =
-                plan.settings().withWarmup(target.warmup(plan.settings().warmup()));
+        Duration warmup =
+                Collections.max(List.of(target.warmup(plan.settings().warmup()), workload.retention(plan.settings())));
+        Settings settings = plan.settings().withWarmup(warmup);
         try (Workload.Exercise exercise = workload.open(running, shape, settings)) {
             for (int run = 1; run <= plan.repeat(); run++) {
                 Figures figures = exercise.measure();

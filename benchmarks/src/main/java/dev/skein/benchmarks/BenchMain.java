@@ -21,6 +21,7 @@ import dev.skein.benchmarks.workload.Settings;
 import dev.skein.benchmarks.workload.Workloads;
 import dev.skein.core.Checks;
 import dev.skein.local.process.Progress;
+import dev.skein.local.run.ReleasedBuild;
 import dev.skein.local.run.Runs;
 import dev.skein.local.traffic.Chat;
 import java.io.IOException;
@@ -73,6 +74,14 @@ public final class BenchMain implements Callable<Integer> {
 
     @Option(names = "--peers", split = ",", paramLabel = "NAME", description = "kafka, nats, or both (none).")
     private List<String> peers = List.of();
+
+    @Option(
+            names = "--release",
+            split = ",",
+            paramLabel = "COMMIT",
+            description = "Also measures the servers of " + ReleasedBuild.LATEST + " or " + ReleasedBuild.FIRST
+                    + ", built once from the git history.")
+    private List<String> releases = List.of();
 
     @Option(names = "--without-skein", description = "Measure only the peers.")
     private boolean withoutSkein;
@@ -149,7 +158,10 @@ public final class BenchMain implements Callable<Integer> {
             description = "Connections that fanout's subscriptions share (${DEFAULT-VALUE}).")
     private int connections = 10;
 
-    @Option(names = "--messages", paramLabel = "N", description = "Messages that catchup and consume read (2000000).")
+    @Option(
+            names = "--messages",
+            paramLabel = "N",
+            description = "Messages that catchup, consume and pages store (2000000).")
     private @Nullable Integer messages;
 
     @Option(names = "--failures", paramLabel = "N", description = "Failures in one run of failover (${DEFAULT-VALUE}).")
@@ -233,7 +245,7 @@ public final class BenchMain implements Callable<Integer> {
     private String command = "";
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         if (workloads.contains(AgeBench.NAME)) {
             return age();
         }
@@ -269,6 +281,7 @@ public final class BenchMain implements Callable<Integer> {
     private void checkAlone(String name) {
         Checks.check(workloads.size() == 1, "workload", String.join(",", workloads), name + " alone");
         Checks.check(peers.isEmpty(), "peers", String.join(",", peers), "none with the workload " + name);
+        Checks.check(releases.isEmpty(), "release", String.join(",", releases), "none with the workload " + name);
         Checks.check(chart == null, "chart", String.valueOf(chart), "none with the workload " + name);
         Checks.check(!tls, "tls", tls, "false with the workload " + name);
         Checks.check(jvm.equals(C1), "jvm", jvm, "c1 with the workload " + name);
@@ -317,7 +330,7 @@ public final class BenchMain implements Callable<Integer> {
         return 0;
     }
 
-    private BenchPlan plan(Progress progress) throws IOException {
+    private BenchPlan plan(Progress progress) throws IOException, InterruptedException {
         Checks.check(repeat >= 1 && repeat <= 100, "repeat", repeat, "1 to 100");
         rates.forEach(rate -> Checks.check(rate >= 1 && rate <= 1_000_000, "rate", rate, "1 to 1000000"));
         Checks.check(inFlight >= 0 && inFlight <= 1_000_000, "in-flight", inFlight, "0 to 1000000");
@@ -326,7 +339,7 @@ public final class BenchMain implements Callable<Integer> {
         Checks.check(failures >= 1 && failures <= 100, "failures", failures, "1 to 100");
         return new BenchPlan(
                 workloads.stream().map(Workloads::named).toList(),
-                targets(),
+                targets(progress),
                 durabilities.stream().map(BenchMain::durability).toList(),
                 this::shapes,
                 settings(progress),
@@ -336,13 +349,17 @@ public final class BenchMain implements Callable<Integer> {
                 keep);
     }
 
-    private List<Target> targets() {
+    private List<Target> targets(Progress progress) throws IOException, InterruptedException {
         Targets targets = new Targets(
                 skeinJvm(), !forwarded, Path.of(System.getProperty("skein.bench.kafka", "benchmarks/target/kafka")));
         List<Target> wanted = new ArrayList<>();
         if (!withoutSkein) {
             wanted.add(targets.skein());
             wanted.addAll(targets.variants());
+        }
+        Path repository = Path.of(System.getProperty("skein.bench.repository", "."));
+        for (String commit : releases) {
+            wanted.add(targets.release(commit, ReleasedBuild.fromHistory(repository, commit, progress)));
         }
         peers.forEach(peer -> wanted.add(targets.peer(peer)));
         wanted.addAll(targets.ceilings());

@@ -25,8 +25,11 @@ class BenchSystemTest {
     private Path folder = Path.of("");
 
     @Test
-    void measuresThroughputOfServersOfItsOwn() throws IOException {
-        JsonNode report = measure("throughput");
+    void measuresRoomsOnServersOfItsOwn() throws IOException {
+        JsonNode report = measure("rooms");
+        assertTrue(report.at("/rows/0/snapshots").asInt() >= 6, report::toString);
+        assertTrue(report.at("/rows/0/pageP50Ms").asDouble() > 0, report::toString);
+        assertTrue(report.at("/rows/0/deliveriesPerSec").asDouble() > 0, report::toString);
 
         assertFalse(report.get("tls").asBoolean());
         assertTrue(report.get("skeinJvm").asText().startsWith("c1 ("), report::toString);

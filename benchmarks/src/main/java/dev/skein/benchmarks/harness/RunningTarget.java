@@ -70,6 +70,25 @@ public interface RunningTarget extends AutoCloseable {
         throw new UnsupportedOperationException("no consumer groups");
     }
 
+    /**
+     * A client for chat rooms, tuned for throughput.
+     *
+     * @throws UnsupportedOperationException when the system has no such thing
+     */
+    default RoomClient connectRooms(int inFlightMax) throws IOException {
+        TargetClient client = connect(Aim.THROUGHPUT, inFlightMax);
+        if (client instanceof RoomClient rooms) {
+            return rooms;
+        }
+        client.close();
+        throw new UnsupportedOperationException("no rooms");
+    }
+
+    /** Has every replica take a snapshot, and returns how many did; 0 if the system has no such request. */
+    default int snapshot() {
+        return 0;
+    }
+
     /** The process that leads the channel's shard now. */
     ServerProcess leaderOf(String channel) throws IOException;
 

@@ -3,6 +3,7 @@ package dev.skein.benchmarks.harness;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A client of a system under test. Thread-safe. */
 public interface TargetClient extends AutoCloseable {
@@ -14,6 +15,15 @@ public interface TargetClient extends AutoCloseable {
         void acked(long token);
 
         void failed(long token, Throwable cause);
+
+        /** @param failure null for an acknowledgement */
+        default void ended(long token, @Nullable Throwable failure) {
+            if (failure == null) {
+                acked(token);
+            } else {
+                failed(token, failure);
+            }
+        }
     }
 
     /** Told of messages, on the client's own threads. */

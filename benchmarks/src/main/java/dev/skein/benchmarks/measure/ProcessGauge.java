@@ -52,6 +52,11 @@ public final class ProcessGauge {
         return number(read("status"), "VmRSS:") * 1024;
     }
 
+    /** Bytes that calls of the read family have returned, also from the page cache. */
+    public long readBytes() {
+        return number(read("io"), "rchar:");
+    }
+
     /** Bytes sent towards the disk: whole pages, each time one becomes dirty. */
     public long writtenBytes() {
         return number(read("io"), "write_bytes:");

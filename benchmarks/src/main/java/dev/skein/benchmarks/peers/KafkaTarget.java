@@ -99,11 +99,18 @@ public record KafkaTarget(Path jars) implements Target {
                 "log.dirs", directory.resolve("data-" + broker).toString(),
                 "auto.create.topics.enable", "false"));
         config.putAll(Map.of(
-                "offsets.topic.replication.factor", "3",
-                "num.network.threads", "3",
-                "num.io.threads", "4",
-                "num.replica.fetchers", "2",
-                "log.retention.ms", "-1"));
+                "offsets.topic.replication.factor",
+                "3",
+                "num.network.threads",
+                "3",
+                "num.io.threads",
+                "4",
+                "num.replica.fetchers",
+                "2",
+                "log.retention.check.interval.ms",
+                "5000",
+                "log.retention.ms",
+                "-1"));
         Path file = directory.resolve("broker-" + broker + ".properties");
         try (Writer out = Files.newBufferedWriter(file)) {
             config.store(out, null);

@@ -1,12 +1,16 @@
 package dev.skein.benchmarks.peers;
 
+import dev.skein.benchmarks.harness.RoomClient;
 import dev.skein.benchmarks.harness.RunningTarget;
-import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.TargetClient.AckListener;
+import dev.skein.benchmarks.harness.TargetClient.From;
+import dev.skein.benchmarks.harness.TargetClient.Receiver;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +28,7 @@ import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 import org.apache.kafka.common.utils.Utils;
 
 /** Kafka's own client: an idempotent producer with {@code acks=all}, a consumer for each subscription. */
-final class KafkaTargetClient implements TargetClient {
+final class KafkaTargetClient implements RoomClient {
 
     private static final int BATCH_BYTES = 128 << 10;
     private static final int BUFFER_BYTES = 64 << 20;
@@ -79,14 +83,26 @@ final class KafkaTargetClient implements TargetClient {
     @Override
     public Outlet outlet(String channel) {
         byte[] key = key(channel);
-        return (payload, token, listener) ->
-                producer.send(new ProducerRecord<>(KafkaTarget.TOPIC, key, payload), (metadata, failure) -> {
-                    if (failure == null) {
-                        listener.acked(token);
-                    } else {
-                        listener.failed(token, failure);
-                    }
-                });
+        return (payload, token, listener) -> producer.send(
+                new ProducerRecord<>(KafkaTarget.TOPIC, key, payload),
+                (metadata, failure) -> listener.ended(token, failure));
+    }
+
+    @Override
+    public void publish(String channel, String id, byte[] payload, long token, AckListener listener) {
+        ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(KafkaTarget.TOPIC, key(channel), payload);
+        record.headers().add("id", id.getBytes(StandardCharsets.UTF_8));
+        producer.send(record, (metadata, failure) -> listener.ended(token, failure));
+    }
+
+    @Override
+    public OptionalLong readNewest(String channel, int messages) {
+        return OptionalLong.empty();
+    }
+
+    @Override
+    public String shortfall() {
+        return "no pages; ids are not checked; subscribers get whole partitions";
     }
 
     @Override

@@ -1,22 +1,28 @@
 package dev.skein.benchmarks.peers;
 
-import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.RoomClient;
+import dev.skein.benchmarks.harness.TargetClient.AckListener;
+import dev.skein.benchmarks.harness.TargetClient.From;
+import dev.skein.benchmarks.harness.TargetClient.Receiver;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.PublishOptions;
 import io.nats.client.PushSubscribeOptions;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.DeliverPolicy;
+import io.nats.client.support.NatsJetStreamConstants;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /** NATS' own Java client: asynchronous JetStream publishes, ordered push consumers. */
-final class NatsTargetClient implements TargetClient {
+final class NatsTargetClient implements RoomClient {
 
     private final Connection connection;
     private final JetStream streams;
@@ -43,14 +49,36 @@ final class NatsTargetClient implements TargetClient {
     @Override
     public Outlet outlet(String channel) {
         String subject = subject(channel, shards);
-        return (payload, token, listener) -> streams.publishAsync(subject, payload)
-                .whenComplete((ack, failure) -> {
-                    if (failure == null) {
-                        listener.acked(token);
-                    } else {
-                        listener.failed(token, failure);
-                    }
-                });
+        return (payload, token, listener) ->
+                streams.publishAsync(subject, payload).whenComplete((ack, failure) -> listener.ended(token, failure));
+    }
+
+    @Override
+    public void publish(String channel, String id, byte[] payload, long token, AckListener listener) {
+        PublishOptions options = PublishOptions.builder().messageId(id).build();
+        streams.publishAsync(subject(channel, shards), payload, options)
+                .whenComplete((ack, failure) -> listener.ended(token, failure));
+    }
+
+    @Override
+    public OptionalLong readNewest(String channel, int messages) throws IOException {
+        try {
+            return OptionalLong.of(connection
+                    .jetStreamManagement()
+                    .getLastMessage(stream(shardOf(channel, shards)), subject(channel, shards))
+                    .getData()
+                    .length);
+        } catch (JetStreamApiException refused) {
+            if (refused.getApiErrorCode() == NatsJetStreamConstants.JS_NO_MESSAGE_FOUND_ERR) {
+                return OptionalLong.of(0);
+            }
+            throw new IOException("cannot read " + channel, refused);
+        }
+    }
+
+    @Override
+    public String shortfall() {
+        return "a page is only the subject's last message";
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.skein.benchmarks.harness.Waiting;
 import dev.skein.local.process.ClusterException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,9 +48,15 @@ final class RunningKafka implements RunningTarget {
     }
 
     void createTopic() throws IOException {
-        boolean flush = plan.durability() == Durability.FSYNC_QUORUM;
-        Map<String, String> config =
-                flush ? Map.of("min.insync.replicas", "2", "flush.messages", "1") : Map.of("min.insync.replicas", "2");
+        Map<String, String> config = new HashMap<>(Map.of("min.insync.replicas", "2"));
+        if (plan.durability() == Durability.FSYNC_QUORUM) {
+            config.put("flush.messages", "1");
+        }
+        if (!plan.retention().isZero()) {
+            config.put("retention.ms", Long.toString(plan.retention().toMillis()));
+            // Kafka expires whole segments.
+            config.put("segment.ms", Long.toString(plan.retention().toMillis() / 4));
+        }
         NewTopic topic = new NewTopic(KafkaTarget.TOPIC, plan.shards(), REPLICAS).configs(config);
         try (Admin admin = admin()) {
             Waiting.until("a topic on three brokers", WHOLE_WITHIN, () -> {

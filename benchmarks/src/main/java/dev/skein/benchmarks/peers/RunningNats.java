@@ -21,6 +21,7 @@ import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,9 @@ final class RunningNats implements RunningTarget {
                     .subjects("bench." + shard + ".>")
                     .replicas(REPLICAS)
                     .storageType(StorageType.File)
+                    .maxAge(plan.retention())
+                    // NATS refuses a window that is longer than the retention.
+                    .duplicateWindow(Collections.min(List.of(plan.retention(), TargetPlan.DEDUP_WINDOW)))
                     .build();
             Waiting.until("stream " + stream.getName(), WHOLE_WITHIN, () -> {
                 checkAlive();

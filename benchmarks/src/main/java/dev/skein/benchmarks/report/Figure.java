@@ -17,6 +17,14 @@ public enum Figure {
     /** Publish to acknowledgement for a client that has nothing to do with the load but to be at the same node. */
     BYSTANDER_P50_MS("bystanderP50Ms", "bystander p50", 1, false),
     BYSTANDER_P99_MS("bystanderP99Ms", "bystander p99", 1, false),
+    /** The time to read a channel's newest page, and its median by that of a publish. */
+    PAGE_P50_MS("pageP50Ms", "page p50", 2, false),
+    PAGE_P99_MS("pageP99Ms", "page p99", 2, false),
+    PAGE_BY_PUBLISH("pageByPublish", "page/publish", 2, false),
+    /** Bytes that all servers read, from files and sockets, for each byte of payload in a page. */
+    BYTES_READ("bytesReadPerPayloadByte", "read/B", 1, false),
+    /** Snapshots of replicas that the workload requested, and that were taken during the run. */
+    SNAPSHOTS("snapshots", "snapshots", 0, false),
     /** Longest time without an acknowledgement after a failure. */
     GAP_P50_MS("gapP50Ms", "gap p50", 0, false),
     GAP_P99_MS("gapP99Ms", "gap p99", 0, false),

@@ -25,6 +25,8 @@ public record Ratio(Row ours, Row theirs, Map<Figure, Double> values) {
             Figure.SERVER_CPU,
             Figure.CLIENT_CPU,
             Figure.IDLE_CPU,
+            Figure.PAGE_P50_MS,
+            Figure.BYTES_READ,
             Figure.SERVER_SWITCHES,
             Figure.SERVER_NETWORK_BYTES);
 
@@ -128,6 +130,7 @@ public record Ratio(Row ours, Row theirs, Map<Figure, Double> values) {
         json.put("subscribers", ours.shape().subscribers());
         json.put("ratePerSecond", ours.shape().ratePerSecond());
         json.put("nodes", ours.shape().nodes());
+        json.put("skew", ours.shape().skew());
         json.put("durability", ours.durability());
         json.put("peer", theirs.system());
         json.put("peerDurability", theirs.durability());

@@ -17,6 +17,7 @@ public final class ResultTable {
             new ShapeColumn("bytes", Shape::payloadBytes, 0),
             new ShapeColumn("shards", Shape::shards, 0),
             new ShapeColumn("channels", Shape::channels, 0),
+            new ShapeColumn("skew", Shape::skew, 0),
             new ShapeColumn("subs", Shape::subscribers, 0),
             new ShapeColumn("rate", Shape::ratePerSecond, 0),
             new ShapeColumn("nodes", Shape::nodes, Shape.USUAL_NODES));

@@ -57,6 +57,7 @@ public record Row(
         json.put("subscribers", shape.subscribers());
         json.put("ratePerSecond", shape.ratePerSecond());
         json.put("nodes", shape.nodes());
+        json.put("skew", shape.skew());
         ALWAYS.forEach(figure -> json.put(figure.json(), null));
         figures.values().forEach((figure, value) -> json.put(figure.json(), rounded(value)));
         json.put("runs", runs);

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** A started Skein cluster. */
@@ -109,6 +110,16 @@ final class RunningSkein implements RunningGateways {
     private SkeinClientBuilder builder(List<String> nodes) {
         SkeinClientBuilder builder = SkeinClient.builder().endpoints(nodes).agent("skein-bench");
         return files.clientTls().map(builder::tls).orElse(builder);
+    }
+
+    @Override
+    public int snapshot() {
+        try (SkeinClient client = builder().requestTimeout(WHOLE_WITHIN).build()) {
+            List<CompletableFuture<Integer>> requests = endpoints.stream()
+                    .map(node -> client.adminAt(node).snapshot())
+                    .toList();
+            return requests.stream().mapToInt(BlockingClient::await).sum();
+        }
     }
 
     @Override

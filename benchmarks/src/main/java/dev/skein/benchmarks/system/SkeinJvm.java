@@ -1,11 +1,14 @@
 package dev.skein.benchmarks.system;
 
 import dev.skein.benchmarks.harness.ServerProcess;
+import dev.skein.core.Checks;
 import dev.skein.local.launch.ClusterDirectory;
 import dev.skein.local.launch.NodeRecord;
 import dev.skein.local.process.BatchScheduling;
 import dev.skein.local.process.JavaCommand;
+import dev.skein.local.run.ReleasedBuild;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +21,9 @@ import java.util.stream.Stream;
  *
  * @param launcher the package's {@code bin/skein}, which chooses the flags; empty: {@link SkeinTarget#JVM_FLAGS}
  * @param moreFlags come last, so they win
+ * @param classPath of a server that is started without the launcher
  */
-public record SkeinJvm(Optional<Path> launcher, List<String> moreFlags) {
+public record SkeinJvm(Optional<Path> launcher, List<String> moreFlags, String classPath) {
 
     private static final String MAIN = "dev.skein.server.SkeinServerMain";
 
@@ -29,12 +33,20 @@ public record SkeinJvm(Optional<Path> launcher, List<String> moreFlags) {
 
     /** A small heap and only the C1 compiler, which is warm within seconds. */
     public static SkeinJvm c1(List<String> moreFlags) {
-        return new SkeinJvm(Optional.empty(), moreFlags);
+        return new SkeinJvm(Optional.empty(), moreFlags, SkeinTarget.classPath());
     }
 
     /** The settings that the package ships: {@code skein server} starts the node. */
     public static SkeinJvm packaged(Path launcher, List<String> moreFlags) {
-        return new SkeinJvm(Optional.of(launcher), moreFlags);
+        return new SkeinJvm(Optional.of(launcher), moreFlags, SkeinTarget.classPath());
+    }
+
+    /** The same for the servers of a release. Its own launcher chooses its shipped settings. */
+    SkeinJvm of(ReleasedBuild release) throws IOException {
+        Optional<Path> theirs = launcher.map(ours -> release.root().resolve("dist/target/skein/bin/skein"));
+        Checks.check(
+                theirs.stream().allMatch(Files::isExecutable), "jvm", "package", "c1 for a release without bin/skein");
+        return new SkeinJvm(theirs, moreFlags, release.classPath());
     }
 
     /** For the results. */
@@ -47,7 +59,7 @@ public record SkeinJvm(Optional<Path> launcher, List<String> moreFlags) {
 
     SkeinJvm with(List<String> flags) {
         return new SkeinJvm(
-                launcher, Stream.concat(moreFlags.stream(), flags.stream()).toList());
+                launcher, Stream.concat(moreFlags.stream(), flags.stream()).toList(), classPath);
     }
 
     /** Everything that the node dials goes through its door of the WAN emulator. */
@@ -70,7 +82,7 @@ public record SkeinJvm(Optional<Path> launcher, List<String> moreFlags) {
         List<String> flags = new ArrayList<>(SkeinTarget.JVM_FLAGS);
         flags.addAll(moreFlags);
         List<String> command = new ArrayList<>(BatchScheduling.prefix());
-        command.addAll(ServerProcess.java(flags, SkeinTarget.classPath(), MAIN, List.of("--config", config)));
+        command.addAll(ServerProcess.java(flags, classPath, MAIN, List.of("--config", config)));
         return ServerProcess.start(node.id(), command, JavaCommand.environment(), log);
     }
 }

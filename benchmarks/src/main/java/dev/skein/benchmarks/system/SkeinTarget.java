@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,8 +111,12 @@ public record SkeinTarget(String name, SkeinJvm jvm, boolean toLeaders, String o
     }
 
     private ClusterPlan clusterPlan(TargetPlan plan) {
-        Map<String, Object> more =
-                Map.of("fsync", plan.durability() == Durability.FSYNC_QUORUM ? "always" : "interval", "voters", 3);
+        Map<String, Object> more = new HashMap<>(
+                Map.of("fsync", plan.durability() == Durability.FSYNC_QUORUM ? "always" : "interval", "voters", 3));
+        if (!plan.retention().isZero()) {
+            more.put("retention", Map.of("age", plan.retention().toSeconds() + "s"));
+            more.put("dedupWindow", TargetPlan.DEDUP_WINDOW.toSeconds() + "s");
+        }
         NamespacePlan namespace = new NamespacePlan(NAMESPACE, plan.shards(), "ZONE", REGION, more);
         return ClusterPlan.of(List.of(REGION), plan.nodes(), "none", plan.shards())
                 .withNamespaces(List.of(namespace))

@@ -1,7 +1,11 @@
 package dev.skein.benchmarks.system;
 
-import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.RoomClient;
+import dev.skein.benchmarks.harness.TargetClient.AckListener;
+import dev.skein.benchmarks.harness.TargetClient.From;
+import dev.skein.benchmarks.harness.TargetClient.Receiver;
 import dev.skein.client.BlockingClient;
+import dev.skein.client.HistoryQuery;
 import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
 import dev.skein.client.PatternSubscription;
@@ -13,9 +17,10 @@ import dev.skein.client.SubscriptionListener;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** The public Java client, used as an application would use it. */
-final class SkeinTargetClient implements TargetClient {
+final class SkeinTargetClient implements RoomClient {
 
     /** A reader that wants to be fast gives the server room. */
     private static final int BUFFERED_MESSAGES = 8_192;
@@ -35,13 +40,7 @@ final class SkeinTargetClient implements TargetClient {
     public Outlet outlet(String channel) {
         String name = name(channel);
         return (payload, token, listener) -> client.publish(name, message(payload))
-                .whenComplete((receipt, failure) -> {
-                    if (failure == null) {
-                        listener.acked(token);
-                    } else {
-                        listener.failed(token, failure);
-                    }
-                });
+                .whenComplete((receipt, failure) -> listener.ended(token, failure));
     }
 
     private OutgoingMessage message(byte[] payload) {
@@ -51,6 +50,20 @@ final class SkeinTargetClient implements TargetClient {
             last = prepared;
         }
         return prepared.message();
+    }
+
+    @Override
+    public void publish(String channel, String id, byte[] payload, long token, AckListener listener) {
+        client.publish(name(channel), message(payload).withMessageId(id))
+                .whenComplete((receipt, failure) -> listener.ended(token, failure));
+    }
+
+    @Override
+    public OptionalLong readNewest(String channel, int messages) {
+        HistoryQuery query = HistoryQuery.newestFirst(name(channel)).withLimit(messages);
+        return OptionalLong.of(client.blocking().history(query).messages().stream()
+                .mapToLong(message -> message.payload().size())
+                .sum());
     }
 
     @Override

@@ -4,6 +4,8 @@ import dev.skein.benchmarks.harness.Target;
 import dev.skein.benchmarks.peers.KafkaTarget;
 import dev.skein.benchmarks.peers.NatsTarget;
 import dev.skein.core.Checks;
+import dev.skein.local.run.ReleasedBuild;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -33,6 +35,11 @@ public final class Targets {
 
     public Target skein() {
         return new SkeinTarget(SKEIN, jvm, toLeaders, "");
+    }
+
+    /** The servers of a release, with today's client. Its name makes it a peer. */
+    public Target release(String commit, ReleasedBuild build) throws IOException {
+        return new SkeinTarget(commit, jvm.of(build), toLeaders, "");
     }
 
     /** Skein in circumstances that one workload is about. */

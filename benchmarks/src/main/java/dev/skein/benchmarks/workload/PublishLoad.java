@@ -1,13 +1,17 @@
 package dev.skein.benchmarks.workload;
 
+import dev.skein.benchmarks.harness.RoomClient;
 import dev.skein.benchmarks.harness.TargetClient;
 import dev.skein.benchmarks.harness.TargetClient.Outlet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Publishes to channels in turn, from one thread of its own: at a fixed rate, or as fast as answers come.
@@ -102,6 +106,21 @@ final class PublishLoad implements AutoCloseable {
     static PublishLoad replaying(ChatReplay replay, int inFlightMax, Acks acks) {
         Outlet next = (generated, token, listener) -> replay.publishNext(token, listener);
         return new PublishLoad(new Outlet[] {next}, Stamp.BYTES_MIN, inFlightMax, acks);
+    }
+
+    /** Each message has a random id, and goes to the channel that the supplier names. */
+    static PublishLoad withIds(
+            RoomClient client, Supplier<String> channels, int payloadBytes, int inFlightMax, Acks acks) {
+        Outlet next = (payload, token, listener) -> {
+            ThreadLocalRandom random = ThreadLocalRandom.current();
+            client.publish(
+                    channels.get(),
+                    new UUID(random.nextLong(), random.nextLong()).toString(),
+                    payload,
+                    token,
+                    listener);
+        };
+        return new PublishLoad(new Outlet[] {next}, payloadBytes, inFlightMax, acks);
     }
 
     private static Outlet[] outlets(TargetClient client, List<String> channels) {

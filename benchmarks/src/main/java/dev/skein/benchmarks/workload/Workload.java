@@ -7,6 +7,7 @@ import dev.skein.benchmarks.report.Figures;
 import dev.skein.benchmarks.report.Row;
 import dev.skein.benchmarks.report.Shape;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /** An exercise for a messaging system. Stateless. */
@@ -29,6 +30,11 @@ public interface Workload {
     /** Whether it means anything at this durability. */
     default boolean suits(Durability durability) {
         return true;
+    }
+
+    /** The age at which messages expire; zero keeps them. */
+    default Duration retention(Settings settings) {
+        return Duration.ZERO;
     }
 
     /** Looks at all its rows together, and adds what only several of them can tell. */

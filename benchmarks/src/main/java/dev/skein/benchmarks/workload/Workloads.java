@@ -20,6 +20,8 @@ public final class Workloads {
             new Consume(),
             Throughput.hotChannel(),
             new Channels(),
+            new Rooms(),
+            new Pages(),
             Throughput.slowDisk(),
             new Overload(),
             new Regions(),
