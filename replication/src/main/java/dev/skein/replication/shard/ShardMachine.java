@@ -433,6 +433,9 @@ public final class ShardMachine implements AutoCloseable {
         synchronized (followers.lock()) {
             try (Timer.Context timed = metrics.writing()) {
                 markLevel.accept(batch.progress.policy.getFeatureLevel());
+                if (batch.progress.hasLevel(FeatureLevel.COMBINED)) {
+                    store.journalHeads();
+                }
                 batch.flush(store);
             } catch (RuntimeException e) {
                 broke(e);

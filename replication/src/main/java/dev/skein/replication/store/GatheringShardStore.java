@@ -1,15 +1,15 @@
 package dev.skein.replication.store;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers a shard's writes in memory and gives them to the store below together: when there are many, or when somebody wants to look at
- * more than single rows. A row that changes with every write, as a channel's head does, is then stored once. What a crash
- * takes is replayed from the Raft log, as everything is that the store below hasn't flushed.
- *
- * <p>Thread-safe; a reader may find itself writing what the apply thread has gathered.
+ * Gathers a shard's writes in memory and gives them to the store below together, and keeps its heads in a {@link
+ * HeadCache}. Readers see both over the stored rows, and never cause a write. What a crash takes is replayed from the
+ * Raft log, as everything is that the store below hasn't flushed. Thread-safe.
  */
 final class GatheringShardStore implements ShardStore {
 
@@ -19,19 +19,20 @@ final class GatheringShardStore implements ShardStore {
     /** Rows are given on after so many writes: whoever does that holds the shard up, some microseconds for each row. */
     static final int WRITES_ENOUGH = 64;
 
-    /** But not before there are so many other rows for each changing one, because those are stored again each time. */
-    static final int ROWS_PER_CHANGING = 3;
+    /** But not before there are so many other rows for each head that is not journaled. */
+    static final int ROWS_PER_HEAD = 3;
 
     private final ShardStore store;
     private final LongSupplier bytesMax;
     private final LongSupplier nanoTime;
+    private final MemoryBudget.Share headMemory;
+    private volatile RowCache cache = new RowCache();
 
     // Guarded by `this`.
-    private final GatheredRows rows = new GatheredRows();
-    private long gathering = 1;
+    private GatheredRows rows = new GatheredRows();
+    private HeadCache heads;
+    private long version;
     private long writes;
-    private long changing;
-    private long changingBytes;
     private long sinceNanos;
 
     /**
@@ -40,64 +41,93 @@ final class GatheringShardStore implements ShardStore {
      * @param bytesMax of memory for gathered rows, looked up at each write. Reached: they are written
      * @param nanoTime for their age
      */
-    GatheringShardStore(ShardStore store, LongSupplier bytesMax, LongSupplier nanoTime) {
+    GatheringShardStore(ShardStore store, LongSupplier bytesMax, LongSupplier nanoTime, MemoryBudget forHeads) {
         this.store = store;
         this.bytesMax = bytesMax;
         this.nanoTime = nanoTime;
+        this.headMemory = forHeads.newShare();
+        this.heads = new HeadCache(headMemory, version, this::gather);
+        heads.load(store);
+    }
+
+    @Override
+    public synchronized void journalHeads() {
+        heads.startJournal();
     }
 
     @Override
     public synchronized void write(StoreChanges changes) {
         long now = nanoTime.getAsLong();
-        sinceNanos = isEmpty() ? now : sinceNanos;
-        changes.forEach(rows::put, this::gather);
+        sinceNanos = writes == 0 ? now : sinceNanos;
+        version++;
+        changes.forEach((key, value) -> {
+            if (HeadCache.isHead(key)) {
+                heads.put(key, value, version);
+            } else {
+                gather(key, value);
+            }
+        });
         writes++;
-        boolean enough = writes >= WRITES_ENOUGH && rows.size() - changing >= ROWS_PER_CHANGING * changing;
-        if (enough || rows.bytes() + changingBytes >= bytesMax.getAsLong() || now - sinceNanos > AGE_NANOS_MAX) {
+        boolean enough = writes >= WRITES_ENOUGH && rows.size() >= ROWS_PER_HEAD * heads.pendingRows();
+        if (enough || rows.bytes() + heads.pendingBytes() >= bytesMax.getAsLong() || now - sinceNanos > AGE_NANOS_MAX) {
             flush();
         }
     }
 
-    private void gather(ChangingRow row) {
-        row.written();
-        if (row.join(gathering)) {
-            rows.put(row);
-            changing++;
-            changingBytes += row.size();
-        }
+    private void gather(byte[] key, byte @Nullable [] value) {
+        rows.put(key, value, version);
     }
 
     /** Gives what was gathered to the store below. */
     synchronized void flush() {
-        if (isEmpty()) {
+        if (writes == 0) {
             return;
         }
+        version++;
+        heads.flush();
         store.write(rows);
-        forget();
+        rows = new GatheredRows();
+        writes = 0;
     }
 
     @Override
     public synchronized byte @Nullable [] get(byte[] key) {
-        int row = rows.find(key);
-        return row == GatheredRows.ABSENT ? store.get(key) : rows.value(row);
+        byte[] head = HeadCache.isHead(key) ? heads.get(key) : null;
+        return head != null ? head : changedOrStored(rows.find(key, version), store, key);
+    }
+
+    @Override
+    public byte @Nullable [] getCached(byte[] key) {
+        return cache.get(this, key);
     }
 
     @Override
     public Cursor ascending(byte[] from, byte[] to) {
-        flush();
-        return store.ascending(from, to);
+        return cursor(from, to, false);
     }
 
     @Override
     public Cursor descending(byte[] from, byte[] to) {
-        flush();
-        return store.descending(from, to);
+        return cursor(from, to, true);
+    }
+
+    private synchronized Cursor cursor(byte[] from, byte[] to, boolean descending) {
+        View view = new View();
+        try {
+            return view.cursor(from, to, descending, view::close);
+        } catch (RuntimeException failed) {
+            view.close();
+            throw failed;
+        }
     }
 
     @Override
     public synchronized void clear() {
-        forget();
         store.clear();
+        rows = new GatheredRows();
+        heads = new HeadCache(headMemory, ++version, this::gather);
+        cache = new RowCache();
+        writes = 0;
     }
 
     @Override
@@ -108,19 +138,79 @@ final class GatheringShardStore implements ShardStore {
 
     @Override
     public synchronized StoreView view() {
-        flush();
-        return store.view();
+        return new View();
     }
 
-    private boolean isEmpty() {
-        return rows.size() == 0;
+    private static byte @Nullable [] changedOrStored(
+            GatheredRows.@Nullable Change change, StoreReader stored, byte[] key) {
+        return change != null ? change.value : stored.get(key);
     }
 
-    private void forget() {
-        rows.clear();
-        gathering++;
-        writes = 0;
-        changing = 0;
-        changingBytes = 0;
+    /** Created under the lock. Only its reads of heads take the lock again. */
+    private final class View implements StoreView {
+        private final StoreView stored = store.view();
+        private final long seen = version;
+        private final GatheredRows gathered = rows;
+        private final RowCache cached = cache;
+        private final HeadCache.Frozen frozen = heads.freeze(seen);
+
+        @Override
+        public byte @Nullable [] get(byte[] key) {
+            byte[] head = cachedHead(key);
+            return head != null ? head : changedOrStored(gathered.find(key, seen), stored, key);
+        }
+
+        @Override
+        public byte @Nullable [] getCached(byte[] key) {
+            return cached.get(this, key);
+        }
+
+        @Override
+        public Cursor ascending(byte[] from, byte[] to) {
+            return cursor(from, to, false, () -> {});
+        }
+
+        @Override
+        public Cursor descending(byte[] from, byte[] to) {
+            return cursor(from, to, true, () -> {});
+        }
+
+        @Override
+        public long version() {
+            return seen;
+        }
+
+        @Override
+        public Optional<List<byte[]>> headsChangedSince(long earlier, int keysMax) {
+            synchronized (GatheringShardStore.this) {
+                return heads.changedSince(earlier, keysMax);
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (GatheringShardStore.this) {
+                frozen.close();
+            }
+            stored.close();
+        }
+
+        Cursor cursor(byte[] from, byte[] to, boolean descending, Runnable onClose) {
+            return new OverlayCursor(
+                    gathered.range(from, to, descending, seen),
+                    descending ? stored.descending(from, to) : stored.ascending(from, to),
+                    descending,
+                    this::cachedHead,
+                    onClose);
+        }
+
+        private byte @Nullable [] cachedHead(byte[] key) {
+            if (!HeadCache.isHead(key)) {
+                return null;
+            }
+            synchronized (GatheringShardStore.this) {
+                return frozen.get(key);
+            }
+        }
     }
 }

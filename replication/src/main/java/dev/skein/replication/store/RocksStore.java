@@ -46,12 +46,11 @@ public final class RocksStore implements AutoCloseable {
     private final StoreFailures failures = new StoreFailures();
     private final WriteBatches batches = new WriteBatches();
 
-    /**
-     * Memory in which all shards gather writes: an eighth of the heap. The more of it, the more often a row changes before it is stored: with 4 MiB for each of twelve shards in place
-     * of 1 MiB a cluster took 12 to 24 % more messages a second in 1,000 channels, and 20 % more in 100,000; for the latter RocksDB's threads take 3 in place of 10 % of
-     * a node's time with 8 MiB, rows stored every 15 s in place of 5, and write buffers of 8 MiB in place of 4.
-     */
-    private static final long GATHERED_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    /** Memory in which all shards gather writes. The more of it, the more often a row changes before it is stored. */
+    private static final long GATHERED_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+    /** A head takes about 80 bytes. One that is not cached costs a read and up to two writes when it changes. */
+    private static final MemoryBudget HEADS = MemoryBudget.partOfHeap(8);
 
     /** What each shard gathers in any case. */
     private static final long SHARD_GATHERS_MIN = 1 << 20;
@@ -118,7 +117,8 @@ public final class RocksStore implements AutoCloseable {
                     unseen -> new GatheringShardStore(
                             new RocksShardStore(new RocksCursor.Source(db, gate, failures), options, batches, number),
                             this::gatheredBytesMax,
-                            System::nanoTime));
+                            System::nanoTime,
+                            HEADS));
         });
     }
 

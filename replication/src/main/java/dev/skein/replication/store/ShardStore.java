@@ -6,6 +6,15 @@ package dev.skein.replication.store;
  */
 public interface ShardStore extends StoreReader {
 
+    /** The first byte of the keys of channel heads: small rows that change with most writes. */
+    byte HEADS = 'H';
+
+    /** The first byte of the keys that the store keeps for itself. */
+    byte HEAD_JOURNAL = 'h';
+
+    /** Lets the store journal changed heads instead of writing each. Only format 7 and later can read it then. */
+    default void journalHeads() {}
+
     /** Writes all changes or none, seen by readers at once or not at all. */
     void write(StoreChanges changes);
 

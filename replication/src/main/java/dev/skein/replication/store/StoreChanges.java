@@ -1,7 +1,6 @@
 package dev.skein.replication.store;
 
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Rows to write together. */
@@ -9,9 +8,4 @@ public interface StoreChanges {
 
     /** Each changed key once; a null value removes the row. */
     void forEach(BiConsumer<byte[], byte @Nullable []> change);
-
-    /** The same for a store that gathers: it gets rows that change time and again as they are. */
-    default void forEach(BiConsumer<byte[], byte @Nullable []> change, Consumer<ChangingRow> changing) {
-        forEach(change);
-    }
 }

@@ -13,4 +13,12 @@ public interface StoreReader {
 
     /** Rows with {@code from <= key < to}, descending; a consistent picture of the moment of the call. */
     Cursor descending(byte[] from, byte[] to);
+
+    /**
+     * Like {@link #get}, for a row that is read often and whose bytes never change once written. A cache may serve it, even
+     * after it was removed or bytes were appended to it.
+     */
+    default byte @Nullable [] getCached(byte[] key) {
+        return get(key);
+    }
 }

@@ -3,6 +3,7 @@ package dev.skein.replication.store;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,7 +15,8 @@ final class GatheringShardStoreTest extends ShardStoreContract {
 
     private final AtomicLong nanos = new AtomicLong(-5);
     private final InMemoryShardStore below = new InMemoryShardStore();
-    private final GatheringShardStore store = new GatheringShardStore(below, () -> BYTES_MAX, nanos::get);
+    private final GatheringShardStore store =
+            new GatheringShardStore(below, () -> BYTES_MAX, nanos::get, new MemoryBudget(BYTES_MAX));
 
     @Override
     ShardStore store() {
@@ -22,13 +24,14 @@ final class GatheringShardStoreTest extends ShardStoreContract {
     }
 
     @Test
-    void givesNothingToTheStoreBelowUntilSomebodyLooks() {
+    void readsNeverWrite() {
         write("a", "1");
-        write("a", "2");
-        assertNull(below.get("a".getBytes()));
-        assertArrayEquals("2".getBytes(), store.get("a".getBytes()));
-        store.view().close();
-        assertArrayEquals("2".getBytes(), below.get("a".getBytes()));
+        try (StoreView view = store.view();
+                Cursor rows = store.ascending("a".getBytes(), "b".getBytes())) {
+            assertArrayEquals("1".getBytes(), view.get("a".getBytes()));
+            assertTrue(rows.next());
+        }
+        assertEquals(0, stored());
     }
 
     @Test
@@ -64,54 +67,11 @@ final class GatheringShardStoreTest extends ShardStoreContract {
     }
 
     @Test
-    void manyChangingRowsWaitForMoreOfTheOthers() {
-        int changing = GatheringShardStore.WRITES_ENOUGH;
-        for (int i = 0; i < changing; i++) {
-            store.write(new CountingRow("head" + i));
-        }
-        int rows = changing * GatheringShardStore.ROWS_PER_CHANGING;
-        for (int i = 0; i < rows; i++) {
-            assertEquals(0, stored());
-            write("row" + i, "1");
-        }
-        assertEquals(changing + rows, stored());
-    }
-
-    @Test
-    void changingRowsCountAgainstTheLimitOfTheirOwnGatheringOnly() {
-        int rowBytes = "10000".length() + new CountingRow("").size() + GatheredRows.ROW_BYTES;
-        int rows = BYTES_MAX / rowBytes + 1;
-        for (int i = 0; i < 2 * rows; i++) {
-            assertEquals(i - i % rows, stored());
-            store.write(new CountingRow(Integer.toString(10_000 + i)));
-        }
-        for (int i = 0; i < GatheringShardStore.WRITES_ENOUGH; i++) {
-            write("row" + i, "1");
-        }
-        assertEquals(2 * rows + GatheringShardStore.WRITES_ENOUGH, stored());
-    }
-
-    @Test
     void valuesThatWereReplacedCountAgainstTheLimit() {
         write("a", "x".repeat(BYTES_MAX / 2));
         assertEquals(0, stored());
         write("a", "y".repeat(BYTES_MAX / 2));
         assertEquals(1, stored());
-    }
-
-    @Test
-    void aChangingRowIsAskedOnlyWhenItIsStored() {
-        CountingRow row = new CountingRow("a");
-        for (int round = 1; round <= 3; round++) {
-            for (int i = 0; i < 100; i++) {
-                row.count++;
-                store.write(row);
-            }
-            assertEquals(round - 1, row.asked);
-            store.flush();
-            assertEquals(round, row.asked);
-            assertArrayEquals(new byte[] {(byte) row.count}, below.get("a".getBytes()));
-        }
     }
 
     @Test

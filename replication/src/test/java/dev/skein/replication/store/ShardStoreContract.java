@@ -11,9 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What every shard store does. */
@@ -91,27 +88,6 @@ abstract class ShardStoreContract {
     }
 
     @Test
-    void aChangingRowIsAsItWasWhenItWasWritten() {
-        CountingRow row = new CountingRow("a");
-        for (int i = 1; i <= 3; i++) {
-            row.count = i;
-            store().write(row);
-            row.count = -1;
-            assertArrayEquals(new byte[] {(byte) i}, store().get(key("a")));
-        }
-        try (StoreView view = store().view()) {
-            row.count = 4;
-            store().write(row);
-            assertArrayEquals(new byte[] {3}, view.get(key("a")));
-            assertArrayEquals(new byte[] {4}, store().get(key("a")));
-        }
-        store().clear();
-        assertNull(store().get(key("a")));
-        store().write(row);
-        assertEquals(List.of("a"), keys(store().ascending(key("a"), key("b"))));
-    }
-
-    @Test
     void agreesWithASortedMapOverManyRandomWrites() {
         Random random = new Random(7);
         TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
@@ -136,58 +112,6 @@ abstract class ShardStoreContract {
                         .toList();
                 assertEquals(expected, keys(store().ascending(from, to)));
             }
-        }
-    }
-
-    /** A row of one byte that is changed time and again. */
-    static final class CountingRow implements ChangingRow, StoreChanges {
-
-        int count;
-        int asked;
-        private final byte[] key;
-        private int written;
-        private long gathering;
-
-        CountingRow(String key) {
-            this.key = key.getBytes();
-        }
-
-        @Override
-        public byte[] key() {
-            return key;
-        }
-
-        @Override
-        public boolean join(long present) {
-            boolean joins = gathering != present;
-            gathering = present;
-            return joins;
-        }
-
-        @Override
-        public void written() {
-            written = count;
-        }
-
-        @Override
-        public int size() {
-            return 1;
-        }
-
-        @Override
-        public byte[] value() {
-            asked++;
-            return new byte[] {(byte) written};
-        }
-
-        @Override
-        public void forEach(BiConsumer<byte[], byte @Nullable []> change) {
-            write(change);
-        }
-
-        @Override
-        public void forEach(BiConsumer<byte[], byte @Nullable []> change, Consumer<ChangingRow> changing) {
-            changing.accept(this);
         }
     }
 

@@ -7,7 +7,6 @@ import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.RecentRow;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
-import dev.skein.replication.store.ChangingRow;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.wire.ChannelKey;
 import java.util.Deque;
@@ -18,17 +17,13 @@ import org.jspecify.annotations.Nullable;
  * A channel's counters, and the newest part of its index: a row that changes with each entry that has messages for the channel. Owned by the apply thread; readers make their
  * own from the row.
  */
-public final class ChannelHead extends RecentRow<ChannelKey> implements ChangingRow {
+public final class ChannelHead extends RecentRow<ChannelKey> {
 
     /** What a row takes besides {@link #open}, mostly less. */
     private static final int NUMBERS_BYTES = 40;
 
-    private static final byte[] NONE = {};
-
     /** See {@link Keys#head}. Nothing else holds the channel's name: it would be two more objects for each of them. */
     private final byte[] key;
-
-    private long gathering;
 
     /** 0 before the first message; never goes back. */
     public long lastSerial;
@@ -46,7 +41,7 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
     /** The block that still grows. */
     public RunBlock open = new RunBlock(1);
 
-    /** Which one of the present entry's runs is the channel's, from 1; 0 when none is. Not a reference: see {@link #written}. */
+    /** Which one of the present entry's runs is the channel's, from 1; 0 when none is.  */
     int runOfEntry;
 
     /** The oldest runs; null when they would have to be looked up. Not part of the row. */
@@ -63,17 +58,6 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
 
     /** Whether a reader made this head for a channel without a row. */
     boolean atFloor;
-
-    // As of the last write. A block's bytes are only added to until it is closed.
-    private long writtenLastSerial;
-    private long writtenFirstSerial;
-    private long writtenBytes;
-    private long writtenTrimmedTime;
-    private long writtenFirstBlock;
-    private long writtenOpen;
-    private byte[] writtenRuns = NONE;
-    private int writtenRunsSize;
-    private HeadMarks writtenMarks = HeadMarks.NONE;
 
     ChannelHead(String channel) {
         key = Keys.head(channel);
@@ -141,67 +125,28 @@ public final class ChannelHead extends RecentRow<ChannelKey> implements Changing
 
     @Override
     public int touch() {
-        return (int) (lastSerial + writtenBytes) + key[key.length - 1] + open.lastByte();
+        return (int) (lastSerial + bytes) + key[key.length - 1] + open.lastByte();
     }
 
-    @Override
     public byte[] key() {
         return key;
     }
 
-    @Override
-    public boolean join(long present) {
-        boolean joins = gathering != present;
-        gathering = present;
-        return joins;
+    public byte[] value() {
+        RowWriter row = new RowWriter(NUMBERS_BYTES + open.size())
+                .number(lastSerial)
+                .number(firstSerial)
+                .number(bytes)
+                .number(trimmedTime)
+                .number(firstBlock)
+                .number(open.firstSerial())
+                .bytes(open.bytes(), 0, open.size());
+        return marks.write(row).done();
     }
 
-    @Override
-    public void written() {
-        writtenLastSerial = lastSerial;
-        writtenFirstSerial = firstSerial;
-        writtenBytes = bytes;
-        writtenTrimmedTime = trimmedTime;
-        writtenFirstBlock = firstBlock;
-        writtenOpen = open.firstSerial();
-        writtenRunsSize = open.size();
-        byte[] runs = open.bytes();
-        if (writtenRuns != runs) {
-            // Stored only when it is another: a collector looks through all old memory where references were stored.
-            writtenRuns = runs;
-        }
-        if (!writtenMarks.equals(marks)) {
-            writtenMarks = marks;
-        }
-    }
-
-    @Override
-    public int size() {
-        return NUMBERS_BYTES + writtenRunsSize;
-    }
-
-    @Override
-    public synchronized byte[] value() {
-        RowWriter row = new RowWriter(size())
-                .number(writtenLastSerial)
-                .number(writtenFirstSerial)
-                .number(writtenBytes)
-                .number(writtenTrimmedTime)
-                .number(writtenFirstBlock)
-                .number(writtenOpen)
-                .bytes(writtenRuns, 0, writtenRunsSize);
-        return writtenMarks.write(row).done();
-    }
-
-    /**
-     * Ends the block that grows and returns its row. The next block takes over its memory, so what was last written is read from the row from now on;
-     * under the lock, because {@link #value} may be reading it.
-     */
-    synchronized byte[] closeBlock() {
+    /** Ends the block that grows and returns its row. */
+    byte[] closeBlock() {
         byte[] row = open.row();
-        if (writtenRuns == open.bytes()) {
-            writtenRuns = row;
-        }
         open.next(lastSerial + 1);
         return row;
     }

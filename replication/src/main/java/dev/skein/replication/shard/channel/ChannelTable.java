@@ -195,7 +195,7 @@ public final class ChannelTable {
     }
 
     public void settle() {
-        heads.settle(writes::change);
+        heads.settle(head -> writes.change(head.key(), head.value()));
     }
 
     private void index(RunBuilder run) {

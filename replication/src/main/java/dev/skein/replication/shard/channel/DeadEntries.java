@@ -76,8 +76,7 @@ public final class DeadEntries {
     }
 
     /**
-     * Checks suspects, and returns what is left of the budget of rows. Opens a cursor, which flushes the store, only for
-     * channels with gaps.
+     * Checks suspects, and returns what is left of the budget of rows.
      */
     public long check(long rowsMax) {
         long left = rowsMax;

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * Keeps the gaps of channels with keyed messages in their heads. Each such message looks for gaps, and a cursor for
- * that would flush the store and cost many times as much as the rest of apply. Owned by the apply thread.
+ * that would  cost many times as much as the rest of apply. Owned by the apply thread.
  */
 final class GapCache {
 

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.row;
 
 import com.google.protobuf.ByteString;
+import dev.skein.replication.store.ShardStore;
 import dev.skein.wire.ChannelKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,7 @@ public final class Keys {
     /** One row: {@link Progress}. */
     public static final byte META = 'M';
     /** Channel name to {@code ChannelHead}. */
-    public static final byte HEADS = 'H';
+    public static final byte HEADS = ShardStore.HEADS;
     /** Channel name, first serial to a full {@code RunBlock}. */
     public static final byte RUNS = 'R';
     /** Raft index to the {@code EntryRuns} of that entry: retention in log order. */

@@ -1,6 +1,5 @@
 package dev.skein.replication.shard.row;
 
-import dev.skein.replication.store.ChangingRow;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreChanges;
 import dev.skein.replication.store.StoreReader;
@@ -9,7 +8,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +28,7 @@ public final class PendingWrites implements StoreReader, StoreChanges {
     // New rows that aren't among the changes yet, keys and values in turn.
     private final List<byte[]> appended = new ArrayList<>();
 
-    private final List<ChangingRow> changing = new ArrayList<>();
+    private final List<byte[]> changing = new ArrayList<>();
 
     public PendingWrites(StoreReader store) {
         this.store = store;
@@ -46,8 +44,9 @@ public final class PendingWrites implements StoreReader, StoreChanges {
     }
 
     /** A row that changes with most batches, once the batch is complete: it isn't found here. */
-    public void change(ChangingRow row) {
-        changing.add(row);
+    public void change(byte[] key, byte[] value) {
+        changing.add(key);
+        changing.add(value);
     }
 
     public void put(byte[] key, byte[] value) {
@@ -76,6 +75,12 @@ public final class PendingWrites implements StoreReader, StoreChanges {
     }
 
     @Override
+    public byte @Nullable [] getCached(byte[] key) {
+        sortIn(key);
+        return changes.containsKey(key) ? get(key) : store.getCached(key);
+    }
+
+    @Override
     public Cursor ascending(byte[] from, byte[] to) {
         sortIn(from);
         return new MergedCursor(changes, from, to, store.ascending(from, to), false);
@@ -89,16 +94,13 @@ public final class PendingWrites implements StoreReader, StoreChanges {
 
     @Override
     public void forEach(BiConsumer<byte[], byte @Nullable []> change) {
-        forEach(change, row -> row.write(change));
-    }
-
-    @Override
-    public void forEach(BiConsumer<byte[], byte @Nullable []> change, Consumer<ChangingRow> changed) {
         for (int i = 0; i < appended.size(); i += 2) {
             change.accept(appended.get(i), appended.get(i + 1));
         }
         changes.forEach((key, value) -> change.accept(key, value == REMOVED ? null : value));
-        changing.forEach(changed);
+        for (int i = 0; i < changing.size(); i += 2) {
+            change.accept(changing.get(i), changing.get(i + 1));
+        }
     }
 
     /** Before a row of their tables is looked at. */

@@ -1,0 +1,179 @@
+package dev.skein.replication.store;
+
+import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Small rows in one array, found by their keys. There is no object per row, so a lookup touches two cache lines and the
+ * garbage collector has nothing to trace. A row is known by its offset. Guarded by its owner.
+ *
+ * <pre>
+ * u8 flags, u16 key length, u16 capacity, u16 value length, u48 version, key, value and spare capacity
+ * </pre>
+ */
+final class FlatRows {
+
+    static final int ABSENT = 0;
+    static final int FIRST = 1;
+
+    /** Of a key and its value together. */
+    static final int ROW_BYTES_MAX = 16 << 10;
+
+    /** The flag of a row that was neither removed nor moved. The other flags are the owner's. */
+    static final int LIVE = 1;
+
+    private static final int KEY_LENGTH = 1;
+    private static final int CAPACITY = 3;
+    private static final int VALUE_LENGTH = 5;
+    private static final int VERSION = 7;
+    private static final int HEADER_BYTES = 13;
+
+    /** Lets counters grow without moving their row. */
+    private static final int SPARE_BYTES = 4;
+
+    private final long seed = ThreadLocalRandom.current().nextLong();
+    private HashSlots slots = new HashSlots();
+    private byte[] bytes = new byte[FIRST];
+    private int end = FIRST;
+    private int deadBytes;
+
+    int find(byte[] key) {
+        int hash = HashSlots.hash(seed, key, 0, key.length);
+        for (int slot = slots.first(hash); slot != HashSlots.ABSENT; slot = slots.next(hash, slot)) {
+            int row = slots.number(slot);
+            if (Arrays.equals(bytes, row + HEADER_BYTES, valueAt(row), key, 0, key.length)) {
+                return row;
+            }
+        }
+        return ABSENT;
+    }
+
+    /**
+     * Returns the row. One that has outgrown its place moves to the end, without the owner's flags.
+     *
+     * @param found the result of {@link #find}
+     */
+    int put(int found, byte[] key, byte[] value, long version) {
+        int row = found;
+        if (row != ABSENT && value.length > u16(row + CAPACITY)) {
+            remove(row);
+            row = ABSENT;
+        }
+        if (row == ABSENT) {
+            row = add(key, value.length + value.length / 4 + SPARE_BYTES);
+        }
+        setU16(row + VALUE_LENGTH, value.length);
+        setU16(row + VERSION, version >>> 32);
+        setU16(row + VERSION + 2, version >>> 16);
+        setU16(row + VERSION + 4, version);
+        System.arraycopy(value, 0, bytes, valueAt(row), value.length);
+        return row;
+    }
+
+    void remove(int row) {
+        slots.remove(hash(row), row);
+        bytes[row] = 0;
+        deadBytes += after(row) - row;
+    }
+
+    byte[] key(int row) {
+        return Arrays.copyOfRange(bytes, row + HEADER_BYTES, valueAt(row));
+    }
+
+    byte[] value(int row) {
+        return Arrays.copyOfRange(bytes, valueAt(row), valueAt(row) + u16(row + VALUE_LENGTH));
+    }
+
+    long version(int row) {
+        return (long) u16(row + VERSION) << 32 | (long) u16(row + VERSION + 2) << 16 | u16(row + VERSION + 4);
+    }
+
+    boolean has(int row, int flag) {
+        return (bytes[row] & flag) != 0;
+    }
+
+    /** Replaces the flags of a live row. */
+    void setFlags(int row, int flags) {
+        bytes[row] = (byte) (flags | LIVE);
+    }
+
+    /** The next row, live or not, or {@link #end}. */
+    int after(int row) {
+        return valueAt(row) + u16(row + CAPACITY);
+    }
+
+    int end() {
+        return end;
+    }
+
+    int size() {
+        return slots.size();
+    }
+
+    /** Some live row; there must be one. */
+    int random() {
+        return slots.anyNumber(ThreadLocalRandom.current().nextInt());
+    }
+
+    /** Without dead rows and spare capacity, which add at most half as much again. */
+    long bytes() {
+        return slots.bytes() + end - deadBytes;
+    }
+
+    /** Frees the dead rows once there are many, which changes all offsets. Returns the new value of one offset. */
+    int compact(int offset) {
+        if (deadBytes <= end / 6) {
+            return offset;
+        }
+        slots = new HashSlots();
+        int moved = FIRST;
+        int to = FIRST;
+        for (int row = FIRST; row < end; ) {
+            int length = after(row) - row;
+            if (has(row, LIVE)) {
+                System.arraycopy(bytes, row, bytes, to, length);
+                slots.add(hash(to), to);
+                to += length;
+            }
+            moved = row < offset ? to : moved;
+            row += length;
+        }
+        end = to;
+        deadBytes = 0;
+        if (bytes.length > end + end / 2) {
+            bytes = Arrays.copyOf(bytes, end + end / 4);
+        }
+        return moved;
+    }
+
+    private int add(byte[] key, int capacity) {
+        int row = end;
+        end += HEADER_BYTES + key.length + capacity;
+        if (end > bytes.length) {
+            bytes = Arrays.copyOf(bytes, end + end / 4);
+        }
+        setFlags(row, 0);
+        setU16(row + KEY_LENGTH, key.length);
+        setU16(row + CAPACITY, capacity);
+        System.arraycopy(key, 0, bytes, row + HEADER_BYTES, key.length);
+        slots.add(hash(row), row);
+        return row;
+    }
+
+    private int hash(int row) {
+        return HashSlots.hash(seed, bytes, row + HEADER_BYTES, valueAt(row));
+    }
+
+    private int valueAt(int row) {
+        return row + HEADER_BYTES + u16(row + KEY_LENGTH);
+    }
+
+    private int u16(int at) {
+        return (bytes[at] & 0xFF) << 8 | (bytes[at + 1] & 0xFF);
+    }
+
+    private void setU16(int at, long value) {
+        bytes[at] = (byte) (value >>> 8);
+        bytes[at + 1] = (byte) value;
+    }
+}

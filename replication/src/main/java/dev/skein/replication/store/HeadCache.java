@@ -1,0 +1,245 @@
+package dev.skein.replication.store;
+
+import com.google.common.primitives.ImmutableIntArray;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write-back cache of one shard's channel heads. A head's own row is written when it enters the cache and when it
+ * leaves, so the store below knows every name and can list them in order. Changes in between go to the {@link
+ * HeadJournal}, or to the head's own row while the data must stay readable by earlier releases.
+ *
+ * <p>Each flush also copies some unchanged heads to the journal. After a lap over all of them the older journal is
+ * deleted, so it holds at most a few times the cache. Guarded by its owner.
+ */
+final class HeadCache {
+
+    /** The head's own row is out of date. */
+    private static final int DIRTY = 2;
+
+    /** It has changed since the last flush. */
+    private static final int PENDING = 4;
+
+    /** Journaled bytes per byte that is copied again. More makes the journal, and so a restart, longer. */
+    private static final int COPY_RATIO = 3;
+
+    /** The least recently changed of so many random heads is evicted. */
+    private static final int EVICTION_SAMPLES = 4;
+
+    /** Evictions per flush beyond those that new heads cause, when other shards need the memory. */
+    private static final int EXTRA_EVICTIONS = 1_024;
+
+    private final FlatRows rows = new FlatRows();
+    private final HeadJournal journal = new HeadJournal();
+    private final MemoryBudget.Share memory;
+    private final BiConsumer<byte[], byte @Nullable []> below;
+    private final List<Frozen> views = new ArrayList<>();
+    private ImmutableIntArray.Builder pending = ImmutableIntArray.builder();
+    private int pendingHeads;
+    private long pendingBytes;
+    private long addedBytes;
+    private int addedHeads;
+    private int lap = FlatRows.FIRST;
+    private boolean journaling;
+
+    /** No head that has left the cache was changed after this version. */
+    private long departedVersion;
+
+    /** @param below takes the rows to store */
+    HeadCache(MemoryBudget.Share memory, long version, BiConsumer<byte[], byte @Nullable []> below) {
+        this.memory = memory;
+        this.departedVersion = version;
+        this.below = below;
+    }
+
+    static boolean isHead(byte[] key) {
+        return key.length > 0 && key[0] == ShardStore.HEADS;
+    }
+
+    void load(StoreReader store) {
+        journaling = journal.replay(store, (key, value) -> {
+            int row = rows.find(key);
+            if (value != null) {
+                rows.setFlags(rows.put(row, key, value, 0), DIRTY);
+            } else if (row != FlatRows.ABSENT) {
+                rows.remove(row);
+            }
+            rows.compact(lap);
+        });
+        memory.use(rows.bytes());
+    }
+
+    void startJournal() {
+        journaling = true;
+    }
+
+    /** Null if the head is not cached. */
+    byte @Nullable [] get(byte[] key) {
+        int row = rows.find(key);
+        return row == FlatRows.ABSENT ? null : rows.value(row);
+    }
+
+    void put(byte[] key, byte @Nullable [] value, long version) {
+        int row = rows.find(key);
+        int end = rows.end();
+        if (value == null || key.length + value.length > FlatRows.ROW_BYTES_MAX) {
+            if (row != FlatRows.ABSENT) {
+                release(row);
+            }
+            departedVersion = version;
+            below.accept(key, value);
+        } else if (row == FlatRows.ABSENT) {
+            rows.put(row, key, value, version);
+            addedHeads++;
+            below.accept(key, value);
+        } else {
+            preserve(row);
+            markPending(rows.put(row, key, value, version));
+        }
+        addedBytes += rows.end() - end;
+    }
+
+    /** Of the heads that the next flush stores. */
+    long pendingBytes() {
+        return pendingBytes;
+    }
+
+    /** How many heads the next flush writes one by one. */
+    int pendingRows() {
+        return journaling ? 0 : pendingHeads;
+    }
+
+    /** Passes on the rows that record every change so far. They must be stored atomically. */
+    void flush() {
+        pending.build().forEach(this::store);
+        evict();
+        if (journaling) {
+            copyForward(pendingBytes / COPY_RATIO + addedBytes);
+            journal.write(below);
+        }
+        lap = rows.compact(lap);
+        pending = ImmutableIntArray.builder();
+        pendingHeads = 0;
+        pendingBytes = 0;
+        addedHeads = 0;
+        addedBytes = 0;
+    }
+
+    /** See {@link StoreView#headsChangedSince}. */
+    Optional<List<byte[]>> changedSince(long version, int keysMax) {
+        if (departedVersion > version) {
+            return Optional.empty();
+        }
+        List<byte[]> keys = new ArrayList<>();
+        for (int row = FlatRows.FIRST; row < rows.end() && keys.size() <= keysMax; row = rows.after(row)) {
+            if (rows.has(row, FlatRows.LIVE) && rows.version(row) > version) {
+                keys.add(rows.key(row));
+            }
+        }
+        return keys.size() > keysMax ? Optional.empty() : Optional.of(keys);
+    }
+
+    /** The cache as it is now, until the result is closed. */
+    Frozen freeze(long version) {
+        Frozen view = new Frozen(version);
+        views.add(view);
+        return view;
+    }
+
+    private void markPending(int row) {
+        if (!rows.has(row, PENDING)) {
+            rows.setFlags(row, DIRTY | PENDING);
+            pending.add(row);
+            pendingHeads++;
+            pendingBytes += rows.after(row) - row;
+        }
+    }
+
+    private void store(int row) {
+        if (!rows.has(row, PENDING)) {
+            return;
+        }
+        rows.setFlags(row, journaling ? DIRTY : 0);
+        if (journaling) {
+            journal.add(rows.key(row), rows.value(row));
+        } else {
+            below.accept(rows.key(row), rows.value(row));
+        }
+    }
+
+    private void evict() {
+        long bytesMax = memory.bytesMax();
+        for (int left = 2 * addedHeads + EXTRA_EVICTIONS;
+                left > 0 && rows.size() > 0 && rows.bytes() > bytesMax;
+                left--) {
+            int oldest = rows.random();
+            for (int i = 1; i < EVICTION_SAMPLES; i++) {
+                int other = rows.random();
+                oldest = rows.version(other) < rows.version(oldest) ? other : oldest;
+            }
+            if (rows.has(oldest, DIRTY)) {
+                below.accept(rows.key(oldest), rows.value(oldest));
+            }
+            departedVersion = Math.max(departedVersion, rows.version(oldest));
+            release(oldest);
+        }
+        memory.use(rows.bytes());
+    }
+
+    private void release(int row) {
+        preserve(row);
+        if (journaling && rows.has(row, DIRTY)) {
+            journal.add(rows.key(row), null);
+        }
+        rows.remove(row);
+    }
+
+    private void copyForward(long bytes) {
+        for (long end = Math.min(rows.end(), lap + bytes); lap < end; lap = rows.after(lap)) {
+            if (rows.has(lap, DIRTY)) {
+                journal.add(rows.key(lap), rows.value(lap));
+            }
+        }
+        if (lap == rows.end()) {
+            lap = FlatRows.FIRST;
+            journal.endLap();
+        }
+    }
+
+    /** Copies a head into the open views that see it, before it changes. */
+    private void preserve(int row) {
+        for (int i = 0; i < views.size(); i++) {
+            Frozen view = views.get(i);
+            if (rows.version(row) <= view.version) {
+                view.replaced.put(FlatRows.ABSENT, rows.key(row), rows.value(row), 0);
+            }
+        }
+    }
+
+    /** The cached heads at one version. It holds a copy of each that has changed since. */
+    final class Frozen {
+        private final long version;
+        private final FlatRows replaced = new FlatRows();
+
+        private Frozen(long version) {
+            this.version = version;
+        }
+
+        /** Null if the head was not cached at that version. */
+        byte @Nullable [] get(byte[] key) {
+            int row = rows.find(key);
+            if (row != FlatRows.ABSENT && rows.version(row) <= version) {
+                return rows.value(row);
+            }
+            int copy = replaced.find(key);
+            return copy == FlatRows.ABSENT ? null : replaced.value(copy);
+        }
+
+        void close() {
+            views.remove(this);
+        }
+    }
+}
