@@ -30,6 +30,11 @@ public final class ChannelKey implements Comparable<ChannelKey> {
         return new ChannelKey(utf8, 0, utf8.length);
     }
 
+    /** The key of a name where it lies. */
+    public static ChannelKey of(ByteRange name) {
+        return of(name.array(), name.from(), name.to());
+    }
+
     /** Bytes that are no UTF-8 count as the text that they decode to: one text has one key. */
     static ChannelKey of(byte[] array, int from, int to) {
         ChannelKey key = new ChannelKey(array, from, to);
@@ -39,6 +44,11 @@ public final class ChannelKey implements Comparable<ChannelKey> {
     /** Bytes of the name. */
     public int size() {
         return to - from;
+    }
+
+    /** Copies the name into an array. */
+    public void copyTo(byte[] target, int at) {
+        System.arraycopy(array, from, target, at, size());
     }
 
     /** CRC32C of the name. */

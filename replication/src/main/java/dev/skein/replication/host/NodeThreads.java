@@ -43,6 +43,10 @@ final class NodeThreads implements AutoCloseable {
     final ScheduledExecutorService mend;
     final ScheduledExecutorService balance;
     final ExecutorService snapshots;
+
+    /** Seals and merges postings. */
+    final ExecutorService index;
+
     final ExecutorService fetcher;
     final ExecutorService backfill;
     final ExecutorService joiner;
@@ -58,6 +62,7 @@ final class NodeThreads implements AutoCloseable {
         mend = scheduled(node, "mend");
         balance = scheduled(node, "balance");
         snapshots = single(node, "snapshot");
+        index = pool(node, "index", Math.max(1, Runtime.getRuntime().availableProcessors() / 4));
         fetcher = single(node, "fetch");
         backfill = pool(node, "backfill", Backfiller.THREADS);
         joiner = single(node, "join");

@@ -38,6 +38,7 @@ import dev.skein.replication.nodelog.ScrubResult;
 import dev.skein.replication.nodelog.datadir.NodeStorage;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.shard.index.IndexLimits;
 import dev.skein.replication.shard.snapshot.IndexFiles;
 import dev.skein.wire.Errors;
 import java.io.IOException;
@@ -297,6 +298,7 @@ final class ShardHost {
                 environment.clock(),
                 shardMetrics,
                 Optional.of(new IndexFiles(shard, deletion.directory(group))));
+        machine.indexer().configure(threads.index, IndexLimits.DEFAULT);
         machine.beforeFeatureLevel(storage::raiseFeatureLevel);
         HostedShard hosted = new HostedShard(shard, machine, archive, environment);
         eraser.add(hosted, machine, archive);

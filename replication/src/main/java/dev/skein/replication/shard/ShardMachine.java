@@ -27,9 +27,11 @@ import dev.skein.replication.presence.MemberPage;
 import dev.skein.replication.presence.ShardPresence;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelLimits;
+import dev.skein.replication.shard.channel.RetainedRuns;
 import dev.skein.replication.shard.channel.TrimTotals;
 import dev.skein.replication.shard.channel.TrimmedChannels;
 import dev.skein.replication.shard.consumer.ConsumerReader;
+import dev.skein.replication.shard.index.Indexer;
 import dev.skein.replication.shard.letter.LetterReader;
 import dev.skein.replication.shard.presence.PresenceHolder;
 import dev.skein.replication.shard.presence.PresenceReader;
@@ -91,6 +93,7 @@ public final class ShardMachine implements AutoCloseable {
     private final TrimTotals trimmed = new TrimTotals();
     private final Housekeeping housekeeping;
     private final Erasure erasure;
+    private final Indexer indexer;
     private final OpenExports exports = new OpenExports();
 
     private ShardState state;
@@ -126,6 +129,7 @@ public final class ShardMachine implements AutoCloseable {
         this.reader = new ChannelReader(store, entries, time, guard);
         this.scanner = reader.newScanner();
         this.housekeeping = new Housekeeping(store, guard);
+        this.indexer = new Indexer(store, new RetainedRuns(), trimmed::runs);
         this.erasure = new Erasure(store, guard);
         this.presence = new PresenceReader(store, guard);
         this.consumers = new ConsumerReader(store, guard, () -> consumerHeaders);
@@ -222,6 +226,11 @@ public final class ShardMachine implements AutoCloseable {
         return housekeeping;
     }
 
+    /** What sorts the postings by channel. */
+    public Indexer indexer() {
+        return indexer;
+    }
+
     /** What this replica must erase from its log. */
     public Erasure erasure() {
         return erasure;
@@ -243,6 +252,9 @@ public final class ShardMachine implements AutoCloseable {
      * @return write and close it
      */
     public SnapshotTask prepareSnapshot() {
+        if (hasPostings()) {
+            indexer.seal(applied.index());
+        }
         return new SnapshotTask(snapshots, store, applied);
     }
 
@@ -260,9 +272,11 @@ public final class ShardMachine implements AutoCloseable {
         }
         StateSnapshots.Load load = snapshots.prepareLoad(directory, found, applied.index());
         housekeeping.pause();
+        indexer.stop();
         guard.begin();
         try {
             load.run();
+            indexer.restart();
         } catch (RuntimeException | IOException e) {
             broke(new StateBrokenException("snapshot load was interrupted", e));
             throw e;
@@ -416,6 +430,7 @@ public final class ShardMachine implements AutoCloseable {
     public void close() {
         loseFollowers();
         exports.close();
+        indexer.stop();
     }
 
     /** For measuring only. */
@@ -435,6 +450,9 @@ public final class ShardMachine implements AutoCloseable {
                 markLevel.accept(batch.progress.policy.getFeatureLevel());
                 if (batch.progress.hasLevel(FeatureLevel.COMBINED)) {
                     store.journalHeads();
+                    if (!hasPostings() && applied.shardSerial() > 0) {
+                        indexer.startAfter(applied);
+                    }
                 }
                 batch.flush(store);
             } catch (RuntimeException e) {
@@ -457,6 +475,17 @@ public final class ShardMachine implements AutoCloseable {
         List<PresenceTable.ChannelEvent> events = batch.presence.takeEvents();
         metrics.told(events);
         watches.tell(events);
+        try {
+            if (hasPostings()) {
+                indexer.applied(batch.progress);
+            }
+        } catch (RuntimeException e) {
+            throw broke(e);
+        }
+    }
+
+    private boolean hasPostings() {
+        return policy.getFeatureLevel() >= FeatureLevel.COMBINED;
     }
 
     /** From now on the machine refuses to apply; returns the cause to throw. */

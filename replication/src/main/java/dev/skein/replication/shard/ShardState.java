@@ -23,6 +23,7 @@ import dev.skein.replication.shard.channel.Deletions;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.RestoredRuns;
 import dev.skein.replication.shard.channel.Retention;
+import dev.skein.replication.shard.channel.SliceLocator;
 import dev.skein.replication.shard.channel.TrimTotals;
 import dev.skein.replication.shard.consumer.ConsumerTable;
 import dev.skein.replication.shard.dedup.MessageIdWindow;
@@ -140,7 +141,7 @@ final class ShardState {
         commandOutcome = command(entry);
         List<PublishOutcome> outcomes = commandOutcome == null ? publish(entry) : List.of();
         ids.endEntry();
-        List<ChannelHead> grown = channels.endEntry();
+        List<ChannelHead> grown = channels.endEntry(SliceLocator.NONE);
         deletions.endEntry();
         retention.enforce(grown);
         if (progress.isBounded()) {

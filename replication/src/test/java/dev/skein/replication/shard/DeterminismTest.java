@@ -42,9 +42,10 @@ final class DeterminismTest {
     }
 
     @Test
-    void deadRowsAndHousekeepingDoNotMatterAtLevelTwo() {
+    void deadRowsAndHousekeepingDoNotMatterFromLevelTwoOn() {
         for (long seed = 0; seed < 25; seed++) {
-            TreeMap<Long, ByteString> log = log(new RandomEntries(seed, seed % 2 == 0 ? 1 : 100));
+            TreeMap<Long, ByteString> log = log(
+                    new RandomEntries(seed, seed % 2 == 0 ? 1 : 100).withPostingsFrom((int) (seed % 3) * ENTRIES / 2));
             TestShard one = new TestShard(new InMemoryShardStore(), log);
             TestShard other = new TestShard(new InMemoryShardStore(), log);
             Map<Long, byte[]> written = new TreeMap<>();
@@ -88,7 +89,9 @@ final class DeterminismTest {
 
     private static List<String> replicatedRows(ShardStore store) {
         return rows(store).stream()
-                .filter(row -> !row.startsWith("[" + Keys.ENTRIES) && !row.startsWith("[" + Keys.META))
+                .filter(row -> !row.startsWith("[" + Keys.ENTRIES)
+                        && !row.startsWith("[" + Keys.META)
+                        && !row.startsWith("[" + Keys.SEGMENTS))
                 .toList();
     }
 

@@ -32,6 +32,7 @@ public final class RandomEntries {
 
     private final int boundedFrom;
     private int entries;
+    private int postingsFrom = Integer.MAX_VALUE;
 
     /** At level 1. */
     public RandomEntries(long seed) {
@@ -42,6 +43,12 @@ public final class RandomEntries {
     public RandomEntries(long seed, int boundedFrom) {
         random = new Random(seed);
         this.boundedFrom = boundedFrom;
+    }
+
+    /** Moves on to feature level 7 with this entry. */
+    public RandomEntries withPostingsFrom(int entry) {
+        postingsFrom = entry;
+        return this;
     }
 
     public ShardEntry next() {
@@ -56,7 +63,7 @@ public final class RandomEntries {
         if (random.nextInt(15) == 0) {
             entry.setTrimBeforeMs(time - random.nextInt(300));
         }
-        if (++entries == boundedFrom || policies == 1 || random.nextInt(60) == 0) {
+        if (++entries == boundedFrom || entries == postingsFrom || policies == 1 || random.nextInt(60) == 0) {
             entry.setPolicy(policy());
         }
         if (entries >= boundedFrom && random.nextInt(4) == 0) {
@@ -210,7 +217,7 @@ public final class RandomEntries {
                 ShardPolicy.newBuilder().setVersion(policies).setEpoch(7).setDedupWindowMs(400 / policies);
         policies++;
         if (entries >= boundedFrom) {
-            policy.setFeatureLevel(FeatureLevel.BOUNDED_STATE);
+            policy.setFeatureLevel(entries >= postingsFrom ? FeatureLevel.COMBINED : FeatureLevel.BOUNDED_STATE);
             policy.getRetentionBuilder().setForgetChannelsAfterMs(random.nextInt(3) * 4);
         }
         policy.getPresenceBuilder().setEnabled(random.nextInt(5) > 0).setMembersMax(4);

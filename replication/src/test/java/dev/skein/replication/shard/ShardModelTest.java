@@ -47,10 +47,14 @@ final class ShardModelTest {
     }
 
     @Test
-    void agreesWithTheModelAtLevelTwoAndAcrossTheSwitch() {
+    void agreesWithTheModelAtLaterLevelsAndAcrossTheSwitches() {
         int schedules = SCHEDULES / 3;
         for (long seed = 0; seed < schedules; seed++) {
-            run(seed, ENTRIES, new RandomEntries(seed, seed % 2 == 0 ? 1 : ENTRIES / 3));
+            run(
+                    seed,
+                    ENTRIES,
+                    new RandomEntries(seed, seed % 2 == 0 ? 1 : ENTRIES / 3)
+                            .withPostingsFrom((int) (seed % 3) * ENTRIES / 2));
         }
         for (String kind : List.of("duplicate", "SEQUENCE_TOO_OLD", "CONDITION_FAILED", "forgotten")) {
             assertTrue(kinds.getOrDefault(kind, 0) > schedules / 10, kind + " is rare: " + kinds);

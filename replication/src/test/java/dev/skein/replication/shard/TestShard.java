@@ -18,6 +18,7 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.index.IndexLimits;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
@@ -43,6 +44,9 @@ public final class TestShard {
             .setEpoch(EPOCH)
             .setDedupWindowMs(600_000)
             .build();
+
+    /** So small that short tests seal and merge segments. */
+    public static final IndexLimits SMALL_INDEX = new IndexLimits(3, 16, 128, 8 << 10);
 
     public final NavigableMap<Long, ByteString> log;
     public final ShardStore store;
@@ -75,6 +79,7 @@ public final class TestShard {
                 index -> Optional.ofNullable(log.get(index)),
                 clock(),
                 new ShardMetrics(new MetricRegistry()));
+        machine.indexer().configure(Runnable::run, SMALL_INDEX);
     }
 
     public void policy(ShardPolicy policy) {

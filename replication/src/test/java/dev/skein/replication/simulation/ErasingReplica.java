@@ -14,6 +14,7 @@ import dev.skein.replication.shard.ApplyBatch;
 import dev.skein.replication.shard.CommandOutcome;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
+import dev.skein.replication.shard.TestShard;
 import dev.skein.replication.shard.removal.ErasureBatch;
 import dev.skein.replication.shard.removal.Redactor;
 import dev.skein.replication.shard.row.ErasedBody;
@@ -175,7 +176,9 @@ final class ErasingReplica {
     }
 
     private ShardMachine open() {
-        return new ShardMachine(
+        ShardMachine opened = new ShardMachine(
                 SHARD, store, index -> Optional.ofNullable(log.get(index)), time, METRICS, Optional.of(files));
+        opened.indexer().configure(Runnable::run, TestShard.SMALL_INDEX);
+        return opened;
     }
 }

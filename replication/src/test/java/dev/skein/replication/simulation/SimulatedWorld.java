@@ -417,6 +417,6 @@ final class SimulatedWorld {
         if (random.nextInt(3) == 0) {
             policy.setRetention(Retention.newBuilder().setMessagesPerChannel(2 + random.nextInt(6)));
         }
-        return policy.setFeatureLevel(deletes ? FeatureLevel.DELETION : 0).build();
+        return policy.setFeatureLevel(deletes ? FeatureLevel.COMBINED : 0).build();
     }
 }

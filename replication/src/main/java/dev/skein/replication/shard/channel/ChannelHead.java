@@ -2,12 +2,14 @@ package dev.skein.replication.shard.channel;
 
 import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.replication.shard.index.PostingSearch;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.RecentRow;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.replication.store.StoreReader;
+import dev.skein.wire.ByteRange;
 import dev.skein.wire.ChannelKey;
 import java.util.Deque;
 import java.util.NavigableMap;
@@ -20,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class ChannelHead extends RecentRow<ChannelKey> {
 
     /** What a row takes besides {@link #open}, mostly less. */
-    private static final int NUMBERS_BYTES = 40;
+    private static final int NUMBERS_BYTES = 48;
+
+    private static final long NO_POSTINGS = Long.MAX_VALUE;
 
     /** See {@link Keys#head}. Nothing else holds the channel's name: it would be two more objects for each of them. */
     private final byte[] key;
@@ -59,34 +63,54 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
     /** Whether a reader made this head for a channel without a row. */
     boolean atFloor;
 
-    ChannelHead(String channel) {
-        key = Keys.head(channel);
+    /** Serials from this one on have postings, and earlier ones blocks. 0 once no block is left. */
+    long postedFrom = NO_POSTINGS;
+
+    // See PostingSearch.Channel.
+    long lastIndex;
+    int lastOffset;
+    long trimmedIndex;
+
+    private ChannelHead(byte[] key) {
+        this.key = key;
     }
 
     public static ChannelHead read(String channel, byte @Nullable [] row) {
-        return read(channel, row, true);
+        return read(Keys.head(channel), row, true);
     }
 
     /** Only the counters and marks, which is much cheaper. The result must not be used to find runs. */
     public static ChannelHead readWithoutRuns(String channel, byte @Nullable [] row) {
-        return read(channel, row, false);
+        return read(Keys.head(channel), row, false);
     }
 
-    private static ChannelHead read(String channel, byte @Nullable [] row, boolean withRuns) {
-        ChannelHead head = new ChannelHead(channel);
+    static ChannelHead read(byte[] key, byte @Nullable [] row, boolean withRuns) {
+        ChannelHead head = new ChannelHead(key);
         if (row != null) {
-            RowReader reader = new RowReader(row);
-            head.lastSerial = reader.number();
-            head.firstSerial = reader.number();
-            head.bytes = reader.number();
-            head.trimmedTime = reader.number();
-            head.firstBlock = reader.number();
-            long openSerial = reader.number();
-            ByteString runs = reader.bytes();
-            head.open = withRuns ? RunBlock.read(openSerial, runs.toByteArray()) : new RunBlock(openSerial);
-            head.marks = HeadMarks.read(reader);
+            head.read(new RowReader(row), withRuns);
         }
         return head;
+    }
+
+    private void read(RowReader row, boolean withRuns) {
+        lastSerial = row.number();
+        firstSerial = row.number();
+        if (firstSerial == 0) {
+            postedFrom = row.number();
+            lastIndex = row.number();
+            lastOffset = row.count();
+            trimmedIndex = row.number();
+            firstSerial = row.number();
+        }
+        bytes = row.number();
+        trimmedTime = row.number();
+        if (postedFrom != 0) {
+            firstBlock = row.number();
+            long openSerial = row.number();
+            ByteString runs = row.bytes();
+            open = withRuns ? RunBlock.read(openSerial, runs.toByteArray()) : new RunBlock(openSerial);
+        }
+        marks = HeadMarks.read(row);
     }
 
     /** The head as readers see it: a channel without a row lies at the shard's floor. */
@@ -125,30 +149,48 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
 
     @Override
     public int touch() {
-        return (int) (lastSerial + bytes) + key[key.length - 1] + open.lastByte();
+        return (int) (lastSerial + bytes) + key[key.length - 1];
     }
 
     public byte[] key() {
         return key;
     }
 
+    /** The row. A 0 in place of the first serial announces the fields of postings. */
     public byte[] value() {
-        RowWriter row = new RowWriter(NUMBERS_BYTES + open.size())
-                .number(lastSerial)
-                .number(firstSerial)
-                .number(bytes)
-                .number(trimmedTime)
-                .number(firstBlock)
-                .number(open.firstSerial())
-                .bytes(open.bytes(), 0, open.size());
+        RowWriter row = new RowWriter(NUMBERS_BYTES + open.size()).number(lastSerial);
+        if (postedFrom != NO_POSTINGS) {
+            row.number(0)
+                    .number(postedFrom)
+                    .number(lastIndex)
+                    .number(lastOffset)
+                    .number(trimmedIndex);
+        }
+        row.number(firstSerial).number(bytes).number(trimmedTime);
+        if (postedFrom != 0) {
+            row.number(firstBlock).number(open.firstSerial()).bytes(open.bytes(), 0, open.size());
+        }
         return marks.write(row).done();
     }
 
-    /** Ends the block that grows and returns its row. */
-    byte[] closeBlock() {
-        byte[] row = open.row();
-        open.next(lastSerial + 1);
-        return row;
+    /** The channel's newest run is a posting at this offset of its entry's row. */
+    void posted(Run run, int offset) {
+        if (run.firstSerial() == firstSerial) {
+            postedFrom = 0;
+            trimmedIndex = run.index();
+        }
+        postedFrom = Math.min(postedFrom, run.firstSerial());
+        lastIndex = run.index();
+        lastOffset = offset;
+    }
+
+    PostingSearch.Channel postings() {
+        return new PostingSearch.Channel(
+                name(), Math.max(firstSerial, postedFrom), trimmedIndex, lastIndex, lastOffset);
+    }
+
+    ByteRange name() {
+        return new ByteRange(key, Keys.HEAD_NAME_AT, key.length - 1);
     }
 
     /** Whether the head has a row. One that has none may be of a channel that was forgotten: all its runs are dead. */

@@ -1,10 +1,10 @@
 package dev.skein.replication.shard.channel;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.RecentRows;
-import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.replication.shard.row.StateBrokenException;
 import dev.skein.wire.ChannelKey;
 import java.util.ArrayDeque;
@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
 
@@ -28,11 +27,11 @@ public final class ChannelTable {
     /** A table's heads in memory, at least. */
     private static final int RECENT_MIN = 2_048;
 
-    /**
-     * Heads of all tables together: an eighth of the heap. A channel that isn't among them costs a read of the store when it gets a message; with 100,000 channels in turn a
-     * cluster took 39,000 messages a second with the least, 60,000 with all of them in memory.
-     */
-    private static final long ALL_MAX = Runtime.getRuntime().maxMemory() / 8 / HEAD_BYTES;
+    /** Decoded heads of all tables together: a sixteenth of the heap. */
+    private static final long ALL_MAX = Runtime.getRuntime().maxMemory() / 16 / HEAD_BYTES;
+
+    /** Of a channel's oldest postings, so many are kept decoded for its limits. */
+    private static final int OLDEST_RUNS_MAX = 16;
 
     /** The process's tables, as long as anybody uses them. */
     private static final Set<ChannelTable> TABLES =
@@ -41,7 +40,7 @@ public final class ChannelTable {
     private final PendingWrites writes;
     private final Progress progress;
     final GapTable gaps;
-    private final RecentRows<ChannelKey, ChannelHead> heads = new RecentRows<>(ChannelTable::recentMax, this::stored);
+    private final RecentRows<ChannelKey, ChannelHead> heads = new RecentRows<>(this::recentMax, this::stored);
 
     /** The entry's runs, one for each channel. */
     private final List<RunBuilder> ofEntry = new ArrayList<>();
@@ -53,13 +52,21 @@ public final class ChannelTable {
         TABLES.add(this);
     }
 
-    private static int recentMax() {
-        return (int) Math.max(RECENT_MIN, ALL_MAX / TABLES.size());
+    /** Decoding a head costs less than keeping it, unless it has a growing block, or limits need its oldest runs. */
+    private int recentMax() {
+        boolean plain = progress.hasLevel(FeatureLevel.COMBINED)
+                && !ChannelLimits.of(progress.policy).trims()
+                && !progress.policy.getRetention().getLatestPerKey();
+        return plain ? RECENT_MIN : (int) Math.max(RECENT_MIN, ALL_MAX / TABLES.size());
     }
 
     /** The channel's head; an empty one when it has had no message. */
     public ChannelHead head(String channel) {
         return heads.get(ChannelKey.of(channel));
+    }
+
+    ChannelHead head(EntryRuns.Name run) {
+        return heads.get(ChannelKey.of(run.name()));
     }
 
     /** The channel's head, which is about to be changed. */
@@ -90,9 +97,9 @@ public final class ChannelTable {
         progress.digest.add(progress.serialFloor);
     }
 
-    private ChannelHead stored(ChannelKey key) {
-        String channel = key.toString();
-        return ChannelHead.read(channel, writes.get(Keys.head(channel)));
+    private ChannelHead stored(ChannelKey channel) {
+        byte[] key = Keys.head(channel);
+        return ChannelHead.read(key, writes.get(key), true);
     }
 
     /** The heads of a section's channels, by part. */
@@ -140,21 +147,20 @@ public final class ChannelTable {
     }
 
     /** Indexes the entry's messages; returns the channels that got some. */
-    public List<ChannelHead> endEntry() {
+    public List<ChannelHead> endEntry(SliceLocator locator) {
         heads.trim();
         if (ofEntry.isEmpty()) {
             return List.of();
         }
         List<ChannelHead> touched = new ArrayList<>(ofEntry.size());
-        RowWriter row = EntryRuns.begin(progress.logTime, ofEntry.size());
+        EntryIndexer indexer = new EntryIndexer(writes, progress, progress.logTime, ofEntry.size(), locator);
         for (RunBuilder run : ofEntry) {
             ChannelHead head = run.head;
             head.runOfEntry = 0;
-            index(run);
-            EntryRuns.add(row, head, run.firstSerial);
+            indexer.add(head, run.build(progress.index, progress.logTime));
             touched.add(head);
         }
-        writes.append(Keys.numbered(Keys.ENTRIES, progress.index), row.done());
+        indexer.finish();
         ofEntry.clear();
         return touched;
     }
@@ -162,7 +168,7 @@ public final class ChannelTable {
     /** The oldest run of a channel that retains some. */
     Run oldest(ChannelHead head) {
         if (head.oldest == null) {
-            head.oldest = lookUpOldest(head);
+            head.oldest = head.postedFrom == 0 ? oldestPostings(head) : lookUpOldest(head);
         }
         Run run = head.oldest.peek();
         if (run == null || run.firstSerial() != head.firstSerial) {
@@ -174,41 +180,29 @@ public final class ChannelTable {
 
     /** Whether retention has not removed a run yet. */
     boolean isRetained(EntryRuns.Name run) {
-        return head(run.channel()).retains(run.firstSerial());
+        return head(run).retains(run.firstSerial());
     }
 
-    /** Takes the oldest run away from its channel, and returns it. */
-    Run trim(ChannelHead head) {
-        Run run = oldest(head);
+    /** Takes the oldest run away from its channel. */
+    void trim(ChannelHead head, Run run) {
         takeOldest(head);
         head.firstSerial = run.lastSerial() + 1;
         head.bytes -= run.bytes();
         head.trimmedTime = run.timeMillis();
-        if (head.isEmpty()) {
+        if (head.postedFrom == 0) {
+            head.trimmedIndex = run.index();
+        } else if (head.isEmpty() || head.firstSerial == head.postedFrom) {
             removeBlock(head);
             head.open = new RunBlock(head.firstSerial);
+            head.postedFrom = head.isEmpty() ? head.postedFrom : 0;
         }
         heads.changed(head);
         progress.digest.add(run.index());
         progress.digest.add(head.firstSerial);
-        return run;
     }
 
     public void settle() {
         heads.settle(head -> writes.change(head.key(), head.value()));
-    }
-
-    private void index(RunBuilder run) {
-        ChannelHead head = run.head;
-        run.addTo(head.open, progress.index, progress.logTime);
-        closeIfFull(head);
-    }
-
-    void closeIfFull(ChannelHead head) {
-        if (head.open.isFull()) {
-            byte[] key = Keys.run(head.key(), head.open.firstSerial());
-            writes.append(key, head.closeBlock());
-        }
     }
 
     /** What is left of the first block; when nothing is, the block goes and the next one is the first. */
@@ -232,11 +226,16 @@ public final class ChannelTable {
     }
 
     private static void takeOldest(ChannelHead head) {
-        Deque<Run> oldest = Objects.requireNonNull(head.oldest);
-        oldest.remove();
-        if (oldest.isEmpty()) {
-            head.oldest = null;
+        Deque<Run> oldest = head.oldest;
+        if (oldest != null) {
+            oldest.remove();
+            head.oldest = oldest.isEmpty() ? null : oldest;
         }
+    }
+
+    private Deque<Run> oldestPostings(ChannelHead head) {
+        List<Run> runs = RunCursor.block(writes, head, head.firstSerial);
+        return new ArrayDeque<>(runs.subList(0, Math.min(runs.size(), OLDEST_RUNS_MAX)));
     }
 
     private List<Run> firstBlock(ChannelHead head) {

@@ -157,10 +157,10 @@ public final class DeadEntries {
     }
 
     private boolean startsReadable(EntryRuns.Name run) {
-        return channels.isRetained(run) && !Gaps.hides(writes, channels.head(run.channel()), run.firstSerial());
+        return channels.isRetained(run) && !Gaps.hides(writes, channels.head(run), run.firstSerial());
     }
 
     private boolean isReadable(EntryRuns.Name run) {
-        return Gaps.isReadable(writes, channels.head(run.channel()), run.firstSerial());
+        return Gaps.isReadable(writes, channels.head(run), run);
     }
 }

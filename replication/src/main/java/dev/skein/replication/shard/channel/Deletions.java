@@ -83,21 +83,20 @@ public final class Deletions {
         if (first > last) {
             return;
         }
-        try (RunCursor runs = RunCursor.up(writes, head, first)) {
-            long next = first;
-            for (int seen = 0; next <= last; seen++) {
-                Run run = runs.next();
-                if (seen == RUNS_LOOKED_UP_MAX) {
-                    journal.serials(head.channel(), next, last);
-                    dead.suspectFrom(run.index());
-                    return;
-                }
-                if (!run.slices().isEmpty()) {
-                    keys.forget(head, run, first, last);
-                    lost(run.index());
-                }
-                next = run.lastSerial() + 1;
+        RunCursor runs = RunCursor.up(writes, head, first);
+        long next = first;
+        for (int seen = 0; next <= last; seen++) {
+            Run run = runs.next();
+            if (seen == RUNS_LOOKED_UP_MAX) {
+                journal.serials(head.channel(), next, last);
+                dead.suspectFrom(run.index());
+                return;
             }
+            if (!run.slices().isEmpty()) {
+                keys.forget(head, run, first, last);
+                lost(run.index());
+            }
+            next = run.lastSerial() + 1;
         }
     }
 

@@ -1,12 +1,17 @@
 package dev.skein.replication.shard.channel;
 
+import dev.skein.replication.shard.index.Posting;
+import dev.skein.replication.shard.index.PostingRow;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.wire.ByteRange;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The runs that an entry made, in a row of {@link Keys#ENTRIES}. Written once: a run that retention took alone, by count or bytes, stays
@@ -20,10 +25,26 @@ public record EntryRuns(long timeMillis, List<Name> runs) {
     /**
      * Which run.
      *
-     * @param channel full name
+     * @param name of the channel
      * @param firstSerial of the run
+     * @param posting null below feature level 7
      */
-    public record Name(String channel, long firstSerial) {}
+    public record Name(ByteRange name, long firstSerial, @Nullable Posting posting) {
+
+        private static Name of(PostingRow.Linked linked) {
+            return new Name(linked.channel(), linked.posting().firstSerial(), linked.posting());
+        }
+
+        /** The full name, decoded with each call. */
+        public String channel() {
+            return new String(name.array(), name.from(), name.size(), StandardCharsets.UTF_8);
+        }
+
+        /** Null if only the channel's blocks have it. */
+        public @Nullable Run run() {
+            return posting == null ? null : PostingBody.decode(posting);
+        }
+    }
 
     private static final int NUMBERS_BYTES = 12;
 
@@ -39,8 +60,7 @@ public record EntryRuns(long timeMillis, List<Name> runs) {
     }
 
     static void add(RowWriter row, ChannelHead head, long firstSerial) {
-        byte[] key = head.key();
-        row.bytes(key, Keys.HEAD_NAME_AT, key.length - Keys.HEAD_NAME_AT - 1).number(firstSerial);
+        row.bytes(head.name()).number(firstSerial);
     }
 
     /**
@@ -62,10 +82,13 @@ public record EntryRuns(long timeMillis, List<Name> runs) {
 
     /** Whether any run in a row passes a test; reads no further than that run. */
     public static boolean anyRun(byte[] row, Predicate<Name> test) {
+        if (PostingRow.hasPostings(row)) {
+            return new PostingRow(row).anyMatch(linked -> test.test(Name.of(linked)));
+        }
         RowReader reader = new RowReader(row);
         reader.number();
         for (int left = reader.count(2); left > 0; left--) {
-            if (test.test(new Name(reader.text(), reader.number()))) {
+            if (test.test(new Name(reader.range(), reader.number(), null))) {
                 return true;
             }
         }
@@ -73,13 +96,8 @@ public record EntryRuns(long timeMillis, List<Name> runs) {
     }
 
     public static EntryRuns read(byte[] row) {
-        RowReader reader = new RowReader(row);
-        long time = reader.number();
-        int count = reader.count(2);
-        List<Name> runs = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            runs.add(new Name(reader.text(), reader.number()));
-        }
-        return new EntryRuns(time, runs);
+        List<Name> runs = new ArrayList<>();
+        anyRun(row, run -> !runs.add(run));
+        return new EntryRuns(timeMillis(row), runs);
     }
 }

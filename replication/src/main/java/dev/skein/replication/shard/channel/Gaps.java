@@ -2,6 +2,7 @@ package dev.skein.replication.shard.channel;
 
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.replication.shard.index.Posting;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
@@ -94,6 +95,15 @@ public final class Gaps {
         return countOutside(
                         view, head, runStart, RunCursor.at(view, head, runStart).lastSerial())
                 > 0;
+    }
+
+    /** The same for a run of an entry's row. A posting needs no lookup in the index. */
+    public static boolean isReadable(StoreReader view, ChannelHead head, EntryRuns.Name run) {
+        Posting posting = run.posting();
+        return posting == null
+                ? isReadable(view, head, run.firstSerial())
+                : head.retains(run.firstSerial())
+                        && countOutside(view, head, run.firstSerial(), posting.lastSerial()) > 0;
     }
 
     /** Whether a serial is in a gap. */

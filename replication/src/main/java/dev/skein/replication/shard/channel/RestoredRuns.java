@@ -2,13 +2,13 @@ package dev.skein.replication.shard.channel;
 
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.Position;
-import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
-import dev.skein.replication.shard.row.RowWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Indexes restored messages under their own serials and times. Unlike a publish, one entry may add many runs to a
@@ -21,10 +21,11 @@ public final class RestoredRuns {
     private final ChannelTable channels;
     private final GapTable gaps;
 
-    private record Indexed(ChannelHead head, long firstSerial) {}
+    private record Indexed(ChannelHead head, Run run) {}
 
     // Of the present entry.
     private final List<Indexed> indexed = new ArrayList<>();
+    private final Map<ChannelHead, Run> newest = new HashMap<>();
     private long newestMillis;
     private MessageDetails.Builder details = new MessageDetails.Builder();
 
@@ -64,12 +65,7 @@ public final class RestoredRuns {
         }
         ChannelHead head = growing(channel);
         if (lastSerial > head.lastSerial) {
-            skipTo(
-                    head,
-                    lastSerial,
-                    head.isEmpty()
-                            ? 0
-                            : RunCursor.at(writes, head, head.lastSerial).timeMillis());
+            skipTo(head, lastSerial, head.isEmpty() ? 0 : newestRun(head).timeMillis());
         }
         // An empty channel's idle time counts from this.
         long trimmed = trimmedMillis == 0 && head.isEmpty() ? progress.logTime : trimmedMillis;
@@ -86,11 +82,17 @@ public final class RestoredRuns {
         if (indexed.isEmpty()) {
             return;
         }
-        RowWriter row = EntryRuns.begin(newestMillis, indexed.size());
-        indexed.forEach(run -> EntryRuns.add(row, run.head(), run.firstSerial()));
-        writes.append(Keys.numbered(Keys.ENTRIES, progress.index), row.done());
+        EntryIndexer indexer = new EntryIndexer(writes, progress, newestMillis, indexed.size(), SliceLocator.NONE);
+        indexed.forEach(each -> indexer.add(each.head(), each.run()));
+        indexer.finish();
+        newest.clear();
         indexed.clear();
         newestMillis = 0;
+    }
+
+    private Run newestRun(ChannelHead head) {
+        Run ofEntry = newest.get(head);
+        return ofEntry != null ? ofEntry : RunCursor.at(writes, head, head.lastSerial);
     }
 
     private ChannelHead growing(String channel) {
@@ -117,12 +119,11 @@ public final class RestoredRuns {
     private void index(ChannelHead head, Run run) {
         head.lastSerial = run.lastSerial();
         head.bytes += run.bytes();
-        head.open.add(run);
         if (run.expires()) {
             head.marks = head.marks.withLastExpiring(run.lastSerial());
         }
-        channels.closeIfFull(head);
-        indexed.add(new Indexed(head, run.firstSerial()));
+        newest.put(head, run);
+        indexed.add(new Indexed(head, run));
         newestMillis = Math.max(newestMillis, run.timeMillis());
         progress.digest.add(Arrays.hashCode(head.key()));
         progress.digest.add(run.lastSerial());

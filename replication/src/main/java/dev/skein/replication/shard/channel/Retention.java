@@ -135,7 +135,8 @@ public final class Retention {
     private long trimCleared(ChannelHead head, long runsMax) {
         long runs = 0;
         for (; runs < runsMax && startsWithClearedRun(head); runs++) {
-            Run run = takeOldest(head);
+            Run run = channels.oldest(head);
+            take(head, run);
             dead.suspect(run.index());
             journal.entry(run.index());
         }
@@ -181,7 +182,8 @@ public final class Retention {
     private long enforce(ChannelHead head, long runsMax) {
         long runs = 0;
         for (; runs < runsMax && limits.isExceeded(head) && rules.isSurplus(head, channels.oldest(head)); runs++) {
-            Run run = trim(head);
+            Run run = channels.oldest(head);
+            trim(head, run);
             if (progress.isBounded()) {
                 dead.suspect(run.index());
             }
@@ -274,7 +276,7 @@ public final class Retention {
 
     /** For a run of the oldest entry. */
     private boolean trimIfRetained(EntryRuns.Name name) {
-        ChannelHead head = channels.head(name.channel());
+        ChannelHead head = channels.head(name);
         if (!head.retains(name.firstSerial())) {
             return false;
         }
@@ -282,14 +284,15 @@ public final class Retention {
             throw new StateBrokenException("channel " + name.channel() + " starts at " + head.firstSerial
                     + " but the oldest entry with it at " + name.firstSerial());
         }
-        trim(head);
+        Run posted = name.run();
+        trim(head, posted != null ? posted : channels.oldest(head));
         return true;
     }
 
-    private Run trim(ChannelHead head) {
+    private void trim(ChannelHead head, Run run) {
         long readable = head.firstReadable();
-        rules.discount(head, channels.oldest(head));
-        Run run = takeOldest(head);
+        rules.discount(head, run);
+        take(head, run);
         if (run.lastSerial() >= readable) {
             listener.trimmed(head, run, readable);
             totals.batch().add(head, run);
@@ -299,14 +302,12 @@ public final class Retention {
                 leftOver.add(head.channel());
             }
         }
-        return run;
     }
 
-    private Run takeOldest(ChannelHead head) {
-        Run run = channels.trim(head);
+    private void take(ChannelHead head, Run run) {
+        channels.trim(head, run);
         keys.forget(head, run, run.firstSerial(), run.lastSerial());
         totals.add();
-        return run;
     }
 
     public boolean limitsChannels() {

@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Neighbouring runs of a channel, stored together: a row for each run would be most of what applying to many channels costs. The block
+ * The index below feature level 7. Neighbouring runs of a channel, stored together:
+ * a row for each run would be most of what applying to many channels costs. The block
  * that still grows is part of its channel's {@link ChannelHead}; a full one becomes a row of {@code Keys.RUNS}. In the row, index, time
  * and shard serial are differences to the run before. A block writes its row as it grows.
  */
@@ -37,6 +38,7 @@ public final class RunBlock extends RowWriter {
      * @param firstSerial that the first run will have
      */
     public RunBlock(long firstSerial) {
+        super(0);
         this.firstSerial = firstSerial;
     }
 
@@ -52,7 +54,7 @@ public final class RunBlock extends RowWriter {
 
     public static RunBlock read(long firstSerial, byte[] row) {
         RunBlock block = new RunBlock(firstSerial);
-        runs(firstSerial, row).forEach(block::add);
+        block.raw(row, 0, row.length);
         return block;
     }
 
@@ -76,6 +78,12 @@ public final class RunBlock extends RowWriter {
     }
 
     public void add(Run run) {
+        if (runs == 0 && size() > 0) {
+            // A block that was read is decoded only when it grows.
+            List<Run> earlier = runs();
+            next(firstSerial);
+            earlier.forEach(this::add);
+        }
         beginRun(
                 run.index(),
                 run.timeMillis(),
@@ -89,12 +97,12 @@ public final class RunBlock extends RowWriter {
         shardSerial = run.lastShardSerial();
     }
 
-    static long countField(int messages, MessageDetails details) {
+    private static long countField(int messages, MessageDetails details) {
         return details.isEmpty() ? messages : messages | DETAILED;
     }
 
     /** Adds a run, see {@link Run}, whose slices and details must follow. */
-    void beginRun(long ofIndex, long ofTimeMillis, long countField, long bytes, int slices) {
+    private void beginRun(long ofIndex, long ofTimeMillis, long countField, long bytes, int slices) {
         number(ofIndex - index)
                 .number(ofTimeMillis - timeMillis)
                 .number(countField)
@@ -106,7 +114,7 @@ public final class RunBlock extends RowWriter {
     }
 
     /** Adds a slice of the last run, see {@link Slice}. */
-    void slice(long section, long ordinal, long messages, long ofShardSerial) {
+    private void slice(long section, long ordinal, long messages, long ofShardSerial) {
         number(section).number(ordinal).number(messages).number(ofShardSerial - shardSerial);
         shardSerial = ofShardSerial;
     }

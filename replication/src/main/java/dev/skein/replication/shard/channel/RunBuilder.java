@@ -9,6 +9,7 @@ public final class RunBuilder {
 
     final ChannelHead head;
     final long firstSerial;
+
     private int count;
     private long bytes;
     private MessageDetails.@Nullable Builder details;
@@ -57,17 +58,19 @@ public final class RunBuilder {
         shardSerial = ofShardSerial;
     }
 
-    /** Puts the run at a block's end. */
-    void addTo(RunBlock block, long index, long timeMillis) {
-        MessageDetails known = details == null ? MessageDetails.NONE : details.build(count);
-        block.beginRun(
-                index, timeMillis, RunBlock.countField(count, known), bytes, earlier == null ? 1 : earlier.size() + 1);
+    /** Called once, when the entry has no more messages. */
+    Run build(long index, long timeMillis) {
+        Slice last = new Slice(section, ordinal, messages, shardSerial);
         if (earlier != null) {
-            for (Slice slice : earlier) {
-                block.slice(slice.section(), slice.ordinal(), slice.count(), slice.shardSerial());
-            }
+            earlier.add(last);
         }
-        block.slice(section, ordinal, messages, shardSerial);
-        known.write(block);
+        return new Run(
+                firstSerial,
+                index,
+                timeMillis,
+                count,
+                bytes,
+                earlier == null ? List.of(last) : earlier,
+                details == null ? MessageDetails.NONE : details.build(count));
     }
 }

@@ -1,76 +1,54 @@
 package dev.skein.replication.shard.channel;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import dev.skein.replication.shard.index.Posting;
+import dev.skein.replication.shard.index.PostingSearch;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.StateBrokenException;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A channel's runs in one view of the state, from the one with a retained serial on, upwards or downwards: full blocks and the one that grows. */
-public final class RunCursor implements AutoCloseable {
+/** A channel's runs in one view of the state, from the one with a retained serial on, upwards or downwards. */
+public final class RunCursor {
 
+    private final StoreReader view;
     private final ChannelHead head;
     private final boolean down;
-    private final Deque<Run> runs = new ArrayDeque<>();
+    private long serial;
+    private Iterator<Run> runs = Collections.emptyIterator();
+    private @Nullable PostingSearch postings;
 
-    /** Full blocks still to come; none when the cursor is past them. */
-    private @Nullable Cursor blocks;
-
-    private RunCursor(ChannelHead head, boolean down) {
+    private RunCursor(StoreReader view, ChannelHead head, long serial, boolean down) {
+        this.view = view;
         this.head = head;
+        this.serial = serial;
         this.down = down;
     }
 
     /** Starts at the run that holds the serial. */
     public static RunCursor up(StoreReader view, ChannelHead head, long serial) {
-        RunCursor cursor = new RunCursor(head, false);
-        if (serial >= head.open.firstSerial()) {
-            cursor.take(head.open.runs());
-        } else {
-            cursor.blocks =
-                    view.ascending(Keys.run(head.key(), blockOf(view, head, serial)), Keys.runsEnd(head.channel()));
-        }
-        cursor.skipTo(serial);
-        return cursor;
+        return new RunCursor(view, head, serial, false);
     }
 
     /** Starts at the run that holds the serial. */
     public static RunCursor down(StoreReader view, ChannelHead head, long serial) {
-        RunCursor cursor = new RunCursor(head, true);
-        if (serial >= head.open.firstSerial()) {
-            cursor.take(head.open.runs());
-        }
-        cursor.blocks = stored(view, head, serial);
-        cursor.skipTo(serial);
-        return cursor;
+        return new RunCursor(view, head, serial, true);
     }
 
     /** The run that holds a retained serial. */
     public static Run at(StoreReader view, ChannelHead head, long serial) {
-        for (Run run : block(view, head, serial)) {
-            if (holds(run, serial)) {
-                return run;
-            }
-        }
-        throw notIndexed(head, serial);
+        return up(view, head, serial).next();
     }
 
-    static StateBrokenException notIndexed(ChannelHead head, long serial) {
-        return new StateBrokenException("serial " + serial + " of " + head.channel() + " is retained but not indexed");
-    }
-
-    /** The runs of the block that holds a retained serial, ascending. */
+    /** That run, and the later ones that the same lookup finds. */
     public static List<Run> block(StoreReader view, ChannelHead head, long serial) {
-        if (serial >= head.open.firstSerial()) {
-            return head.open.runs();
-        }
-        try (Cursor found = stored(view, head, serial)) {
-            return found.next() ? RunBlock.runs(Keys.lastNumber(found.key()), found.value()) : List.of();
-        }
+        return up(view, head, serial).lookUp();
     }
 
     /** The first retained serial whose time is not before this one, by binary search: times never decrease. */
@@ -88,67 +66,48 @@ public final class RunCursor implements AutoCloseable {
         return from;
     }
 
-    /** @throws StateBrokenException when there is none, or it doesn't follow the one before: only retained serials may be asked for */
+    static StateBrokenException notIndexed(ChannelHead head, long serial) {
+        return new StateBrokenException("serial " + serial + " of " + head.channel() + " is retained but not indexed");
+    }
+
+    /** @throws StateBrokenException when there is none: only retained serials may be asked for */
     public Run next() {
-        fill();
-        Run run = runs.poll();
-        if (run == null) {
-            throw new StateBrokenException(head.channel() + " has retained messages that aren't indexed");
+        if (!runs.hasNext()) {
+            runs = lookUp().iterator();
         }
+        Run run = runs.next();
+        if (serial < run.firstSerial() || serial > run.lastSerial()) {
+            throw notIndexed(head, serial);
+        }
+        serial = down ? run.firstSerial() - 1 : run.lastSerial() + 1;
         return run;
     }
 
-    @Override
-    public void close() {
-        if (blocks != null) {
-            blocks.close();
+    private List<Run> lookUp() {
+        if (serial < head.postedFrom) {
+            return fromSerial(storedBlock(), Run::lastSerial);
         }
+        if (postings == null) {
+            postings = new PostingSearch(view, head.postings());
+        }
+        return Lists.transform(fromSerial(postings.find(serial, down), Posting::lastSerial), PostingBody::decode);
     }
 
-    private void skipTo(long serial) {
-        fill();
-        while (!runs.isEmpty() && !holds(runs.peek(), serial)) {
-            runs.poll();
-        }
-        if (runs.isEmpty()) {
-            close();
+    /** The part of an ascending list that the cursor has yet to pass, in its direction. */
+    private <T> List<T> fromSerial(List<T> found, ToLongFunction<T> lastSerial) {
+        int at = Iterables.indexOf(found, each -> lastSerial.applyAsLong(each) >= serial);
+        if (at < 0) {
             throw notIndexed(head, serial);
         }
+        return down ? Lists.reverse(found.subList(0, at + 1)) : found.subList(at, found.size());
     }
 
-    private static boolean holds(Run run, long serial) {
-        return run.firstSerial() <= serial && serial <= run.lastSerial();
-    }
-
-    private void fill() {
-        if (!runs.isEmpty()) {
-            return;
+    private List<Run> storedBlock() {
+        if (serial >= head.open.firstSerial()) {
+            return head.open.runs();
         }
-        if (blocks != null && blocks.next()) {
-            take(RunBlock.runs(Keys.lastNumber(blocks.key()), blocks.value()));
-        } else if (blocks != null && !down) {
-            blocks.close();
-            blocks = null;
-            take(head.open.runs());
+        try (Cursor found = view.descending(Keys.run(head.key(), head.firstBlock), Keys.run(head.key(), serial + 1))) {
+            return found.next() ? RunBlock.runs(Keys.lastNumber(found.key()), found.value()) : List.of();
         }
-    }
-
-    private void take(List<Run> block) {
-        if (down) {
-            Collections.reverse(block);
-        }
-        runs.addAll(block);
-    }
-
-    /** First serial of the full block with a serial. */
-    private static long blockOf(StoreReader view, ChannelHead head, long serial) {
-        try (Cursor found = stored(view, head, serial)) {
-            return found.next() ? Keys.lastNumber(found.key()) : serial;
-        }
-    }
-
-    /** Full blocks downwards, from the one with a serial on. */
-    private static Cursor stored(StoreReader view, ChannelHead head, long serial) {
-        return view.descending(Keys.run(head.key(), head.firstBlock), Keys.run(head.key(), serial + 1));
     }
 }

@@ -12,6 +12,7 @@ import dev.skein.replication.shard.read.ChannelReader;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
+import java.util.Objects;
 
 /** Finds the oldest retained message that a group is not done with, from the index alone. */
 final class Backlog {
@@ -74,7 +75,7 @@ final class Backlog {
         if (!head.retains(name.firstSerial())) {
             return NONE;
         }
-        Run run = RunCursor.at(view, head, name.firstSerial());
+        Run run = Objects.requireNonNullElseGet(name.run(), () -> RunCursor.at(view, head, name.firstSerial()));
         return readableFrom(view, head, run.firstSerialAbove(shardSerial)) <= run.lastSerial()
                 ? run.timeMillis()
                 : NONE;

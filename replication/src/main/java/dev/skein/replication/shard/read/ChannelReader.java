@@ -131,7 +131,7 @@ public final class ChannelReader {
                 Cursor rows = retained(view, entries.from())) {
             while (rows.next() && Keys.number(rows.key()) <= entries.to()) {
                 for (EntryRuns.Name run : EntryRuns.read(rows.value()).runs()) {
-                    if (Gaps.isReadable(view, head(view, run.channel()), run.firstSerial())) {
+                    if (Gaps.isReadable(view, head(view, run.channel()), run)) {
                         return true;
                     }
                 }

@@ -33,12 +33,11 @@ final class Dump {
         if (head.isEmpty()) {
             return;
         }
-        try (RunCursor runs = RunCursor.up(view, head, head.firstSerial)) {
-            for (long next = head.firstSerial; next <= head.lastSerial; ) {
-                Run run = runs.next();
-                run(head, run);
-                next = run.lastSerial() + 1;
-            }
+        RunCursor runs = RunCursor.up(view, head, head.firstSerial);
+        for (long next = head.firstSerial; next <= head.lastSerial; ) {
+            Run run = runs.next();
+            run(head, run);
+            next = run.lastSerial() + 1;
         }
     }
 

@@ -37,7 +37,7 @@ public final class IndexedRuns {
         for (EntryRuns.Name name : entry.runs()) {
             Channel channel = channel(name.channel());
             if (channel.head.retains(name.firstSerial())) {
-                Run run = channel.run(name.firstSerial());
+                Run run = channel.run(name);
                 runs.add(new IndexedRun(name.channel(), run, channel.gaps(run)));
             }
         }
@@ -48,7 +48,7 @@ public final class IndexedRuns {
     @Nullable
     Run retained(EntryRuns.Name name) {
         Channel channel = channel(name.channel());
-        return channel.head.retains(name.firstSerial()) ? channel.run(name.firstSerial()) : null;
+        return channel.head.retains(name.firstSerial()) ? channel.run(name) : null;
     }
 
     /** Whether a channel's head alone shows that a range of its serials can be read. */
@@ -63,7 +63,7 @@ public final class IndexedRuns {
             Channel channel = channel(name.channel());
             if (!channel.head.retains(name.firstSerial())
                     || (channel.head.mayHaveGapsThrough(Long.MAX_VALUE)
-                            && !channel.gaps(channel.run(name.firstSerial())).isEmpty())) {
+                            && !channel.gaps(channel.run(name)).isEmpty())) {
                 return true;
             }
         }
@@ -96,7 +96,12 @@ public final class IndexedRuns {
             this.head = ChannelHead.readWithoutRuns(name, row);
         }
 
-        Run run(long firstSerial) {
+        Run run(EntryRuns.Name name) {
+            Run posted = name.run();
+            return posted != null ? posted : fromBlock(name.firstSerial());
+        }
+
+        private Run fromBlock(long firstSerial) {
             if (block.isEmpty()
                     || firstSerial < block.get(0).firstSerial()
                     || firstSerial > block.get(block.size() - 1).firstSerial()) {

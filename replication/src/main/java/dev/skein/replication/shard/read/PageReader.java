@@ -101,14 +101,13 @@ final class PageReader {
     /** Takes retained messages outside gaps; returns the first serial that it did not take. */
     private long messagesUp(long first, long last) {
         long next = first;
-        try (RunCursor runs = RunCursor.up(view, head, next)) {
-            while (next <= last && !page.hasCostEnough()) {
-                Run run = runs.next();
-                RunMessages messages = messages(run);
-                for (; next <= Math.min(last, run.lastSerial()); next++) {
-                    if (!page.take(messages.at(next))) {
-                        return next;
-                    }
+        RunCursor runs = RunCursor.up(view, head, next);
+        while (next <= last && !page.hasCostEnough()) {
+            Run run = runs.next();
+            RunMessages messages = messages(run);
+            for (; next <= Math.min(last, run.lastSerial()); next++) {
+                if (!page.take(messages.at(next))) {
+                    return next;
                 }
             }
         }
@@ -117,14 +116,13 @@ final class PageReader {
 
     private long messagesDown(long last, long first) {
         long next = last;
-        try (RunCursor runs = RunCursor.down(view, head, next)) {
-            while (next >= first && !page.hasCostEnough()) {
-                Run run = runs.next();
-                RunMessages messages = messages(run);
-                for (; next >= Math.max(first, run.firstSerial()); next--) {
-                    if (!page.take(messages.at(next))) {
-                        return next;
-                    }
+        RunCursor runs = RunCursor.down(view, head, next);
+        while (next >= first && !page.hasCostEnough()) {
+            Run run = runs.next();
+            RunMessages messages = messages(run);
+            for (; next >= Math.max(first, run.firstSerial()); next--) {
+                if (!page.take(messages.at(next))) {
+                    return next;
                 }
             }
         }

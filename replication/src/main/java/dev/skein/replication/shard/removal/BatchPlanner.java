@@ -140,12 +140,11 @@ final class BatchPlanner {
         long first = Math.max(range.first(), head.firstSerial);
         long next = range.last();
         if (head.retains(next)) {
-            try (RunCursor runs = RunCursor.down(view, head, next)) {
-                for (; next >= first && hasRoom(); steps++) {
-                    Run run = runs.next();
-                    entries.add(run.index());
-                    next = run.firstSerial() - 1;
-                }
+            RunCursor runs = RunCursor.down(view, head, next);
+            for (; next >= first && hasRoom(); steps++) {
+                Run run = runs.next();
+                entries.add(run.index());
+                next = run.firstSerial() - 1;
             }
         }
         if (next < range.first()) {

@@ -79,6 +79,9 @@ public final class Keys {
     /** Raft index to the first of the entries up to it that may lack a row of {@link #EXPIRIES}. */
     public static final byte EXPIRY_SCANS = 'W';
 
+    /** Segment, then channel and serial, to a block of postings; the table byte alone to the list of segments. Local. */
+    public static final byte SEGMENTS = 's';
+
     /** Where the name is in a key of {@link #HEADS}; one byte follows it. */
     public static final int HEAD_NAME_AT = 1;
 
@@ -105,6 +108,13 @@ public final class Keys {
 
     public static byte[] head(String channel) {
         return named(HEADS, channel, 0).array();
+    }
+
+    public static byte[] head(ChannelKey channel) {
+        byte[] key = new byte[HEAD_NAME_AT + channel.size() + 1];
+        key[0] = HEADS;
+        channel.copyTo(key, HEAD_NAME_AT);
+        return key;
     }
 
     /** Where the heads of channels begin whose names begin so. */

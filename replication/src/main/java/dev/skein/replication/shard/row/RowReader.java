@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.row;
 
 import com.google.protobuf.ByteString;
+import dev.skein.wire.ByteRange;
 import java.nio.charset.StandardCharsets;
 
 /** Reads what {@link RowWriter} wrote. A row that ends early is a broken state. */
@@ -11,6 +12,26 @@ public final class RowReader {
 
     public RowReader(byte[] bytes) {
         this.bytes = bytes;
+    }
+
+    /** Starts at an offset. */
+    public RowReader(byte[] bytes, int at) {
+        this(bytes);
+        if (at < 0 || at > bytes.length) {
+            throw broken();
+        }
+        this.at = at;
+    }
+
+    public int position() {
+        return at;
+    }
+
+    /** Like {@link #bytes}, without a copy. */
+    public ByteRange range() {
+        int length = count(1);
+        at += length;
+        return new ByteRange(bytes, at - length, at);
     }
 
     public long number() {

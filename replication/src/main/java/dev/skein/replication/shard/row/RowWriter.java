@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.row;
 
 import com.google.protobuf.ByteString;
+import dev.skein.wire.ByteRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -69,7 +70,15 @@ public class RowWriter {
 
     /** A part of an array, with its length before it. */
     public RowWriter bytes(byte[] value, int from, int length) {
-        number(length);
+        return number(length).raw(value, from, length);
+    }
+
+    public RowWriter bytes(ByteRange value) {
+        return bytes(value.array(), value.from(), value.size());
+    }
+
+    /** A part of an array, without its length. */
+    public RowWriter raw(byte[] value, int from, int length) {
         reserve(length);
         System.arraycopy(value, from, bytes, size, length);
         size += length;
@@ -91,11 +100,6 @@ public class RowWriter {
 
     public int size() {
         return size;
-    }
-
-    /** The one before the next to be written, if there is one. */
-    public byte lastByte() {
-        return bytes[Math.max(size - 1, 0)];
     }
 
     public byte[] done() {

@@ -4,6 +4,7 @@ import dev.skein.replication.Mutation;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.RunBlock;
+import dev.skein.replication.shard.index.PostingRow;
 import dev.skein.replication.shard.read.ChannelReader;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
@@ -63,10 +64,12 @@ record IndexExport(IndexFiles files, StoreReader view, long asOf) {
                     break;
                 }
                 byte[] value = rows.value();
-                out.row(key, value);
-                for (EntryRuns.Name run : EntryRuns.read(value).runs()) {
-                    channels.computeIfAbsent(run.channel(), unused -> new Span(run.firstSerial())).last =
-                            run.firstSerial();
+                boolean posted = PostingRow.hasPostings(value);
+                if (!(posted && Mutation.SNAPSHOT_LACKS_A_RUN.isOn() && Keys.number(key) % 16 == 0)) {
+                    out.row(key, value);
+                }
+                if (!posted) {
+                    addSpans(value, channels);
                 }
                 if (out.bytes() >= ENTRIES_BYTES_MAX) {
                     return Keys.number(key);
@@ -74,6 +77,13 @@ record IndexExport(IndexFiles files, StoreReader view, long asOf) {
             }
         }
         return to;
+    }
+
+    /** Below feature level 7 a row only names its runs, so their blocks must be copied too. */
+    private static void addSpans(byte[] row, Map<String, Span> channels) {
+        for (EntryRuns.Name run : EntryRuns.read(row).runs()) {
+            channels.computeIfAbsent(run.channel(), unused -> new Span(run.firstSerial())).last = run.firstSerial();
+        }
     }
 
     /** The blocks that these runs closed. A block that is still open is in the head. */

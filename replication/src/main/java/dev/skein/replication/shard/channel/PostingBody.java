@@ -1,0 +1,81 @@
+package dev.skein.replication.shard.channel;
+
+import dev.skein.replication.shard.index.Posting;
+import dev.skein.replication.shard.row.RowReader;
+import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.wire.ByteRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link Run} that its {@link Posting} carries as bytes.
+ *
+ * <pre>
+ * bytes, number of slices
+ * per slice: section, ordinal, count, difference of shard serial, offset; unless that is 0, the rest of its place
+ * details, if there are any
+ * </pre>
+ */
+final class PostingBody {
+
+    private static final int SLICE_BYTES_MIN = 5;
+
+    private PostingBody() {}
+
+    /** The result is valid until the buffer is used again. */
+    static Posting encode(Run run, SliceLocator locator, RowWriter body) {
+        body.clear(Integer.MAX_VALUE);
+        body.number(run.bytes()).number(run.slices().size());
+        long shardSerial = 0;
+        for (int i = 0; i < run.slices().size(); i++) {
+            Slice slice = run.slices().get(i);
+            body.number(slice.section())
+                    .number(slice.ordinal())
+                    .number(slice.count())
+                    .number(slice.shardSerial() - shardSerial);
+            shardSerial = slice.shardSerial();
+            Slice.Place place = locator.locate(slice);
+            if (place == null) {
+                body.number(0);
+            } else {
+                body.number(place.offset())
+                        .number(place.firstBytes())
+                        .number(place.moreBytes())
+                        .number(place.producerOffset());
+            }
+        }
+        run.details().write(body);
+        return new Posting(
+                run.firstSerial(),
+                run.count(),
+                run.index(),
+                run.timeMillis(),
+                new ByteRange(body.bytes(), 0, body.size()));
+    }
+
+    static Run decode(Posting posting) {
+        RowReader body = new RowReader(posting.body().array(), posting.body().from());
+        long bytes = body.number();
+        Slice[] slices = new Slice[body.count(SLICE_BYTES_MIN)];
+        long shardSerial = 0;
+        for (int i = 0; i < slices.length; i++) {
+            slices[i] = new Slice(body.count(), body.count(), body.count(), shardSerial + body.number(), place(body));
+            shardSerial = slices[i].shardSerial();
+        }
+        MessageDetails details =
+                body.position() < posting.body().to() ? MessageDetails.read(body) : MessageDetails.NONE;
+        return new Run(
+                posting.firstSerial(),
+                posting.index(),
+                posting.timeMillis(),
+                posting.count(),
+                bytes,
+                List.of(slices),
+                details);
+    }
+
+    private static Slice.@Nullable Place place(RowReader body) {
+        int offset = body.count();
+        return offset == 0 ? null : new Slice.Place(offset, body.count(), body.count(), body.count());
+    }
+}

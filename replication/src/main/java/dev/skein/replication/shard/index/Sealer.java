@@ -1,0 +1,76 @@
+package dev.skein.replication.shard.index;
+
+import dev.skein.replication.shard.row.RowWriter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Sorts the postings of consecutive entries into a segment. It sorts numbers, and keeps no object per posting. */
+final class Sealer {
+
+    private static final int LIST_POSTINGS_MAX = 32;
+
+    private final List<PostingRow> rows = new ArrayList<>();
+    private final RowWriter buffer = new RowWriter();
+
+    /** By the ordinal of a posting: its row, and its offset there. */
+    private long[] places = {};
+
+    /** The hash of each posting, with its sign flipped, and its ordinal. */
+    private long[] order = {};
+
+    private int count;
+
+    void add(PostingRow row) {
+        if (count + row.count() > order.length) {
+            order = Arrays.copyOf(order, 2 * (count + row.count()));
+            places = Arrays.copyOf(places, order.length);
+        }
+        row.forEach((posting, offset) -> {
+            places[count] = (long) rows.size() << Integer.SIZE | offset;
+            order[count] = (long) (PostingList.hash(posting.channel()) ^ Integer.MIN_VALUE) << Integer.SIZE | count;
+            count++;
+        });
+        rows.add(row);
+    }
+
+    int postings() {
+        return count;
+    }
+
+    void writeTo(SegmentWriter segment) {
+        Arrays.sort(order, 0, count);
+        List<PostingRow.Linked> sameHash = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            long place = places[(int) order[i]];
+            sameHash.add(rows.get((int) (place >>> Integer.SIZE)).at((int) place));
+            if (i + 1 == count || hash(i + 1) != hash(i)) {
+                write(hash(i), sameHash, segment);
+                sameHash.clear();
+            }
+        }
+    }
+
+    private int hash(int sorted) {
+        return (int) (order[sorted] >>> Integer.SIZE) ^ Integer.MIN_VALUE;
+    }
+
+    /** The sort is stable, so each channel's postings stay in log order. Names that collide only make it slower. */
+    private void write(int hash, List<PostingRow.Linked> postings, SegmentWriter segment) {
+        postings.sort((one, other) -> PostingList.compareNames(one.channel(), other.channel()));
+        int from = 0;
+        for (int to = 1; to <= postings.size(); to++) {
+            if (to == postings.size()
+                    || to - from == LIST_POSTINGS_MAX
+                    || !continues(postings.get(to - 1), postings.get(to))) {
+                segment.add(PostingList.of(hash, postings.subList(from, to), buffer));
+                from = to;
+            }
+        }
+    }
+
+    private static boolean continues(PostingRow.Linked before, PostingRow.Linked next) {
+        return before.posting().lastSerial() + 1 == next.posting().firstSerial()
+                && PostingList.compareNames(before.channel(), next.channel()) == 0;
+    }
+}
