@@ -128,7 +128,7 @@ record ImportApplier(
             runs.describe(draft.count - 1, section.messageBytes(i), ttlMillis);
             ByteString id = ids.covers(draft.timeMillis) ? ids.idOf(section, i, reader) : ByteString.EMPTY;
             if (!id.isEmpty()) {
-                ids.remember(draft.channel, id, serial, progress.shardSerial, draft.timeMillis);
+                ids.remember(section.channelKey(0), id, serial, progress.shardSerial, draft.timeMillis);
             }
             ByteString key = latestPerKey ? MessageFields.key(section, i, reader) : ByteString.EMPTY;
             if (!key.isEmpty()) {

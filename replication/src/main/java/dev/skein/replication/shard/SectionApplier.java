@@ -128,7 +128,7 @@ record SectionApplier(
 
     private int known(SectionView section, int from) {
         int known = 0;
-        String channel = section.channel(0);
+        ChannelKey channel = section.channelKey(0);
         WireReader reader = section.reader();
         for (int i = from; i < section.messages(); i++) {
             known += ids.find(channel, ids.idOf(section, i, reader)) != null ? 1 : 0;
@@ -196,8 +196,7 @@ record SectionApplier(
             RunBuilder run = null;
             for (int i = from; i < to; i++) {
                 ByteString id = ids.idOf(section, i, reader);
-                String name = id.isEmpty() ? null : channel.toString();
-                Receipt original = name == null ? null : ids.find(name, id);
+                Receipt original = ids.find(channel, id);
                 if (original != null) {
                     tell(channel, head, fresh, i);
                     fresh = i + 1;
@@ -206,8 +205,8 @@ record SectionApplier(
                     run = run == null ? channels.run(head) : run;
                     channels.append(run, ordinal, i, section.messageBytes(i));
                     receipts.add(head.lastSerial, progress.shardSerial, progress.logTime, false);
-                    if (name != null) {
-                        ids.remember(name, id, head.lastSerial);
+                    if (!id.isEmpty()) {
+                        ids.remember(channel, id, head.lastSerial);
                     }
                 }
             }

@@ -106,7 +106,7 @@ final class ShardState {
         writes = new PendingWrites(store);
         channels = new ChannelTable(writes, progress);
         producers = new ProducerTable(writes, progress);
-        ids = new MessageIdWindow(writes, progress);
+        ids = new MessageIdWindow(store, writes, progress);
         dead = new DeadEntries(writes, progress, channels);
         journal = new ErasureJournal(writes, progress);
         retention = new Retention(writes, progress, channels, dead, totals, journal);

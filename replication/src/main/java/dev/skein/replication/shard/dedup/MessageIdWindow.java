@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.dedup;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.Receipt;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.MessageFields;
@@ -9,6 +10,10 @@ import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.replication.store.Cursor;
+import dev.skein.replication.store.MemoryBudget;
+import dev.skein.replication.store.ShardStore;
+import dev.skein.wire.ByteRange;
+import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
 import java.util.ArrayList;
@@ -18,13 +23,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes publishes idempotent by message id, per channel, within the namespace's window of log time. Whether an id is still
  * remembered follows from its time and the present window; rows are removed later, some entries' ids at a time, and what is
- * removed doesn't come back when the window grows.
+ * removed doesn't come back when the window grows. From feature level 7 on, new ids go to {@link IdBlocks}.
  */
 public final class MessageIdWindow {
 
     /** Entries whose ids are removed per entry applied: more than one, so that it keeps up. */
     private static final int SWEEP_PER_ENTRY = 4;
 
+    private static final MemoryBudget MEMORY = MemoryBudget.partOfHeap(8);
+
+    private final IdBlocks blocks;
     private final PendingWrites writes;
     private final Progress progress;
     private final List<Id> ofEntry = new ArrayList<>();
@@ -32,11 +40,16 @@ public final class MessageIdWindow {
     /** Nothing expires before this log time; found anew after a restart or a policy change. */
     private long nextExpiry;
 
-    public MessageIdWindow(PendingWrites writes, Progress progress) {
+    /** Whether any id may have a row of its own, as below feature level 7. */
+    private boolean hasRows;
+
+    public MessageIdWindow(ShardStore store, PendingWrites writes, Progress progress) {
+        this.blocks = new IdBlocks(store, writes, MEMORY);
         this.writes = writes;
         this.progress = progress;
         try (Cursor entries = entries()) {
-            nextExpiry = entries.next() ? expiry(new RowReader(entries.value()).number()) : Long.MAX_VALUE;
+            hasRows = entries.next();
+            nextExpiry = hasRows ? expiry(new RowReader(entries.value()).number()) : Long.MAX_VALUE;
         }
     }
 
@@ -46,19 +59,24 @@ public final class MessageIdWindow {
     }
 
     /** The original's receipt, marked as a duplicate; null when the id is new, empty or forgotten. */
-    public @Nullable Receipt find(String channel, ByteString id) {
+    public @Nullable Receipt find(ChannelKey channel, ByteString id) {
         if (id.isEmpty() || window() == 0) {
             return null;
         }
-        byte[] row = writes.get(Keys.messageId(channel, id));
+        IdBlocks.Original original = blocks.find(Keys.spilledId(channel, id));
+        if (original != null) {
+            return duplicate(original.serial(), original.shardSerial(), original.timeMillis());
+        }
+        byte[] row = hasRows ? writes.get(Keys.messageId(channel.toString(), id)) : null;
         if (row == null) {
             return null;
         }
         RowReader reader = new RowReader(row);
         reader.number();
-        long serial = reader.number();
-        long shardSerial = reader.number();
-        long time = reader.number();
+        return duplicate(reader.number(), reader.number(), reader.number());
+    }
+
+    private @Nullable Receipt duplicate(long serial, long shardSerial, long time) {
         return isExpired(time)
                 ? null
                 : Receipt.newBuilder()
@@ -71,7 +89,7 @@ public final class MessageIdWindow {
     }
 
     /** The message that was just given a serial. */
-    public void remember(String channel, ByteString id, long serial) {
+    public void remember(ChannelKey channel, ByteString id, long serial) {
         remember(channel, id, serial, progress.shardSerial, progress.logTime);
     }
 
@@ -81,19 +99,26 @@ public final class MessageIdWindow {
     }
 
     /** A message of the present entry that may be older than it, as a restored one is. */
-    public void remember(String channel, ByteString id, long serial, long shardSerial, long timeMillis) {
+    public void remember(ChannelKey channel, ByteString id, long serial, long shardSerial, long timeMillis) {
+        if (progress.hasLevel(FeatureLevel.COMBINED)) {
+            byte[] key = Keys.spilledId(channel, id);
+            blocks.add(new IdBlocks.Original(new ByteRange(key, 0, key.length), serial, shardSerial, timeMillis));
+            return;
+        }
+        hasRows = true;
         byte[] row = new RowWriter()
                 .number(progress.index)
                 .number(serial)
                 .number(shardSerial)
                 .number(timeMillis)
                 .done();
-        writes.put(Keys.messageId(channel, id), row);
-        ofEntry.add(new Id(channel, id));
+        writes.put(Keys.messageId(channel.toString(), id), row);
+        ofEntry.add(new Id(channel.toString(), id));
     }
 
     /** Notes when the entry's ids expire. */
     public void endEntry() {
+        blocks.closeBlock();
         if (ofEntry.isEmpty()) {
             return;
         }
@@ -111,17 +136,19 @@ public final class MessageIdWindow {
 
     /** No id expires before this log time. */
     public long nextExpiry() {
-        return nextExpiry;
+        return Math.min(nextExpiry, expiry(blocks.oldestMillis()));
     }
 
     /** Removes expired ids: those of a few entries, and more until a budget of ids is used up. */
     public void sweep(long idsMax) {
+        blocks.sweep(idsMax, this::isExpired);
         if (progress.logTime < nextExpiry) {
             return;
         }
         try (Cursor entries = entries()) {
             for (long i = 0, ids = 0; i < SWEEP_PER_ENTRY || ids < idsMax; i++) {
                 if (!entries.next()) {
+                    hasRows = false;
                     nextExpiry = Long.MAX_VALUE;
                     return;
                 }

@@ -82,6 +82,15 @@ public final class Keys {
     /** Segment, then channel and serial, to a block of postings; the table byte alone to the list of segments. Local. */
     public static final byte SEGMENTS = 's';
 
+    /** Number to a block of message ids; the table byte alone to the first of those numbers. From level 7 on. */
+    public static final byte ID_BLOCKS = 'x';
+
+    /** Channel name, message id to the number of its block, for ids that did not fit into memory. Local. */
+    public static final byte SPILLED_IDS = 'y';
+
+    /** Number of a block whose ids are in {@link #SPILLED_IDS}, to nothing. Local. */
+    public static final byte SPILLED_BLOCKS = 'z';
+
     /** Where the name is in a key of {@link #HEADS}; one byte follows it. */
     public static final int HEAD_NAME_AT = 1;
 
@@ -188,6 +197,14 @@ public final class Keys {
         ByteBuffer key = named(MESSAGE_IDS, channel, id.size());
         id.copyTo(key);
         return key.array();
+    }
+
+    public static byte[] spilledId(ChannelKey channel, ByteString id) {
+        byte[] key = new byte[2 + channel.size() + id.size()];
+        key[0] = SPILLED_IDS;
+        channel.copyTo(key, 1);
+        id.copyTo(key, 2 + channel.size());
+        return key;
     }
 
     public static byte[] consumerDefinitions() {

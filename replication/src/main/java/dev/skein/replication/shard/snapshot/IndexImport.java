@@ -55,7 +55,8 @@ final class IndexImport {
         }
         SnapshotSections.DELETION.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
         SnapshotSections.CONSUMERS.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
-        remove(load, Keys.start(Keys.LETTERS), Keys.end(Keys.LETTERS));
+        List.of(Keys.LETTERS, Keys.ID_BLOCKS, Keys.SPILLED_IDS, Keys.SPILLED_BLOCKS)
+                .forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
         load.writeChunk();
         state.read(directory, load);
         load.writeChunk();

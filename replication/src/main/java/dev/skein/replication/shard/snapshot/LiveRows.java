@@ -3,6 +3,7 @@ package dev.skein.replication.shard.snapshot;
 import com.google.protobuf.ByteString;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.shard.channel.KeyTable;
+import dev.skein.replication.shard.dedup.IdBlocks;
 import dev.skein.replication.shard.dedup.Producer;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
@@ -13,7 +14,7 @@ import dev.skein.replication.store.StoreReader;
 import java.io.IOException;
 
 /**
- * Enumerates a table for a snapshot. Four tables delete a row for nearly every publish, and the store keeps those
+ * Enumerates a table for a snapshot. Several tables delete a row for nearly every publish, and the store keeps those
  * tombstones until a full compaction, so a scan of them would take time in proportion to the history. Their rows are
  * found through the rows that refer to them.
  */
@@ -32,6 +33,10 @@ final class LiveRows {
             case Keys.ID_EXPIRY -> {
                 long first = Progress.of(view).idsForgottenBelow;
                 scan(view, Keys.numbered(table, first), Keys.end(table), rows);
+            }
+            case Keys.ID_BLOCKS -> {
+                scan(view, Keys.start(table), Keys.numbered(table, 0), rows);
+                scan(view, Keys.numbered(table, IdBlocks.firstNumber(view)), Keys.end(table), rows);
             }
             default -> scan(view, Keys.start(table), Keys.end(table), rows);
         }

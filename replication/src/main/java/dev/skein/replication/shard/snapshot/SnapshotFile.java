@@ -165,6 +165,9 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
         }
         if (progress.hasLevel(FeatureLevel.COMBINED)) {
             rows += writeTable(out, view, Keys.LETTERS);
+            if (tables.contains(Keys.MESSAGE_IDS)) {
+                rows += writeTable(out, view, Keys.ID_BLOCKS);
+            }
         }
         out.writeByte(END_OF_TABLES);
         return rows;
