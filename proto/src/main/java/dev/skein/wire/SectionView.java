@@ -141,6 +141,11 @@ public final class SectionView {
         return new ByteRange(range.array(), starts[ordinal], ends[ordinal]).toByteString();
     }
 
+    /** Where a body begins, counted from the start of the section. */
+    public int messageOffset(int ordinal) {
+        return starts[ordinal] - range.from();
+    }
+
     public int messageBytes(int ordinal) {
         return ends[ordinal] - starts[ordinal];
     }

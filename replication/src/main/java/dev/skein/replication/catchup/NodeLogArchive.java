@@ -11,6 +11,7 @@ import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.nodelog.LogRecord;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.replication.nodelog.ReadRepair;
+import dev.skein.replication.nodelog.RecordBytes;
 import dev.skein.replication.shard.read.EntrySource;
 import dev.skein.replication.shard.read.RetainedEntries;
 import dev.skein.wire.ByteRange;
@@ -78,12 +79,21 @@ public final class NodeLogArchive implements MessageArchive, EntrySource {
 
     @Override
     public Optional<ByteString> read(long index) {
-        if (index <= jumpedTo && isJumping() && index > log.committedIndex()) {
+        if (mayBeStale(index)) {
             return Optional.empty();
         }
         // An entry may be written, and leave memory, between the first two looks.
         return stored(index).or(() -> unwritten(index)).or(() -> stored(index)).map(payload -> ByteRange.of(payload)
                 .toByteString());
+    }
+
+    @Override
+    public Optional<RecordBytes> open(long index) {
+        return mayBeStale(index) ? Optional.empty() : log.open(index);
+    }
+
+    private boolean mayBeStale(long index) {
+        return index <= jumpedTo && isJumping() && index > log.committedIndex();
     }
 
     /** The state has gone on behind another node's snapshot, and Raft hasn't told the log yet: it doesn't know what it misses. */

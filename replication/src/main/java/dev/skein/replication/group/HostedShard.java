@@ -3,6 +3,7 @@ package dev.skein.replication.group;
 import static dev.skein.replication.group.ShardLog.Status.nodes;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
@@ -89,6 +90,7 @@ public final class HostedShard implements ShardReplica {
                 environment.unapplied(),
                 environment.timer(),
                 () -> machine.applied().logTimeMillis());
+        proposer.addChecksumsWhen(() -> machine.featureLevel() >= FeatureLevel.COMBINED);
         this.presence =
                 new HostedPresence(machine, proposer, time, this::noLeases, () -> state.refusal, state::requireRunning);
         this.snapshots = new ShardSnapshots(shard, machine, archive, environment);

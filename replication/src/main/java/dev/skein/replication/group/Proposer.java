@@ -15,6 +15,7 @@ import dev.skein.replication.Mutation;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.presence.PresenceOutcome;
 import dev.skein.replication.shard.CommandOutcome;
+import dev.skein.replication.shard.read.BlockChecksums;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -73,6 +75,7 @@ final class Proposer {
     private final ScheduledExecutorService timer;
     private final LongSupplier logTimeMillis;
     private final EntrySpacing spacing = new EntrySpacing();
+    private BooleanSupplier addsChecksums = () -> false;
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
 
     private long queueBytes;
@@ -352,15 +355,15 @@ final class Proposer {
     }
 
     /** A {@link ShardEntry} around the sections' own bytes. */
-    private static ByteBuffer encode(long timeMillis, List<Waiting> publishes) {
+    private ByteBuffer encode(long timeMillis, List<Waiting> publishes) {
         int size = CodedOutputStream.computeUInt64Size(ShardEntry.TIME_MS_FIELD_NUMBER, timeMillis);
         for (Waiting each : publishes) {
             size += CodedOutputStream.computeTagSize(ShardEntry.SECTIONS_FIELD_NUMBER)
                     + CodedOutputStream.computeUInt32SizeNoTag(each.bytes())
                     + each.bytes();
         }
-        byte[] entry = new byte[size];
-        CodedOutputStream out = CodedOutputStream.newInstance(entry);
+        byte[] entry = new byte[size + (addsChecksums.getAsBoolean() ? BlockChecksums.bytesFor(size) : 0)];
+        CodedOutputStream out = CodedOutputStream.newInstance(entry, 0, size);
         try {
             out.writeUInt64(ShardEntry.TIME_MS_FIELD_NUMBER, timeMillis);
             for (Waiting each : publishes) {
@@ -370,7 +373,15 @@ final class Proposer {
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
+        if (entry.length > size) {
+            BlockChecksums.write(entry);
+        }
         return ByteBuffer.wrap(entry);
+    }
+
+    /** Sets what tells whether every replica accepts {@link BlockChecksums}. */
+    synchronized void addChecksumsWhen(BooleanSupplier accepted) {
+        addsChecksums = accepted;
     }
 
     private void linger(long nanos) {

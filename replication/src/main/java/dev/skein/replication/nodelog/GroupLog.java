@@ -41,6 +41,11 @@ public interface GroupLog {
      */
     Optional<LogRecord> read(long index);
 
+    /** A data record for reading parts of it. Empty if that is not possible now; {@link #read} then tells why. */
+    default Optional<RecordBytes> open(long index) {
+        return Optional.empty();
+    }
+
     /** Moves Raft's first index up; the records below stay readable. Past the last index it is a {@link #reset}. */
     void truncatePrefix(long firstKept);
 

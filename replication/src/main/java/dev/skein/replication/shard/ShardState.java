@@ -30,6 +30,7 @@ import dev.skein.replication.shard.dedup.MessageIdWindow;
 import dev.skein.replication.shard.dedup.ProducerTable;
 import dev.skein.replication.shard.letter.LetterTables;
 import dev.skein.replication.shard.presence.PresenceTable;
+import dev.skein.replication.shard.read.EntryLayout;
 import dev.skein.replication.shard.read.EntryView;
 import dev.skein.replication.shard.read.TailSlice;
 import dev.skein.replication.shard.row.ErasureJournal;
@@ -101,6 +102,9 @@ final class ShardState {
     /** Suspected rows that the entries of this batch have paid for. */
     private long checksDue;
 
+    /** Of the entry being applied. */
+    private SliceLocator locator = SliceLocator.NONE;
+
     ShardState(ShardStore store, TrimTotals totals) {
         progress = Progress.of(store);
         writes = new PendingWrites(store);
@@ -141,7 +145,8 @@ final class ShardState {
         commandOutcome = command(entry);
         List<PublishOutcome> outcomes = commandOutcome == null ? publish(entry) : List.of();
         ids.endEntry();
-        List<ChannelHead> grown = channels.endEntry(SliceLocator.NONE);
+        List<ChannelHead> grown = channels.endEntry(locator);
+        locator = SliceLocator.NONE;
         deletions.endEntry();
         retention.enforce(grown);
         if (progress.isBounded()) {
@@ -158,10 +163,13 @@ final class ShardState {
 
     private List<PublishOutcome> publish(EntryView entry) throws InvalidProtocolBufferException {
         List<PublishOutcome> outcomes = new ArrayList<>(entry.sections());
+        EntryLayout layout = new EntryLayout(entry);
+        locator = layout;
         int firstSlice = tails.size();
         long ifAllStored = progress.shardSerial;
         for (int i = 0; i < entry.sections(); i++) {
             SectionView section = entry.section(i);
+            layout.add(section);
             ifAllStored += section.messages();
             outcomes.add(sections.apply(section, i));
         }

@@ -111,6 +111,15 @@ public record Frame(
         return !read.hasRemaining() && plausible(read, 0, read.capacity()) && valid(read, 0, storage, position);
     }
 
+    /** By a header alone: the payload's length if it is that of a group's data record, else -1. */
+    static int dataBytes(ByteBuffer header, int frameBytes, int group, long index) {
+        boolean expected = plausible(header, 0, frameBytes)
+                && KINDS[header.get(9)] == LogRecord.Kind.DATA
+                && header.getInt(12) == group
+                && header.getLong(24) == index;
+        return expected ? header.getInt(0) - HEADER_BYTES : -1;
+    }
+
     /** Whether the payload has only zeros, as that of an erased dead record. */
     public boolean hasZeroPayload() {
         return skipZeros(payload, payload.position()) == payload.limit();

@@ -4,6 +4,7 @@ import dev.skein.replication.nodelog.FsyncMode;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.nodelog.LogRecord;
+import dev.skein.replication.nodelog.RecordBytes;
 import dev.skein.replication.nodelog.index.GroupIndex;
 import dev.skein.replication.nodelog.index.PositionPage;
 import dev.skein.replication.nodelog.segment.Frame;
@@ -88,6 +89,11 @@ final class SegmentedGroupLog implements GroupLog {
     @Override
     public Optional<LogRecord> read(long at) {
         return log.read(index, at);
+    }
+
+    @Override
+    public Optional<RecordBytes> open(long at) {
+        return log.open(index, at);
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.skein.replication.nodelog.NodeLogConfig;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.replication.nodelog.NodeLogFailedException;
 import dev.skein.replication.nodelog.ReclaimConditions;
+import dev.skein.replication.nodelog.RecordBytes;
 import dev.skein.replication.nodelog.StorageId;
 import dev.skein.replication.nodelog.datadir.AppendFile;
 import dev.skein.replication.nodelog.index.GroupIndex;
@@ -19,6 +20,7 @@ import dev.skein.replication.nodelog.index.LogIndex;
 import dev.skein.replication.nodelog.index.Segments;
 import dev.skein.replication.nodelog.patch.PatchJournal;
 import dev.skein.replication.nodelog.segment.Frame;
+import dev.skein.replication.nodelog.segment.FramePayload;
 import dev.skein.replication.nodelog.segment.FrameType;
 import dev.skein.replication.nodelog.segment.Positions;
 import dev.skein.replication.nodelog.segment.Segment;
@@ -321,5 +323,20 @@ public final class SegmentedNodeLog implements NodeLog {
         writer.close();
         floor.close();
         logIndex.close();
+    }
+
+    /** See {@link GroupLog#open}. */
+    Optional<RecordBytes> open(GroupIndex group, long index) {
+        if (writer.failure().isPresent()) {
+            return Optional.empty();
+        }
+        return group.place(index).flatMap(place -> {
+            tail.awaitWritten(place.position());
+            Segment segment = segments.get(Positions.segment(place.position()));
+            return segment == null
+                    ? Optional.empty()
+                    : FramePayload.open(
+                            segment, Positions.offset(place.position()), place.frameBytes(), group.number(), index);
+        });
     }
 }

@@ -41,7 +41,12 @@ public final class EntryView {
     private @Nullable LetterCommand letters;
     private long newEpoch;
 
-    private EntryView() {}
+    private final ByteRange range;
+    private boolean blockChecksums;
+
+    private EntryView(ByteRange range) {
+        this.range = range;
+    }
 
     /** @throws UnsupportedFormatException if a later release wrote the entry */
     public static EntryView of(ByteString bytes) throws InvalidProtocolBufferException {
@@ -50,7 +55,7 @@ public final class EntryView {
 
     /** See {@link #of(ByteString)}. The sections are views of the range's array. */
     public static EntryView of(ByteRange range) throws InvalidProtocolBufferException {
-        EntryView entry = new EntryView();
+        EntryView entry = new EntryView(range);
         WireReader in = new WireReader(range.array(), range.from(), range.to());
         for (int tag = in.tag(); tag != 0; tag = in.tag()) {
             entry.field(tag, range.array(), in);
@@ -98,6 +103,16 @@ public final class EntryView {
 
     public SectionView section(int ordinal) throws InvalidProtocolBufferException {
         return SectionView.of(sections.get(ordinal));
+    }
+
+    /** Where a section begins in the entry. */
+    int sectionOffset(int ordinal) {
+        return sections.get(ordinal).from() - range.from();
+    }
+
+    /** Whether the entry ends with {@link BlockChecksums}. */
+    public boolean hasBlockChecksums() {
+        return blockChecksums;
     }
 
     public List<PresenceChange> presence() {
@@ -148,6 +163,8 @@ public final class EntryView {
             ConsumerCommand command = ConsumerCommand.parseFrom(value.toByteString());
             checkKnown("a consumer command", command);
             consumers.add(command);
+        } else if (field == ShardEntry.BLOCK_CHECKSUMS_FIELD_NUMBER) {
+            blockChecksums = BlockChecksums.isInPlace(range, value);
         } else if (field == ShardEntry.LETTERS_FIELD_NUMBER) {
             letters = LetterCommand.parseFrom(value.toByteString());
             checkKnown("a dead-letter command", letters);

@@ -14,6 +14,9 @@ import dev.skein.replication.shard.channel.RunCursor;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.wire.ChannelKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
 
 /** Reads one page of one channel from one view of the state. */
 final class PageReader {
@@ -104,9 +107,9 @@ final class PageReader {
         RunCursor runs = RunCursor.up(view, head, next);
         while (next <= last && !page.hasCostEnough()) {
             Run run = runs.next();
-            RunMessages messages = messages(run);
+            LongFunction<PlacedMessage> messages = messages(run);
             for (; next <= Math.min(last, run.lastSerial()); next++) {
-                if (!page.take(messages.at(next))) {
+                if (!page.take(messages.apply(next))) {
                     return next;
                 }
             }
@@ -119,9 +122,9 @@ final class PageReader {
         RunCursor runs = RunCursor.down(view, head, next);
         while (next >= first && !page.hasCostEnough()) {
             Run run = runs.next();
-            RunMessages messages = messages(run);
+            LongFunction<PlacedMessage> messages = messages(run);
             for (; next >= Math.max(first, run.firstSerial()); next--) {
-                if (!page.take(messages.at(next))) {
+                if (!page.take(messages.apply(next))) {
                     return next;
                 }
             }
@@ -129,10 +132,16 @@ final class PageReader {
         return next;
     }
 
-    private RunMessages messages(Run run) {
+    /** A run's messages by serial. */
+    private LongFunction<PlacedMessage> messages(Run run) {
+        Optional<List<PlacedMessage>> placed = entries.placed(run);
+        if (placed.isPresent()) {
+            page.lookedThrough((int) PlacedRuns.cost(run));
+            return serial -> placed.get().get((int) (serial - run.firstSerial()));
+        }
         RunMessages messages = RunMessages.read(entries::shared, channel, run);
         page.lookedThrough(messages.entryBytes());
-        return messages;
+        return messages::at;
     }
 
     private long startForward() {

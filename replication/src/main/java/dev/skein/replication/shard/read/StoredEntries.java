@@ -2,6 +2,8 @@ package dev.skein.replication.shard.read;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import dev.skein.replication.shard.channel.Run;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -32,6 +34,11 @@ final class StoredEntries {
     /** What the log has now; empty when it hasn't the entry. */
     Optional<StoredEntry> fromLog(long index) {
         return log.read(index).map(bytes -> new StoredEntry(index, bytes));
+    }
+
+    /** See {@link PlacedRuns#read}; also empty if the entry is in memory anyway. */
+    Optional<List<PlacedMessage>> placed(Run run) {
+        return inMemory(run.index()).isPresent() ? Optional.empty() : PlacedRuns.read(log, run);
     }
 
     /** The entry, if it is still in memory. */

@@ -8,6 +8,7 @@ import dev.skein.replication.TailMessage;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.Slice;
+import dev.skein.replication.shard.read.BlockChecksums;
 import dev.skein.replication.shard.read.EntryView;
 import dev.skein.replication.shard.read.IndexedRun;
 import dev.skein.replication.shard.read.IndexedRuns;
@@ -76,8 +77,12 @@ public final class Redactor implements AutoCloseable {
         }
         try {
             ByteRange range = ByteRange.of(entry);
-            List<SectionView> sections = sections(EntryView.of(range));
+            EntryView parsed = EntryView.of(range);
+            List<SectionView> sections = sections(parsed);
             byte[] redacted = overwrite(range, sections, causes(entryIndex, sections));
+            if (redacted != null && parsed.hasBlockChecksums()) {
+                BlockChecksums.write(redacted);
+            }
             return redacted == null ? entry : UnsafeByteOperations.unsafeWrap(redacted);
         } catch (InvalidProtocolBufferException e) {
             throw new StateBrokenException("entry " + entryIndex + " isn't a shard entry", e);

@@ -1,0 +1,16 @@
+package dev.skein.replication.nodelog;
+
+import java.io.IOException;
+
+/**
+ * Parts of one record's payload, as the disk has them at the moment. Nothing is verified, and the record may be moved or
+ * erased meanwhile, so the reader needs checksums of its own.
+ */
+public interface RecordBytes {
+
+    /** Of the whole payload. */
+    int size();
+
+    /** Reads a range within the payload. */
+    byte[] read(int offset, int length) throws IOException;
+}
