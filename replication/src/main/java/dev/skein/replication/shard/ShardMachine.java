@@ -181,7 +181,7 @@ public final class ShardMachine implements AutoCloseable {
 
     /** Size of a snapshot's file; 0 when there is none. */
     public long snapshotBytes(Path directory) {
-        return directory.resolve(SnapshotFile.NAME).toFile().length();
+        return SnapshotFile.bytes(directory);
     }
 
     public long logTimeMillis() {

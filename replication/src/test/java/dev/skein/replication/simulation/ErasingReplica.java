@@ -97,6 +97,9 @@ final class ErasingReplica {
         }
         Path next = snapshotDirectory(source.snapshotIndex);
         Files.copy(theirs.resolve(SnapshotFile.NAME), next.resolve(SnapshotFile.NAME));
+        if (SnapshotFile.needsHeads(next)) {
+            Files.copy(theirs.resolve(SnapshotFile.HEADS), next.resolve(SnapshotFile.HEADS));
+        }
         for (String name : files.lacking(next, source.files.namesFor(theirs))) {
             files.add(name, Files.copy(source.files.serve(name, true), directory.resolve("copy")));
         }

@@ -17,6 +17,7 @@ import dev.skein.replication.disk.DurableFiles;
 import dev.skein.replication.group.GroupMachine;
 import dev.skein.replication.group.SnapshotParts;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
+import dev.skein.replication.shard.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -169,7 +170,10 @@ public final class CheckedSnapshotStorage extends LocalSnapshotStorage {
         try (SnapshotWriter writer = required(create(true))) {
             writer.setError(RaftError.EAGAIN, "not complete");
             Files.move(state, Path.of(writer.getPath(), MachineAdapter.SNAPSHOT_FILE));
-            writer.addFile(MachineAdapter.SNAPSHOT_FILE);
+            if (Files.exists(copy.resolve(SnapshotFile.HEADS))) {
+                Files.move(copy.resolve(SnapshotFile.HEADS), Path.of(writer.getPath(), SnapshotFile.HEADS));
+            }
+            MachineAdapter.addFiles(writer);
             writer.saveMeta(meta);
             writer.reset();
         }

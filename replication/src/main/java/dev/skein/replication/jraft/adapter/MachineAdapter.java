@@ -19,8 +19,10 @@ import dev.skein.replication.group.Proposal;
 import dev.skein.replication.jraft.RaftPeers;
 import dev.skein.replication.jraft.storage.AppliedEntries;
 import dev.skein.replication.nodelog.datadir.DiskFault;
+import dev.skein.replication.shard.snapshot.SnapshotFile;
 import dev.skein.wire.ByteRange;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -171,7 +173,7 @@ final class MachineAdapter extends StateMachineAdapter {
         try {
             Path directory = Path.of(writer.getPath());
             capture.writeTo(DiskFault.below(directory).snapshotInto(directory));
-            return writer.addFile(SNAPSHOT_FILE) ? Status.OK() : notWritten("file not accepted");
+            return addFiles(writer) ? Status.OK() : notWritten("file not accepted");
         } catch (IOException | RuntimeException | Error failed) {
             LOG.error("group {}: snapshot not written", group, failed);
             return notWritten(String.valueOf(failed.getMessage()));
@@ -179,6 +181,12 @@ final class MachineAdapter extends StateMachineAdapter {
     }
 
     /** Not EIO, after which JRaft would stop the group for good: the snapshot before this one still stands, and the next one is tried later. */
+    /** Lists the files of a snapshot's directory in its description. Only some shards have the second one. */
+    static boolean addFiles(SnapshotWriter writer) {
+        return writer.addFile(SNAPSHOT_FILE)
+                && (!Files.exists(Path.of(writer.getPath(), SnapshotFile.HEADS)) || writer.addFile(SnapshotFile.HEADS));
+    }
+
     private static Status notWritten(String why) {
         return new Status(RaftError.EAGAIN, "snapshot not written: %s", why);
     }

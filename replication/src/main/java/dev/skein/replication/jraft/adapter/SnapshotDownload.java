@@ -11,6 +11,7 @@ import com.google.common.base.Splitter;
 import dev.skein.core.FileTree;
 import dev.skein.replication.group.SnapshotParts;
 import dev.skein.replication.shard.snapshot.IndexFiles;
+import dev.skein.replication.shard.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -66,6 +67,9 @@ final class SnapshotDownload extends SnapshotCopier {
             Path state = Files.createDirectories(snapshot).resolve(MachineAdapter.SNAPSHOT_FILE);
             remote.resume(MachineAdapter.SNAPSHOT_FILE, state, bytes -> 0);
             if (target.parts().isPresent() && IndexFiles.areNeededBy(snapshot)) {
+                if (SnapshotFile.needsHeads(snapshot)) {
+                    remote.resume(SnapshotFile.HEADS, snapshot.resolve(SnapshotFile.HEADS), bytes -> 0);
+                }
                 copyIndex(target.parts().get(), snapshot);
             }
             try {

@@ -235,11 +235,16 @@ public final class IndexFiles {
 
     /** Older snapshots stay while another replica copies them. */
     private List<Long> snapshotPoints() throws IOException {
-        return children(snapshots).stream()
-                .filter(snapshot -> snapshot.getFileName().toString().startsWith("snapshot_"))
+        return snapshotDirectories().stream()
                 .map(SnapshotFile::indexedUpTo)
                 .filter(OptionalLong::isPresent)
                 .map(OptionalLong::getAsLong)
+                .toList();
+    }
+
+    List<Path> snapshotDirectories() throws IOException {
+        return children(snapshots).stream()
+                .filter(snapshot -> snapshot.getFileName().toString().startsWith("snapshot_"))
                 .toList();
     }
 

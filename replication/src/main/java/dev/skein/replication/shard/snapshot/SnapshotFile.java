@@ -1,8 +1,13 @@
 package dev.skein.replication.shard.snapshot;
 
+import static dev.skein.replication.shard.snapshot.SnapshotTables.END_OF_TABLES;
+import static dev.skein.replication.shard.snapshot.SnapshotTables.readRows;
+import static dev.skein.replication.shard.snapshot.SnapshotTables.writeTable;
+import static dev.skein.replication.shard.snapshot.SnapshotTables.writeTables;
+
 import com.google.common.io.CountingOutputStream;
+import dev.skein.core.Checks;
 import dev.skein.core.Directories;
-import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.replication.UnsupportedFormatException;
 import dev.skein.replication.shard.row.AppliedPoint;
@@ -41,32 +46,90 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
 
     public static final String NAME = "state";
 
+    /** From feature level 7 on: all heads at this or an earlier index, in version 3 of the same format. */
+    public static final String HEADS = "heads";
+
     private static final long MAGIC = 0x534B_4E53_5441_5445L;
     /** Without presence; still written when nobody is present, so that versions that know no presence can read it. */
     private static final int VERSION_WITHOUT_PRESENCE = 1;
 
     private static final int VERSION = 2;
     private static final int VERSION_WITHOUT_INDEX = 3;
-    private static final byte END_OF_TABLES = 0;
-    private static final int BUFFER_BYTES = 64 << 10;
-    private static final int KEY_BYTES_MAX = 4 << 10;
 
-    /** The ids of one entry make one row, each with the name of its channel: 46 MB at most. */
-    private static final int VALUE_BYTES_MAX = 64 << 20;
+    /** Has only the heads that changed since {@link #HEADS} was written; that file's Raft index follows the header. */
+    private static final int VERSION_WITH_BASE = 4;
+
+    private static final int BUFFER_BYTES = 64 << 10;
 
     void write(Path directory, StoreView view, AppliedPoint point) throws IOException {
-        write(directory, view, point, hasPresence(view) ? VERSION : VERSION_WITHOUT_PRESENCE, sections.tables());
+        write(
+                directory.resolve(NAME),
+                point,
+                hasPresence(view) ? VERSION : VERSION_WITHOUT_PRESENCE,
+                out -> writeTables(out, view, sections.tables()));
     }
 
     /** Leaves the message index out. */
     void writeWithoutIndex(Path directory, StoreView view, AppliedPoint point) throws IOException {
-        write(directory, view, point, VERSION_WITHOUT_INDEX, SnapshotSections.withoutIndex(sections.tables()));
+        write(
+                directory.resolve(NAME),
+                point,
+                VERSION_WITHOUT_INDEX,
+                out -> writeTables(out, view, SnapshotSections.withoutIndex(sections.tables())));
+    }
+
+    /** Writes {@link #HEADS}, and returns the number of its rows. */
+    long writeHeads(Path directory, StoreView view, AppliedPoint point) throws IOException {
+        return write(
+                directory.resolve(HEADS),
+                point,
+                VERSION_WITHOUT_INDEX,
+                out -> writeTable(out, view, Keys.META) + writeTable(out, view, Keys.HEADS));
+    }
+
+    /** Leaves out the message index, and the heads that {@link #HEADS} has. */
+    void writeOverBase(Path directory, StoreView view, AppliedPoint point, HeadBase.Changes changes)
+            throws IOException {
+        List<Byte> tables = SnapshotSections.withoutIndex(sections.tables()).stream()
+                .filter(table -> table != Keys.HEADS)
+                .toList();
+        write(directory.resolve(NAME), point, VERSION_WITH_BASE, out -> {
+            out.writeLong(changes.baseIndex());
+            return writeTables(out, view, tables) + writeTable(out, Keys.HEADS, rows -> changes.forEach(view, rows));
+        });
+    }
+
+    /** Whether a snapshot needs {@link #HEADS}, by its unverified header. */
+    public static boolean needsHeads(Path directory) throws IOException {
+        try (DataInputStream in = open(directory.resolve(NAME))) {
+            return in.readLong() == MAGIC && in.readInt() == VERSION_WITH_BASE;
+        }
+    }
+
+    /** Of a snapshot's own files; 0 when there are none. */
+    public static long bytes(Path directory) {
+        return directory.resolve(NAME).toFile().length()
+                + directory.resolve(HEADS).toFile().length();
+    }
+
+    /** Checks that a snapshot has the intact {@link #HEADS} of an index. */
+    void verifyHeads(Path directory, long index) throws IOException {
+        Path file = directory.resolve(HEADS);
+        try (DataInputStream in = open(file)) {
+            verifyChecksum(file);
+            long found = readHeader(in).point().index();
+            if (found != index) {
+                throw new SnapshotDamagedException(Checks.text("index of " + file, found, String.valueOf(index)));
+            }
+        } catch (NoSuchFileException | EOFException e) {
+            throw new SnapshotDamagedException("snapshot " + file + " is missing or truncated", e);
+        }
     }
 
     /** The index of a snapshot that leaves the message index out, by its unverified header; empty for any other. */
     static OptionalLong indexedUpTo(Path directory) {
         try (DataInputStream in = new DataInputStream(Files.newInputStream(directory.resolve(NAME)))) {
-            if (in.readLong() != MAGIC || in.readInt() != VERSION_WITHOUT_INDEX) {
+            if (in.readLong() != MAGIC || in.readInt() < VERSION_WITHOUT_INDEX) {
                 return OptionalLong.empty();
             }
             in.readUTF();
@@ -76,23 +139,24 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
         }
     }
 
-    private void write(Path directory, StoreView view, AppliedPoint point, int version, List<Byte> tables)
-            throws IOException {
-        try (FileOutputStream file =
-                new FileOutputStream(directory.resolve(NAME).toFile())) {
-            CheckedOutputStream checked =
-                    new CheckedOutputStream(new BufferedOutputStream(file, BUFFER_BYTES), new CRC32C());
-            CountingOutputStream counting = new CountingOutputStream(checked);
+    private long write(Path path, AppliedPoint point, int version, Tables tables) throws IOException {
+        long rows;
+        try (FileOutputStream file = new FileOutputStream(path.toFile())) {
+            CheckedOutputStream checked = new CheckedOutputStream(file, new CRC32C());
+            CountingOutputStream counting = new CountingOutputStream(new BufferedOutputStream(checked, BUFFER_BYTES));
             DataOutputStream out = new DataOutputStream(counting);
             writeHeader(out, point, version);
-            out.writeLong(writeTables(out, view, tables));
+            rows = tables.write(out);
+            out.writeByte(END_OF_TABLES);
+            out.writeLong(rows);
             out.writeLong(counting.getCount());
             out.flush();
             out.writeInt((int) checked.getChecksum().getValue());
             out.flush();
             file.getFD().sync();
         }
-        Directories.sync(directory);
+        Directories.sync(path.toAbsolutePath().getParent());
+        return rows;
     }
 
     /** Reads all of it and checks everything. */
@@ -101,7 +165,11 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
         try {
             verifyChecksum(file);
             try (DataInputStream in = open(file)) {
-                AppliedPoint point = readHeader(in);
+                Header header = readHeader(in);
+                if (header.baseIndex().isPresent()) {
+                    verifyHeads(directory, header.baseIndex().getAsLong());
+                }
+                AppliedPoint point = header.point();
                 ProgressCheck progress = new ProgressCheck(point);
                 readRows(in, progress);
                 progress.requireFound();
@@ -121,11 +189,13 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
         load.finish();
     }
 
-    /** Hands out the rows of a verified file. */
+    /** Hands out the rows of a verified snapshot. A later row replaces an earlier one. */
     void read(Path directory, SnapshotRows rows) throws IOException {
-        try (DataInputStream in = open(directory.resolve(NAME))) {
-            readHeader(in);
-            readRows(in, rows);
+        for (String name : needsHeads(directory) ? List.of(HEADS, NAME) : List.of(NAME)) {
+            try (DataInputStream in = open(directory.resolve(name))) {
+                readHeader(in);
+                readRows(in, rows);
+            }
         }
     }
 
@@ -147,47 +217,6 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
         out.writeLong(point.shardSerial());
     }
 
-    private static long writeTables(DataOutputStream out, StoreView view, List<Byte> tables) throws IOException {
-        long rows = writeTable(out, view, Keys.META);
-        for (byte table : tables) {
-            rows += writeTable(out, view, table);
-        }
-        Progress progress = Progress.of(view);
-        if (progress.erases() || !progress.ancestors.isEmpty()) {
-            for (byte table : SnapshotSections.DELETION) {
-                rows += writeTable(out, view, table);
-            }
-        }
-        if (progress.hasLevel(FeatureLevel.CONSUMER_GROUPS)) {
-            for (byte table : SnapshotSections.CONSUMERS) {
-                rows += writeTable(out, view, table);
-            }
-        }
-        if (progress.hasLevel(FeatureLevel.COMBINED)) {
-            rows += writeTable(out, view, Keys.LETTERS);
-            if (tables.contains(Keys.MESSAGE_IDS)) {
-                rows += writeTable(out, view, Keys.ID_BLOCKS);
-            }
-        }
-        out.writeByte(END_OF_TABLES);
-        return rows;
-    }
-
-    private static long writeTable(DataOutputStream out, StoreView view, byte table) throws IOException {
-        out.writeByte(table);
-        long[] count = new long[1];
-        LiveRows.forEach(view, table, (key, value) -> {
-            out.writeInt(key.length);
-            out.write(key);
-            out.writeInt(value.length);
-            out.write(value);
-            count[0]++;
-        });
-        out.writeInt(0);
-        out.writeLong(count[0]);
-        return count[0];
-    }
-
     private static void verifyChecksum(Path file) throws IOException {
         long size = Files.size(file);
         long covered = size - Integer.BYTES;
@@ -207,58 +236,24 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
         }
     }
 
-    private AppliedPoint readHeader(DataInputStream in) throws IOException {
+    private Header readHeader(DataInputStream in) throws IOException {
         boolean known = in.readLong() == MAGIC;
         int version = in.readInt();
-        if (known && version > VERSION_WITHOUT_INDEX) {
+        if (known && version > VERSION_WITH_BASE) {
             throw new UnsupportedFormatException("snapshot version of shard " + shard + ": " + version
-                    + " (expected: at most " + VERSION_WITHOUT_INDEX + ")");
+                    + " (expected: at most " + VERSION_WITH_BASE + ")");
         }
         if (!known || version < VERSION_WITHOUT_PRESENCE) {
             throw new SnapshotDamagedException("snapshot: unknown format (expected: version " + VERSION_WITHOUT_PRESENCE
-                    + " to " + VERSION_WITHOUT_INDEX + ")");
+                    + " to " + VERSION_WITH_BASE + ")");
         }
         String group = in.readUTF();
         if (!group.equals(shard.group())) {
             throw new SnapshotDamagedException("snapshot: shard " + group + " (expected: " + shard.group() + ")");
         }
-        return new AppliedPoint(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
-    }
-
-    private static void readRows(DataInputStream in, SnapshotRows rows) throws IOException {
-        long all = 0;
-        for (byte table = in.readByte(); table != END_OF_TABLES; table = in.readByte()) {
-            all += readTable(in, table, rows);
-        }
-        if (in.readLong() != all) {
-            throw new SnapshotDamagedException("snapshot: " + all + " rows (expected: as many as written)");
-        }
-    }
-
-    private static long readTable(DataInputStream in, byte table, SnapshotRows rows) throws IOException {
-        long count = 0;
-        for (int length = in.readInt(); length != 0; length = in.readInt()) {
-            byte[] key = readBytes(in, length, KEY_BYTES_MAX);
-            if (key[0] != table) {
-                throw new SnapshotDamagedException("snapshot: a row is in the wrong table");
-            }
-            rows.row(key, readBytes(in, in.readInt(), VALUE_BYTES_MAX));
-            count++;
-        }
-        if (in.readLong() != count) {
-            throw new SnapshotDamagedException(
-                    "snapshot: " + count + " rows of a table (expected: as many as written)");
-        }
-        return count;
-    }
-
-    private static byte[] readBytes(DataInputStream in, int length, int max) throws IOException {
-        if (length < 0 || length > max) {
-            throw new SnapshotDamagedException("snapshot: row of " + length + " bytes (expected: at most " + max + ")");
-        }
-        byte[] bytes = new byte[length];
-        in.readFully(bytes);
-        return bytes;
+        return new Header(
+                new AppliedPoint(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong()),
+                version == VERSION_WITH_BASE ? OptionalLong.of(in.readLong()) : OptionalLong.empty());
     }
 
     private static DataInputStream open(Path file) throws IOException {
@@ -297,5 +292,12 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
     /** Takes rows in the order of the file. */
     interface SnapshotRows {
         void row(byte[] key, byte[] value) throws IOException;
+    }
+
+    private record Header(AppliedPoint point, OptionalLong baseIndex) {}
+
+    private interface Tables {
+        /** Returns the number of rows. */
+        long write(DataOutputStream out) throws IOException;
     }
 }

@@ -6,7 +6,6 @@ import dev.skein.replication.shard.row.AppliedPoint;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreView;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A consistent picture of the state, waiting to be written. Made on the apply thread, written on any one thread. */
@@ -52,7 +51,7 @@ public final class SnapshotTask implements AutoCloseable {
         if (!Mutation.SNAPSHOT_WITHOUT_DEDUP.isOn() && !Mutation.SNAPSHOT_LACKS_A_RUN.isOn()) {
             store.persist();
         }
-        return Files.size(directory.resolve(SnapshotFile.NAME));
+        return SnapshotFile.bytes(directory);
     }
 
     /** Lets go of the picture. */

@@ -26,6 +26,7 @@ public final class StateSnapshots {
     }
 
     private final SnapshotFile state;
+    private final HeadBase heads;
     private final ShardStore store;
     private final LoadGuard guard;
     private final Optional<IndexUpkeep> index;
@@ -34,6 +35,7 @@ public final class StateSnapshots {
     public StateSnapshots(
             ShardId shard, ShardStore store, LoadGuard guard, Optional<IndexFiles> files, LongSupplier trimmedRuns) {
         this.state = new SnapshotFile(shard, SnapshotSections.all());
+        this.heads = new HeadBase(state);
         this.store = store;
         this.guard = guard;
         this.index = files.map(IndexUpkeep::new);
@@ -79,7 +81,13 @@ public final class StateSnapshots {
 
     /** Writes a view durably, and returns the entries that it needs. */
     RetainedEntries write(Path directory, StoreView view, AppliedPoint point, long raftFirstIndex) throws IOException {
-        if (separateIndex(view).isPresent()) {
+        if (index.isPresent() && Progress.of(view).hasLevel(FeatureLevel.COMBINED)) {
+            state.writeOverBase(
+                    directory,
+                    view,
+                    point,
+                    heads.provide(directory, requireFiles().snapshotDirectories(), view, point));
+        } else if (separateIndex(view).isPresent()) {
             state.writeWithoutIndex(directory, view, point);
         } else {
             state.write(directory, view, point);

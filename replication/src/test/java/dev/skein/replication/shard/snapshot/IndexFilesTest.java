@@ -26,11 +26,12 @@ import dev.skein.replication.shard.TombstoneStore;
 import dev.skein.replication.shard.read.RetainedEntries;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
-import dev.skein.replication.store.InMemoryShardStore;
+import dev.skein.replication.store.GatheredStores;
 import dev.skein.replication.store.ShardStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +70,7 @@ class IndexFilesTest {
         }
 
         void loseStore() {
-            store = new InMemoryShardStore();
+            store = GatheredStores.inMemory();
             machine = new ShardMachine(
                     TestShard.ID,
                     store,
@@ -77,6 +78,7 @@ class IndexFilesTest {
                     TimeSource.system(),
                     new ShardMetrics(new MetricRegistry()),
                     Optional.of(files));
+            machine.indexer().configure(Runnable::run, TestShard.SMALL_INDEX);
         }
 
         Replica catchUp() {
@@ -113,6 +115,9 @@ class IndexFilesTest {
         List<String> install(Replica source) throws IOException {
             Path next = next(source.machine.appliedIndex());
             Files.copy(source.snapshot.resolve("state"), next.resolve("state"));
+            if (SnapshotFile.needsHeads(next)) {
+                Files.copy(source.snapshot.resolve(SnapshotFile.HEADS), next.resolve(SnapshotFile.HEADS));
+            }
             List<String> lacking = files.lacking(next, source.files.namesFor(source.snapshot));
             for (String name : lacking) {
                 files.add(name, Files.copy(source.files.serve(name, true), directory.resolve("copy")));
@@ -172,7 +177,8 @@ class IndexFilesTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void replicasThatInstallAndRebuildAgreeWithOneThatAppliedEverything(long seed) throws IOException {
-        RandomEntries entries = new RandomEntries(seed, seed % 2 == 0 ? 1 : 150);
+        RandomEntries entries =
+                new RandomEntries(seed, seed % 2 == 0 ? 1 : 150).withPostingsFrom((int) (seed % 4) * 600);
         Random random = new Random(seed);
         Replica reference = new Replica("reference");
         List<Replica> replicas = List.of(new Replica("a"), new Replica("b"), new Replica("c"));
@@ -235,6 +241,35 @@ class IndexFilesTest {
 
         assertEquals(before, store.tombstonesPassed());
         assertEquals(1 + 2 + 2, keys.size());
+    }
+
+    @Test
+    void aSnapshotWritesOnlyTheHeadsThatChangedUnlessTheBaseIsCorrupt() throws IOException {
+        append(ShardEntry.newBuilder().setPolicy(POLICY.toBuilder().setFeatureLevel(FeatureLevel.COMBINED)));
+        for (int i = 0; i < 500; i++) {
+            append(ShardEntry.newBuilder().addSections(to("default:room" + i, "text")));
+        }
+        Replica leader = new Replica("leader").catchUp();
+        leader.takeSnapshot();
+        Path base = Files.createLink(temporary.resolve("base"), leader.snapshot.resolve(SnapshotFile.HEADS));
+
+        for (int changed : List.of(5, 2)) {
+            publish(changed);
+            leader.catchUp().takeSnapshot();
+        }
+        assertTrue(Files.isSameFile(base, leader.snapshot.resolve(SnapshotFile.HEADS)));
+        assertTrue(Files.size(leader.snapshot.resolve(SnapshotFile.NAME)) < 1_000);
+        Replica follower = new Replica("follower");
+        follower.install(leader);
+        assertEquals(leader.dump(), follower.dump());
+
+        Files.write(base, new byte[20], StandardOpenOption.WRITE);
+        assertThrows(
+                SnapshotDamagedException.class, () -> leader.machine.snapshots().verify(leader.snapshot));
+        publish(1);
+        leader.catchUp().takeSnapshot();
+        follower.install(leader);
+        assertEquals(leader.dump(), follower.dump());
     }
 
     @Test

@@ -1,0 +1,111 @@
+package dev.skein.replication.shard.snapshot;
+
+import dev.skein.core.FeatureLevel;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.snapshot.SnapshotFile.SnapshotRows;
+import dev.skein.replication.store.StoreView;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** The tables of a {@link SnapshotFile}: each is its byte, its rows, a 0 and their count. */
+final class SnapshotTables {
+
+    static final byte END_OF_TABLES = 0;
+
+    private static final int KEY_BYTES_MAX = 4 << 10;
+
+    /** The ids of one entry make one row, each with the name of its channel: 46 MB at most. */
+    private static final int VALUE_BYTES_MAX = 64 << 20;
+
+    interface RowSource {
+        void forEach(SnapshotRows rows) throws IOException;
+    }
+
+    private SnapshotTables() {}
+
+    static long writeTables(DataOutputStream out, StoreView view, List<Byte> tables) throws IOException {
+        long rows = writeTable(out, view, Keys.META);
+        for (byte table : tables) {
+            rows += writeTable(out, view, table);
+        }
+        Progress progress = Progress.of(view);
+        if (progress.erases() || !progress.ancestors.isEmpty()) {
+            for (byte table : SnapshotSections.DELETION) {
+                rows += writeTable(out, view, table);
+            }
+        }
+        if (progress.hasLevel(FeatureLevel.CONSUMER_GROUPS)) {
+            for (byte table : SnapshotSections.CONSUMERS) {
+                rows += writeTable(out, view, table);
+            }
+        }
+        if (progress.hasLevel(FeatureLevel.COMBINED)) {
+            rows += writeTable(out, view, Keys.LETTERS);
+            if (tables.contains(Keys.MESSAGE_IDS)) {
+                rows += writeTable(out, view, Keys.ID_BLOCKS);
+            }
+        }
+        return rows;
+    }
+
+    static long writeTable(DataOutputStream out, StoreView view, byte table) throws IOException {
+        return writeTable(out, table, rows -> LiveRows.forEach(view, table, rows));
+    }
+
+    static long writeTable(DataOutputStream out, byte table, RowSource source) throws IOException {
+        out.writeByte(table);
+        long[] count = new long[1];
+        source.forEach((key, value) -> {
+            out.write(ByteBuffer.allocate(2 * Integer.BYTES + key.length)
+                    .putInt(key.length)
+                    .put(key)
+                    .putInt(value.length)
+                    .array());
+            out.write(value);
+            count[0]++;
+        });
+        out.writeInt(0);
+        out.writeLong(count[0]);
+        return count[0];
+    }
+
+    static void readRows(DataInputStream in, SnapshotRows rows) throws IOException {
+        long all = 0;
+        for (byte table = in.readByte(); table != END_OF_TABLES; table = in.readByte()) {
+            all += readTable(in, table, rows);
+        }
+        if (in.readLong() != all) {
+            throw new SnapshotDamagedException("snapshot: " + all + " rows (expected: as many as written)");
+        }
+    }
+
+    private static long readTable(DataInputStream in, byte table, SnapshotRows rows) throws IOException {
+        long count = 0;
+        for (int length = in.readInt(); length != 0; length = in.readInt()) {
+            byte[] key = readBytes(in, length, KEY_BYTES_MAX);
+            if (key[0] != table) {
+                throw new SnapshotDamagedException("snapshot: a row is in the wrong table");
+            }
+            rows.row(key, readBytes(in, in.readInt(), VALUE_BYTES_MAX));
+            count++;
+        }
+        if (in.readLong() != count) {
+            throw new SnapshotDamagedException(
+                    "snapshot: " + count + " rows of a table (expected: as many as written)");
+        }
+        return count;
+    }
+
+    private static byte[] readBytes(DataInputStream in, int length, int max) throws IOException {
+        if (length < 0 || length > max) {
+            throw new SnapshotDamagedException("snapshot: row of " + length + " bytes (expected: at most " + max + ")");
+        }
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        return bytes;
+    }
+}
