@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * @param time clocks
  * @param clock the wall clock as checked against the other nodes
  * @param timer one thread for lingering publishes, and for questions to a leader that are asked again
- * @param snapshotWriter the thread that writes snapshots and index files
+ * @param snapshotWriter the threads that write snapshots and index files
  * @param catchUpRate limits what is copied from other replicas
  * @param unapplied bytes of publishes that this node has taken and not yet answered
  * @param snapshotEntries entries between snapshots. Higher: longer replay at start. Lower: more snapshot writing

@@ -110,7 +110,7 @@ final class ShardSnapshots {
                 .thenAcceptAsync(this::release, writer);
     }
 
-    private void release(Optional<Written> snapshot) {
+    private synchronized void release(Optional<Written> snapshot) {
         try {
             if (snapshot.isPresent()) {
                 durableIndex = Math.max(durableIndex, snapshot.get().index());

@@ -36,6 +36,9 @@ final class NodeThreads implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
 
+    /** For each kind of background work that grows with the rate of messages. */
+    private static final int STORAGE_THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
+
     final ScheduledExecutorService host;
     final ScheduledExecutorService linger;
     final ScheduledExecutorService store;
@@ -61,8 +64,8 @@ final class NodeThreads implements AutoCloseable {
         scrub = scheduled(node, "scrub");
         mend = scheduled(node, "mend");
         balance = scheduled(node, "balance");
-        snapshots = single(node, "snapshot");
-        index = pool(node, "index", Math.max(1, Runtime.getRuntime().availableProcessors() / 4));
+        snapshots = pool(node, "snapshot", STORAGE_THREADS);
+        index = pool(node, "index", STORAGE_THREADS);
         fetcher = single(node, "fetch");
         backfill = pool(node, "backfill", Backfiller.THREADS);
         joiner = single(node, "join");

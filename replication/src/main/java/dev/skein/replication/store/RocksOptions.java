@@ -1,5 +1,9 @@
 package dev.skein.replication.store;
 
+import com.google.common.math.IntMath;
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
+import java.math.RoundingMode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -27,7 +31,8 @@ final class RocksOptions implements AutoCloseable {
      * More lets more rows die in memory before they are ever written; but what is in memory only is replayed from the log after a crash. Rows come in the order of their keys: in any
      * other, a buffer that doesn't stay in the processor's caches is slow to insert into.
      */
-    private static final long WRITE_BUFFER_BYTES = 8L << 20;
+    private static final long WRITE_BUFFER_BYTES =
+            Longs.constrainToRange(Runtime.getRuntime().maxMemory() / 96, 8L << 20, 64L << 20);
 
     /** More saves disk reads for history, dedup of old ids and cold channels. Outside the heap, but sized by it, as all else of a node is. */
     static final long BLOCK_CACHE_BYTES =
@@ -38,8 +43,10 @@ final class RocksOptions implements AutoCloseable {
     /** Of the block cache: what rows can't take from indexes and filters, which every read needs. */
     private static final double INDEX_SHARE = 0.8;
 
-    /** Caches have four parts. With the 64 that RocksDB makes of the open files, some push each other out long before the limit is reached. */
-    private static final int CACHE_SHARD_BITS = 2;
+    /** Caches have about a part per core, from 4 to 16.
+     * With the 64 that RocksDB makes of the open files, some push each other out long before the limit is reached. */
+    private static final int CACHE_SHARD_BITS =
+            IntMath.log2(Ints.constrainToRange(Runtime.getRuntime().availableProcessors(), 4, 16), RoundingMode.FLOOR);
 
     /**
      * The fewest sorted runs that are merged: the more, the less often a row is written again, and the more runs a read
@@ -60,10 +67,10 @@ final class RocksOptions implements AutoCloseable {
     private static final int OPEN_FILES_MAX = 1_024;
 
     /**
-     * One flush and up to three compactions; RocksDB uses more than one only when sorted runs pile up. Merging the
+     * A quarter flush, the others compact; RocksDB uses more than one only when sorted runs pile up. Merging the
      * largest runs takes time in proportion to the store, and writes would stall if small merges had to wait for it.
      */
-    private static final int BACKGROUND_JOBS = 4;
+    private static final int BACKGROUND_JOBS = Math.max(4, Runtime.getRuntime().availableProcessors() / 2);
 
     private static final int BLOOM_BITS = 10;
 

@@ -42,7 +42,7 @@ import java.util.random.RandomGenerator;
  */
 public final class MessagingServices implements AutoCloseable {
 
-    private static final int READERS = 2;
+    private static final int READERS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
     private final Loops loops;
     private final ReaderPool readers;

@@ -19,11 +19,11 @@
  *   <li>{@code NODE-link-{timer,control,install,disk}} (up to 1, 4, 4, 2): pings; votes; snapshots; entry fetches.
  *       Blocks on disk.
  *   <li>{@code nodelog-{writer,floor,maintenance}} (1 each): group commit; durable floor; reclaiming. Blocks on disk.
- *   <li>{@code store-reader} (2): history reads. Blocks on disk.
+ *   <li>{@code store-reader} (one per processor, at least 2): history reads. Blocks on disk.
  *   <li>{@code skein-NODE-{host,join,fetch}} (1 each): starting, registering and deleting replicas. Blocks on disk,
  *       network.
- *   <li>{@code skein-NODE-{snapshot,store,scrub,mend}} (1 each): snapshots; compaction; scrubbing; repair. Blocks on
- *       disk, network.
+ *   <li>{@code skein-NODE-{snapshot,index}} (N / 2 each, at least one): snapshots; sorting postings. Blocks on disk.
+ *   <li>{@code skein-NODE-{store,scrub,mend}} (1 each): compaction; scrubbing; repair. Blocks on disk, network.
  *   <li>{@code skein-NODE-{erase,recovery,balance}} (up to 1 each): erasure; a forced recovery; the balancer. Blocks on
  *       disk, network.
  *   <li>{@code skein-NODE-backfill, snapshot-download} (up to 4 each): catching up. Blocks on disk, network.
