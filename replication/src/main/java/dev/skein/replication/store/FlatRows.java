@@ -1,6 +1,7 @@
 package dev.skein.replication.store;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -37,6 +38,10 @@ final class FlatRows {
     private int end = FIRST;
     private int deadBytes;
 
+    /** Keeps the compiler from dropping the reads of {@link #prefetch}. */
+    @SuppressWarnings("UnusedVariable")
+    private int fetched;
+
     int find(byte[] key) {
         int hash = HashSlots.hash(seed, key, 0, key.length);
         for (int slot = slots.first(hash); slot != HashSlots.ABSENT; slot = slots.next(hash, slot)) {
@@ -68,6 +73,27 @@ final class FlatRows {
         setU16(row + VERSION + 4, version);
         System.arraycopy(value, 0, bytes, valueAt(row), value.length);
         return row;
+    }
+
+    /** See {@link HashSlots#prefetch}. */
+    void prefetch(List<byte[]> keys) {
+        int[] found = new int[keys.size()];
+        Arrays.setAll(found, i -> HashSlots.hash(seed, keys.get(i), 0, keys.get(i).length));
+        slots.prefetch(found);
+        for (int i = 0; i < found.length; i++) {
+            int slot = slots.first(found[i]);
+            found[i] = slot == HashSlots.ABSENT ? ABSENT : slots.number(slot);
+        }
+        prefetch(found, 0, found.length);
+    }
+
+    /** The same for rows. Most of them reach into a second cache line. */
+    void prefetch(int[] rows, int from, int to) {
+        int sum = 0;
+        for (int i = from; i < to; i++) {
+            sum += bytes[rows[i]] + bytes[Math.min(end - 1, rows[i] + 4 * HEADER_BYTES)];
+        }
+        fetched = sum;
     }
 
     void remove(int row) {
@@ -146,6 +172,15 @@ final class FlatRows {
         return moved;
     }
 
+    /** Walks a copy of the live rows of two tables, as far as they are not later than a version. */
+    static Cursor scan(FlatRows one, FlatRows other, long version) {
+        FlatRows copy = new FlatRows();
+        copy.end = one.end + other.end - FIRST;
+        copy.bytes = Arrays.copyOf(one.bytes, copy.end);
+        System.arraycopy(other.bytes, FIRST, copy.bytes, one.end, other.end - FIRST);
+        return copy.new Scan(version);
+    }
+
     private int add(byte[] key, int capacity) {
         int row = end;
         end += HEADER_BYTES + key.length + capacity;
@@ -175,5 +210,40 @@ final class FlatRows {
     private void setU16(int at, long value) {
         bytes[at] = (byte) (value >>> 8);
         bytes[at + 1] = (byte) value;
+    }
+
+    private final class Scan implements Cursor {
+        private final long versionMax;
+        private int row;
+        private int next = FIRST;
+
+        Scan(long versionMax) {
+            this.versionMax = versionMax;
+        }
+
+        @Override
+        public boolean next() {
+            while (next < end) {
+                row = next;
+                next = after(row);
+                if (has(row, LIVE) && version(row) <= versionMax) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public byte[] key() {
+            return FlatRows.this.key(row);
+        }
+
+        @Override
+        public byte[] value() {
+            return FlatRows.this.value(row);
+        }
+
+        @Override
+        public void close() {}
     }
 }

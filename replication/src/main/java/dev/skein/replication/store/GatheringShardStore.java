@@ -78,6 +78,14 @@ final class GatheringShardStore implements ShardStore {
         rows.put(key, value, version);
     }
 
+    synchronized int cachedHeads() {
+        return heads.size();
+    }
+
+    synchronized long cachedHeadBytes() {
+        return heads.bytes();
+    }
+
     /** Gives what was gathered to the store below. */
     synchronized void flush() {
         if (writes == 0) {
@@ -93,7 +101,13 @@ final class GatheringShardStore implements ShardStore {
     @Override
     public synchronized byte @Nullable [] get(byte[] key) {
         byte[] head = HeadCache.isHead(key) ? heads.get(key) : null;
-        return head != null ? head : changedOrStored(rows.find(key, version), store, key);
+        boolean known = head != null || (HeadCache.isHead(key) && heads.isComplete());
+        return known ? head : changedOrStored(rows.find(key, version), store, key);
+    }
+
+    @Override
+    public synchronized void prefetch(List<byte[]> keys) {
+        heads.prefetch(keys);
     }
 
     @Override
@@ -173,6 +187,13 @@ final class GatheringShardStore implements ShardStore {
         @Override
         public Cursor descending(byte[] from, byte[] to) {
             return cursor(from, to, true, () -> {});
+        }
+
+        @Override
+        public Cursor heads() {
+            synchronized (GatheringShardStore.this) {
+                return frozen.all().orElseGet(StoreView.super::heads);
+            }
         }
 
         @Override

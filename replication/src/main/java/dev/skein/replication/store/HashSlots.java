@@ -17,6 +17,10 @@ public final class HashSlots {
 
     private int size;
 
+    /** Keeps the compiler from dropping the reads of {@link #prefetch}. */
+    @SuppressWarnings("UnusedVariable")
+    private long fetched;
+
     /** Hashes a part of an array. Clients choose keys, and without the seed cannot tell which of them collide. */
     public static int hash(long seed, byte[] bytes, int from, int to) {
         long hash = seed;
@@ -47,6 +51,15 @@ public final class HashSlots {
             }
         }
         return ABSENT;
+    }
+
+    /** Brings the slots of some hashes into the processor's cache. The reads are independent, so they overlap. */
+    public void prefetch(int[] hashes) {
+        long sum = 0;
+        for (int hash : hashes) {
+            sum += slots[wrap(hash)];
+        }
+        fetched = sum;
     }
 
     public int number(int slot) {

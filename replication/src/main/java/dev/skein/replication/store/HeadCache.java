@@ -32,6 +32,11 @@ final class HeadCache {
     /** Evictions per flush beyond those that new heads cause, when other shards need the memory. */
     private static final int EXTRA_EVICTIONS = 1_024;
 
+    private static final int PREFETCHED_ROWS = 128;
+
+    /** The largest cache that is copied for a scan. Writes wait for the copy. */
+    private static final int COPIED_BYTES_MAX = 16 << 20;
+
     private final FlatRows rows = new FlatRows();
     private final HeadJournal journal = new HeadJournal();
     private final MemoryBudget.Share memory;
@@ -44,6 +49,9 @@ final class HeadCache {
     private int addedHeads;
     private int lap = FlatRows.FIRST;
     private boolean journaling;
+
+    /** Whether every head is cached, so that a new channel needs no read. */
+    private boolean complete = true;
 
     /** No head that has left the cache was changed after this version. */
     private long departedVersion;
@@ -69,7 +77,45 @@ final class HeadCache {
             }
             rows.compact(lap);
         });
+        preload(store);
         memory.use(rows.bytes());
+    }
+
+    /** One scan costs a fraction of reading each head when it is needed. */
+    private void preload(StoreReader store) {
+        long bytesMax = memory.unusedByOthers();
+        try (Cursor heads = store.ascending(new byte[] {ShardStore.HEADS}, new byte[] {ShardStore.HEADS + 1})) {
+            while (complete && heads.next()) {
+                byte[] key = heads.key();
+                if (rows.find(key) == FlatRows.ABSENT) {
+                    byte[] value = heads.value();
+                    complete = rows.bytes() < bytesMax && fits(key, value);
+                    if (complete) {
+                        rows.put(FlatRows.ABSENT, key, value, 0);
+                    }
+                }
+            }
+        }
+    }
+
+    private static boolean fits(byte[] key, byte[] value) {
+        return key.length + value.length <= FlatRows.ROW_BYTES_MAX;
+    }
+
+    int size() {
+        return rows.size();
+    }
+
+    long bytes() {
+        return rows.bytes();
+    }
+
+    boolean isComplete() {
+        return complete;
+    }
+
+    void prefetch(List<byte[]> keys) {
+        rows.prefetch(keys);
     }
 
     void startJournal() {
@@ -85,7 +131,8 @@ final class HeadCache {
     void put(byte[] key, byte @Nullable [] value, long version) {
         int row = rows.find(key);
         int end = rows.end();
-        if (value == null || key.length + value.length > FlatRows.ROW_BYTES_MAX) {
+        if (value == null || !fits(key, value)) {
+            complete &= value == null;
             if (row != FlatRows.ABSENT) {
                 release(row);
             }
@@ -114,7 +161,13 @@ final class HeadCache {
 
     /** Passes on the rows that record every change so far. They must be stored atomically. */
     void flush() {
-        pending.build().forEach(this::store);
+        int[] changed = pending.build().toArray();
+        for (int i = 0; i < changed.length; i++) {
+            if (i % PREFETCHED_ROWS == 0) {
+                rows.prefetch(changed, i, Math.min(changed.length, i + PREFETCHED_ROWS));
+            }
+            store(changed[i]);
+        }
         evict();
         if (journaling) {
             copyForward(pendingBytes / COPY_RATIO + addedBytes);
@@ -185,6 +238,7 @@ final class HeadCache {
             }
             departedVersion = Math.max(departedVersion, rows.version(oldest));
             release(oldest);
+            complete = false;
         }
         memory.use(rows.bytes());
     }
@@ -223,6 +277,7 @@ final class HeadCache {
     final class Frozen {
         private final long version;
         private final FlatRows replaced = new FlatRows();
+        private final boolean wasComplete = complete;
 
         private Frozen(long version) {
             this.version = version;
@@ -236,6 +291,13 @@ final class HeadCache {
             }
             int copy = replaced.find(key);
             return copy == FlatRows.ABSENT ? null : replaced.value(copy);
+        }
+
+        /** A copy of all heads, if the cache had them and is small enough. The cursor needs no lock. */
+        Optional<Cursor> all() {
+            return wasComplete && rows.end() + replaced.end() <= COPIED_BYTES_MAX
+                    ? Optional.of(FlatRows.scan(rows, replaced, version))
+                    : Optional.empty();
         }
 
         void close() {

@@ -50,11 +50,14 @@ public final class MemoryBudget {
             bytes.addAndGet(ownBytes - own.getAndSet(ownBytes));
         }
 
+        /** What the other shards leave. */
+        long unusedByOthers() {
+            return Math.min(SHARE_BYTES_MAX, bytesMax - bytes.get() + own.get());
+        }
+
         /** How much this shard may use at present. */
         public long bytesMax() {
-            return Math.min(
-                    SHARE_BYTES_MAX,
-                    Math.max(bytesMax / Math.max(1, shares.get()), bytesMax - bytes.get() + own.get()));
+            return Math.min(SHARE_BYTES_MAX, Math.max(bytesMax / Math.max(1, shares.get()), unusedByOthers()));
         }
     }
 }

@@ -142,10 +142,23 @@ public final class RocksStore implements AutoCloseable {
             rows += file.numEntries();
             deletions += file.numDeletions();
         }
+        // Heads are many small rows that stay. Counting them would hide the deletion of far larger rows.
+        long headBytes = gathering.values().stream()
+                .mapToLong(GatheringShardStore::cachedHeadBytes)
+                .sum();
+        long keptBytes = 2 * headBytes < bytes ? headBytes : 0;
+        if (keptBytes > 0) {
+            rows = Math.max(
+                    deletions + 1,
+                    rows
+                            - gathering.values().stream()
+                                    .mapToLong(GatheringShardStore::cachedHeads)
+                                    .sum());
+        }
         // A deletion is a row itself, and makes one more useless.
         boolean worthIt = bytes >= COMPACTED_BYTES_MIN && (3 * deletions >= rows || droppedShard);
         return worthIt
-                ? OptionalLong.of((long) (bytes * Math.max(0, 1 - 2.0 * deletions / rows)))
+                ? OptionalLong.of(keptBytes + (long) ((bytes - keptBytes) * Math.max(0, 1 - 2.0 * deletions / rows)))
                 : OptionalLong.empty();
     }
 

@@ -1,5 +1,6 @@
 package dev.skein.replication.store;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads rows ordered by unsigned bytes of their keys. Arrays given and taken are not changed by either side afterwards. */
@@ -21,4 +22,7 @@ public interface StoreReader {
     default byte @Nullable [] getCached(byte[] key) {
         return get(key);
     }
+
+    /** These heads will be read next. A store in memory can overlap their cache misses. */
+    default void prefetch(List<byte[]> heads) {}
 }

@@ -21,4 +21,9 @@ public interface StoreView extends StoreReader, AutoCloseable {
     default Optional<List<byte[]>> headsChangedSince(long version, int keysMax) {
         return Optional.empty();
     }
+
+    /** All heads, in no particular order. */
+    default Cursor heads() {
+        return ascending(new byte[] {ShardStore.HEADS}, new byte[] {ShardStore.HEADS + 1});
+    }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ class HeadCacheTest {
     private record OpenView(StoreView actual, StoreView expected) {}
 
     @ParameterizedTest
-    @CsvSource({"1, 0", "2, 2000", "3, 5000", "4, 5000", "5, 1000000"})
+    @CsvSource({"1, 0", "2, 2000", "3, 5000", "4, 5000", "5, 1000000", "6, 1000000"})
     void viewsAndRestartsAgreeWithASortedMap(long seed, long memory) {
         Random random = new Random(seed);
         InMemoryShardStore model = new InMemoryShardStore();
@@ -39,7 +40,7 @@ class HeadCacheTest {
             if (step > 300) {
                 store.journalHeads();
             }
-            StoreChanges changes = changes(random);
+            StoreChanges changes = changes(random, seed % 2 == 1);
             store.write(changes);
             model.write(changes);
             switch (random.nextInt(20)) {
@@ -96,12 +97,13 @@ class HeadCacheTest {
         store.write(change -> change.accept(head(head), Ints.toByteArray(value)));
     }
 
-    private static StoreChanges changes(Random random) {
+    private static StoreChanges changes(Random random, boolean oversized) {
         Map<byte[], byte[]> changes = new TreeMap<>(Arrays::compareUnsigned);
         for (int i = random.nextInt(8); i >= 0; i--) {
             byte[] key = head(random.nextInt(1 + random.nextInt(100)));
             key[0] = random.nextInt(5) == 0 ? (byte) 'E' : key[0];
-            byte[] value = new byte[random.nextInt(500) == 0 ? FlatRows.ROW_BYTES_MAX : random.nextInt(40)];
+            byte[] value =
+                    new byte[oversized && random.nextInt(500) == 0 ? FlatRows.ROW_BYTES_MAX : random.nextInt(40)];
             random.nextBytes(value);
             changes.put(key, random.nextInt(10) == 0 ? null : value);
         }
@@ -114,6 +116,9 @@ class HeadCacheTest {
 
     private static void checkAndClose(OpenView view) {
         assertSameRows(view.expected(), view.actual());
+        assertEquals(
+                HashMultiset.create(rows(view.expected().heads())),
+                HashMultiset.create(rows(view.actual().heads())));
         view.actual().close();
     }
 

@@ -147,11 +147,6 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
         return Keys.isHeadOf(key, channel);
     }
 
-    @Override
-    public int touch() {
-        return (int) (lastSerial + bytes) + key[key.length - 1];
-    }
-
     public byte[] key() {
         return key;
     }

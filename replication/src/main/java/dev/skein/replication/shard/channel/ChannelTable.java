@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.Consumer;
 
 /**
  * The channels' heads and the index of their messages. Serials are given out here: contiguous per channel and per shard. Owned by
@@ -25,7 +26,7 @@ public final class ChannelTable {
     private static final int HEAD_BYTES = 500;
 
     /** A table's heads in memory, at least. */
-    private static final int RECENT_MIN = 2_048;
+    private static final int RECENT_MIN = 1_024;
 
     /** Decoded heads of all tables together: a sixteenth of the heap. */
     private static final long ALL_MAX = Runtime.getRuntime().maxMemory() / 16 / HEAD_BYTES;
@@ -52,12 +53,15 @@ public final class ChannelTable {
         TABLES.add(this);
     }
 
-    /** Decoding a head costs less than keeping it, unless it has a growing block, or limits need its oldest runs. */
     private int recentMax() {
-        boolean plain = progress.hasLevel(FeatureLevel.COMBINED)
+        return isCheapToDecode() ? RECENT_MIN : (int) Math.max(RECENT_MIN, ALL_MAX / TABLES.size());
+    }
+
+    /** Decoding a head costs less than keeping it, unless it has a growing block, or limits need its oldest runs. */
+    private boolean isCheapToDecode() {
+        return progress.hasLevel(FeatureLevel.COMBINED)
                 && !ChannelLimits.of(progress.policy).trims()
                 && !progress.policy.getRetention().getLatestPerKey();
-        return plain ? RECENT_MIN : (int) Math.max(RECENT_MIN, ALL_MAX / TABLES.size());
     }
 
     /** The channel's head; an empty one when it has had no message. */
@@ -105,7 +109,19 @@ public final class ChannelTable {
     /** The heads of a section's channels, by part. */
     public ChannelHead[] heads(ChannelKey[] channels) {
         ChannelHead[] found = new ChannelHead[channels.length];
-        heads.getAll(channels, found);
+        List<byte[]> missing = new ArrayList<>();
+        for (int i = 0; i < channels.length; i++) {
+            ChannelHead head = heads.peek(channels[i]);
+            if (head == null) {
+                missing.add(Keys.head(channels[i]));
+            } else {
+                found[i] = head;
+            }
+        }
+        if (!missing.isEmpty()) {
+            writes.prefetch(missing);
+            Arrays.setAll(found, i -> heads.get(channels[i]));
+        }
         return found;
     }
 
@@ -148,7 +164,9 @@ public final class ChannelTable {
 
     /** Indexes the entry's messages; returns the channels that got some. */
     public List<ChannelHead> endEntry(SliceLocator locator) {
-        heads.trim();
+        if (!isCheapToDecode()) {
+            heads.trim();
+        }
         if (ofEntry.isEmpty()) {
             return List.of();
         }
@@ -202,7 +220,12 @@ public final class ChannelTable {
     }
 
     public void settle() {
-        heads.settle(head -> writes.change(head.key(), head.value()));
+        Consumer<ChannelHead> write = head -> writes.change(head.key(), head.value());
+        if (isCheapToDecode()) {
+            heads.settleAndClear(write);
+        } else {
+            heads.settle(write);
+        }
     }
 
     /** What is left of the first block; when nothing is, the block goes and the next one is the first. */

@@ -7,6 +7,7 @@ import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.StateBrokenException;
 import dev.skein.replication.store.Cursor;
+import dev.skein.wire.ChannelKey;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -210,8 +211,11 @@ public final class Retention {
                 if (entry.timeMillis() >= before) {
                     return;
                 }
-                for (EntryRuns.Name name : entry.runs()) {
-                    runs += trimIfRetained(name) ? 1 : 0;
+                ChannelHead[] heads = channels.heads(entry.runs().stream()
+                        .map(run -> ChannelKey.of(run.name()))
+                        .toArray(ChannelKey[]::new));
+                for (int i = 0; i < heads.length; i++) {
+                    runs += trimIfRetained(heads[i], entry.runs().get(i)) ? 1 : 0;
                 }
                 writes.remove(entries.key());
                 progress.trimmedBelow = Keys.number(entries.key()) + 1;
@@ -270,13 +274,12 @@ public final class Retention {
         if (entry.timeMillis() >= progress.trimBefore) {
             return entry.runs().stream().noneMatch(channels::isRetained);
         }
-        entry.runs().forEach(this::trimIfRetained);
+        entry.runs().forEach(run -> trimIfRetained(channels.head(run), run));
         return true;
     }
 
     /** For a run of the oldest entry. */
-    private boolean trimIfRetained(EntryRuns.Name name) {
-        ChannelHead head = channels.head(name);
+    private boolean trimIfRetained(ChannelHead head, EntryRuns.Name name) {
         if (!head.retains(name.firstSerial())) {
             return false;
         }

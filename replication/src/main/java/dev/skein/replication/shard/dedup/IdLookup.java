@@ -79,7 +79,11 @@ final class IdLookup {
                     .filter(key -> spilledBlock(key) == block)
                     .forEach(writes::remove);
         } else {
-            keys.forEach(key -> slots.remove(hash(key), slotNumber(block)));
+            int[] hashes = keys.stream().mapToInt(this::hash).toArray();
+            slots.prefetch(hashes);
+            for (int hash : hashes) {
+                slots.remove(hash, slotNumber(block));
+            }
             memory.use((long) slots.size() * ID_BYTES);
         }
     }

@@ -112,4 +112,9 @@ public final class PendingWrites implements StoreReader, StoreChanges {
             appended.clear();
         }
     }
+
+    @Override
+    public void prefetch(List<byte[]> heads) {
+        store.prefetch(heads);
+    }
 }

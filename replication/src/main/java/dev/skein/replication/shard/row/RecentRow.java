@@ -11,9 +11,4 @@ public abstract class RecentRow<K> {
 
     /** Whether it is the row of this key. */
     public abstract boolean isOf(K key);
-
-    /** Reads what whoever looks the row up will need of it, so that it is in the processor's caches then; the result means nothing. */
-    public int touch() {
-        return 0;
-    }
 }

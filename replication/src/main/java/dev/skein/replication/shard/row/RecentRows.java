@@ -37,9 +37,6 @@ public final class RecentRows<K, V extends RecentRow<K>> {
 
     private final List<V> changed = new ArrayList<>();
 
-    /** Of no use but that the compiler can't leave out what it is made of. */
-    private int touched;
-
     /**
      * No rows yet.
      *
@@ -63,41 +60,13 @@ public final class RecentRows<K, V extends RecentRow<K>> {
         return row;
     }
 
-    /**
-     * The rows of several keys. Looked at one after the other, each would be waited for alone; so all are on their way from memory before the first is needed.
-     *
-     * @param found the rows, as many as keys
-     */
-    public void getAll(K[] keys, V[] found) {
-        int[] wanted = new int[keys.length];
-        for (int i = 0; i < keys.length; i++) {
-            wanted[i] = keys[i].hashCode() * SPREAD;
+    /** Null if the row is not here. */
+    public @Nullable V peek(K key) {
+        V row = slots[find(key, key.hashCode() * SPREAD)];
+        if (row != null) {
+            row.used = true;
         }
-        fetchAhead(wanted, found);
-        for (int i = 0; i < keys.length; i++) {
-            V likely = found[i];
-            if (likely != null && likely.isOf(keys[i])) {
-                likely.used = true;
-            } else {
-                found[i] = get(keys[i]);
-            }
-        }
-    }
-
-    /** Finds the first row of each hash. One short loop for each step on the way: the processor runs ahead by only so many instructions. */
-    private void fetchAhead(int[] wanted, @Nullable V[] likely) {
-        int sum = 0;
-        for (int hash : wanted) {
-            int slot = home(hash);
-            sum += hashes[slot] + (slots[slot] == null ? 0 : 1);
-        }
-        for (int i = 0; i < wanted.length; i++) {
-            likely[i] = slots[withHash(wanted[i], home(wanted[i]))];
-        }
-        for (V row : likely) {
-            sum += row == null ? 0 : row.touch();
-        }
-        touched += sum;
+        return row;
     }
 
     /** A row was changed that was looked up since the last call of {@link #trim}. */
@@ -119,6 +88,11 @@ public final class RecentRows<K, V extends RecentRow<K>> {
 
     /** Hands out every changed row, in no order that matters, and keeps the most recent rows. */
     public void settle(Consumer<V> write) {
+        handOut(write);
+        trim();
+    }
+
+    private void handOut(Consumer<V> write) {
         for (V row : changed) {
             if (row.changed) {
                 row.changed = false;
@@ -126,7 +100,17 @@ public final class RecentRows<K, V extends RecentRow<K>> {
             }
         }
         changed.clear();
-        trim();
+    }
+
+    /** Like {@link #settle}, but all rows go if there are too many, which is cheaper than choosing. */
+    public void settleAndClear(Consumer<V> write) {
+        handOut(write);
+        if (size > keepMax.getAsInt()) {
+            slots = slots(4 * Integer.highestOneBit(keepMax.getAsInt()));
+            hashes = new int[slots.length];
+            size = 0;
+            hand = 0;
+        }
     }
 
     /** Where a row is, or the free slot that shows that it isn't here. */

@@ -11,6 +11,7 @@ import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.snapshot.SnapshotFile.SnapshotRows;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
+import dev.skein.replication.store.StoreView;
 import java.io.IOException;
 
 /**
@@ -39,6 +40,14 @@ final class LiveRows {
                 scan(view, Keys.numbered(table, IdBlocks.firstNumber(view)), Keys.end(table), rows);
             }
             default -> scan(view, Keys.start(table), Keys.end(table), rows);
+        }
+    }
+
+    static void heads(StoreView view, SnapshotRows rows) throws IOException {
+        try (Cursor heads = view.heads()) {
+            while (heads.next()) {
+                rows.row(heads.key(), heads.value());
+            }
         }
     }
 

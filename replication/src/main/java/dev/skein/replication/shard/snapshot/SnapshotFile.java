@@ -84,7 +84,8 @@ public record SnapshotFile(ShardId shard, SnapshotSections sections) {
                 directory.resolve(HEADS),
                 point,
                 VERSION_WITHOUT_INDEX,
-                out -> writeTable(out, view, Keys.META) + writeTable(out, view, Keys.HEADS));
+                out -> writeTable(out, view, Keys.META)
+                        + writeTable(out, Keys.HEADS, rows -> LiveRows.heads(view, rows)));
     }
 
     /** Leaves out the message index, and the heads that {@link #HEADS} has. */

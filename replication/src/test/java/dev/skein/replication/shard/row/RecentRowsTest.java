@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.row;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -105,12 +106,12 @@ class RecentRowsTest {
     }
 
     @Test
-    void rowsThatAreFetchedTogetherAreToldApartThoughTheirHashesAreEqual() {
+    void rowsAreToldApartThoughTheirHashesAreEqual() {
         Row first = rows.get("Aa");
-        Row[] found = new Row[4];
-        rows.getAll(new String[] {"BB", "Aa", "BB", "c"}, found);
-        assertEquals(List.of(rows.get("BB"), first, rows.get("BB"), rows.get("c")), List.of(found));
-        assertEquals(List.of("Aa", "BB", "c"), loaded);
+        assertNull(rows.peek("BB"));
+        assertEquals("BB", rows.get("BB").key);
+        assertSame(first, rows.peek("Aa"));
+        assertEquals(List.of("Aa", "BB"), loaded);
     }
 
     private Row load(String key) {
