@@ -24,7 +24,7 @@ public final class FeatureLevel {
     /** Consumer groups, webhooks and pattern subscriptions. */
     public static final int CONSUMER_GROUPS = 6;
 
-    /** Limits that count readable messages, linked dead letters, group updates and expiring revocations. */
+    /** Limits that count readable messages, linked dead letters, group updates, expiring revocations and postings. */
     public static final int COMBINED = 7;
 
     /** The highest level that this build supports. */
