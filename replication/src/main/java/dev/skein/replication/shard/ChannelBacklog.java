@@ -31,11 +31,15 @@ public final class ChannelBacklog {
     /** Heads that one step reads: a few milliseconds. */
     private static final int HEADS_PER_STEP = 2_048;
 
+    /** The same when each needs a lookup in the index. */
+    private static final int LOOKUPS_PER_STEP = 256;
+
     // Scans for idle channels are an eighth of the idle time apart, within these bounds.
     private static final long SCAN_PAUSE_MILLIS_MIN = 1_000;
     private static final long SCAN_PAUSE_MILLIS_MAX = 3_600_000;
 
     private final Housekeeping shard;
+    private final RestoredExpiry restored = new RestoredExpiry();
     private final Set<String> channels = new LinkedHashSet<>();
 
     private ChannelLimits limits = new ChannelLimits(0, 0, 0);
@@ -49,7 +53,7 @@ public final class ChannelBacklog {
     /**
      * Work that is due.
      *
-     * @param trim full names of channels that hold more than the policy grants, or begin with deleted runs
+     * @param trim full names of channels that hold more than the policy grants, or begin with deleted or expired runs
      * @param forget full names of idle channels
      */
     public record Due(List<String> trim, List<String> forget) {
@@ -76,13 +80,16 @@ public final class ChannelBacklog {
      */
     public Due step(ShardPolicy policy, long nowMillis) {
         follow(ChannelLimits.of(policy));
+        shard.update(restored);
         scanWanted |= shard.moveLeftOver(channels);
         if (!scannedForGaps && shard.hasGaps()) {
             // An earlier leader may have left deleted runs to trim.
             scannedForGaps = true;
             scanWanted = true;
         }
-        if (scanFrom == null && (scanWanted || isIdleScanDue(nowMillis))) {
+        if (scanFrom == null
+                && (scanWanted || isIdleScanDue(nowMillis) || restored.isScanDue(nowMillis, scanEndedMillis))) {
+            restored.scanStarts(nowMillis);
             scanWanted = false;
             scanFrom = Keys.start(Keys.HEADS);
         }
@@ -108,7 +115,7 @@ public final class ChannelBacklog {
             limits = present;
             scanFrom = null;
             scannedForGaps = false;
-            scanWanted = limits.trims() || limits.idleMillis() > 0;
+            scanWanted = restored.isActive() || limits.trims() || limits.idleMillis() > 0;
         }
     }
 
@@ -122,7 +129,9 @@ public final class ChannelBacklog {
             return;
         }
         try (Cursor heads = rules.state().ascending(scanFrom, Keys.end(Keys.HEADS))) {
-            for (int i = 0; i < HEADS_PER_STEP && channels.size() < CHANNELS_MAX; i++) {
+            for (int i = 0;
+                    i < (restored.isActive() ? LOOKUPS_PER_STEP : HEADS_PER_STEP) && channels.size() < CHANNELS_MAX;
+                    i++) {
                 if (!heads.next()) {
                     scanFrom = null;
                     scanEndedMillis = nowMillis;
@@ -142,12 +151,14 @@ public final class ChannelBacklog {
         if (limits.isIdle(head, nowMillis)) {
             return due.forget().add(head.channel());
         }
-        if (!limits.isExceeded(head) && head.firstReadable() == head.firstSerial) {
+        if ((head.isEmpty() || !restored.isActive())
+                && !limits.isExceeded(head)
+                && head.firstReadable() == head.firstSerial) {
             return false;
         }
         Run oldest = RunCursor.at(rules.state(), head, head.firstSerial);
         boolean surplus = limits.isExceeded(head) && (rules.isCountDue(head) || rules.isSurplus(head, oldest));
-        return (surplus || oldest.lastSerial() < head.firstReadable())
+        return (restored.isDue(oldest, nowMillis) || surplus || oldest.lastSerial() < head.firstReadable())
                 && due.trim().add(head.channel());
     }
 }

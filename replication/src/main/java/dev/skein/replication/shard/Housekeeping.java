@@ -1,5 +1,6 @@
 package dev.skein.replication.shard;
 
+import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.row.LoadGuard;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreView;
@@ -21,6 +22,8 @@ public final class Housekeeping {
     private boolean paused;
     private boolean wanted;
     private boolean hasGaps;
+    private long restoredAgeMillis;
+    private long importedSerial;
     private long nextExpiryMillis = Long.MAX_VALUE;
 
     /** Channels that apply left over the limit, for the leader. On a follower it fills up and stays so. */
@@ -80,6 +83,10 @@ public final class Housekeeping {
         return hasGaps;
     }
 
+    synchronized void update(RestoredExpiry expiry) {
+        expiry.follow(restoredAgeMillis, importedSerial);
+    }
+
     StoreView view() {
         return guard.view(store);
     }
@@ -101,6 +108,8 @@ public final class Housekeeping {
     synchronized void show(ShardState present) {
         state = present;
         hasGaps = present.progress.hasGaps;
+        restoredAgeMillis = ChannelLimits.restoredAgeMillis(present.progress);
+        importedSerial = present.progress.importedSerial;
         nextExpiryMillis = present.nextExpiryMillis();
         for (String channel : present.takeLeftOver()) {
             if (leftOver.size() < ChannelBacklog.CHANNELS_MAX) {

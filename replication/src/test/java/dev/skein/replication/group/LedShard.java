@@ -11,6 +11,7 @@ import dev.skein.core.testing.VirtualTime;
 import dev.skein.proto.admin.v1.Presence;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.PresenceChange;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.Removal;
@@ -18,6 +19,7 @@ import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.shard.ApplyBatch;
+import dev.skein.replication.shard.ImportEntries;
 import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.ShardMetrics;
 import dev.skein.replication.store.Cursor;
@@ -100,6 +102,12 @@ final class LedShard extends ProposalLog implements AutoCloseable {
     void remove(Removal.Builder removal) {
         ByteString entry = ShardEntry.newBuilder().setRemoval(removal).build().toByteString();
         proposer.command(entry, outcome -> {}, Error::getDefaultInstance);
+        commit();
+    }
+
+    void restore(ImportBatch.Builder batch) {
+        proposer.command(
+                ImportEntries.entry(batch.build()).build().toByteString(), outcome -> {}, Error::getDefaultInstance);
         commit();
     }
 

@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.channel;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.shard.row.Progress;
 
@@ -22,7 +23,17 @@ public record ChannelLimits(long messagesMax, long bytesMax, long idleMillis) {
 
     /** Whether entries may have become needless anywhere in the log, and not only at its beginning. */
     public static boolean thinsLog(Progress progress) {
-        return progress.hasGaps || of(progress.policy).trims();
+        return progress.hasGaps || of(progress.policy).trims() || restoredAgeMillis(progress) > 0;
+    }
+
+    /**
+     * The age at which restored runs are trimmed channel by channel; 0 if they are not. The log has them in no order of
+     * time, so trimming in log order would keep them too long.
+     */
+    public static long restoredAgeMillis(Progress progress) {
+        return progress.importedSerial > 0 && progress.hasLevel(FeatureLevel.COMBINED)
+                ? Math.max(0, progress.policy.getRetention().getAgeMs())
+                : 0;
     }
 
     /** Whether there is a limit by count or bytes. */

@@ -10,6 +10,7 @@ import dev.skein.replication.store.Cursor;
 import dev.skein.wire.ChannelKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Takes messages away, whole runs from the oldest on. By count and bytes: when their channel gets a message, and so that at least
@@ -104,6 +105,7 @@ public final class Retention {
         for (int i = 0; i < names.size() && left > 0; i++) {
             ChannelHead head = channels.head(names.get(i));
             left -= trimCleared(head, left);
+            left -= trimWhile(head, left, () -> startsWithExpiredRestoredRun(head));
             long counted = count(head, left);
             left -= counted + enforce(head, left);
         }
@@ -181,8 +183,20 @@ public final class Retention {
 
     /** Returns how many runs it removed. */
     private long enforce(ChannelHead head, long runsMax) {
+        return trimWhile(head, runsMax, () -> limits.isExceeded(head) && rules.isSurplus(head, channels.oldest(head)));
+    }
+
+    private boolean startsWithExpiredRestoredRun(ChannelHead head) {
+        long age = ChannelLimits.restoredAgeMillis(progress);
+        return age > 0
+                && !head.isEmpty()
+                && channels.oldest(head).isRestored(progress.importedSerial)
+                && progress.logTime - channels.oldest(head).timeMillis() > age;
+    }
+
+    private long trimWhile(ChannelHead head, long runsMax, BooleanSupplier due) {
         long runs = 0;
-        for (; runs < runsMax && limits.isExceeded(head) && rules.isSurplus(head, channels.oldest(head)); runs++) {
+        for (; runs < runsMax && due.getAsBoolean(); runs++) {
             Run run = channels.oldest(head);
             trim(head, run);
             if (progress.isBounded()) {

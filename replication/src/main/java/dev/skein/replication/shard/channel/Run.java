@@ -71,6 +71,11 @@ public record Run(
         return lastSerial() + 1;
     }
 
+    /** Whether a restore has added it, which ended with this shard serial. */
+    public boolean isRestored(long importedSerial) {
+        return lastShardSerial() <= importedSerial;
+    }
+
     /** Of the last slice's first message; 0 without slices. */
     long lastShardSerial() {
         return slices.isEmpty() ? 0 : slices.get(slices.size() - 1).shardSerial();
