@@ -28,6 +28,7 @@ final class ShardSnapshots {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardSnapshots.class);
 
+    private final SnapshotRequests requests = new SnapshotRequests();
     private final ShardId shard;
     private final ShardMachine machine;
     private final MessageArchive archive;
@@ -104,6 +105,10 @@ final class ShardSnapshots {
      * Takes one now. If nothing was applied since the last one, Raft releases the entries that it kept for followers.
      */
     CompletableFuture<Void> take(ShardLog log) {
+        return requests.after(() -> start(log));
+    }
+
+    private CompletableFuture<Void> start(ShardLog log) {
         raftFirstIndex = log.status().firstIndex();
         return log.snapshot()
                 .thenApply(done -> written.getAndSet(Optional.empty()))

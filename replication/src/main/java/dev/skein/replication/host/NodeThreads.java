@@ -37,7 +37,7 @@ final class NodeThreads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
 
     /** For each kind of background work that grows with the rate of messages. */
-    private static final int STORAGE_THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
+    static final int STORAGE_THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
 
     final ScheduledExecutorService host;
     final ScheduledExecutorService linger;

@@ -49,7 +49,9 @@ final class StoreUpkeep implements Runnable {
     public void run() {
         try {
             RocksStore present = store.present();
-            disk.reserve(present.bytesOnDisk() + log.indexBytesOnDisk() + 2 * snapshotBytesMax.getAsLong());
+            disk.reserve(present.bytesOnDisk()
+                    + log.indexBytesOnDisk()
+                    + (1L + NodeThreads.STORAGE_THREADS) * snapshotBytesMax.getAsLong());
             long written = log.bytesWritten();
             if (written - flushedLogBytes >= FLUSH_LOG_BYTES && time.nanoTime() - flushAgainNanos >= 0) {
                 flushAgainNanos = restAfter(present::flush, FLUSH_REST);

@@ -94,7 +94,8 @@ final class RocksShardStore implements ShardStore {
     @Override
     public void persist() {
         gate.enter();
-        try (FlushOptions wait = new FlushOptions().setWaitForFlush(true)) {
+        // By default RocksDB first waits for a moment without load, which may not come.
+        try (FlushOptions wait = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
             db.flush(wait);
         } catch (RocksDBException e) {
             throw failures.of("flush failed", e);
