@@ -52,6 +52,7 @@ final class StoreUpkeep implements Runnable {
             disk.reserve(present.bytesOnDisk()
                     + log.indexBytesOnDisk()
                     + (1L + NodeThreads.STORAGE_THREADS) * snapshotBytesMax.getAsLong());
+            present.shrinkCaches();
             long written = log.bytesWritten();
             if (written - flushedLogBytes >= FLUSH_LOG_BYTES && time.nanoTime() - flushAgainNanos >= 0) {
                 flushAgainNanos = restAfter(present::flush, FLUSH_REST);

@@ -78,6 +78,14 @@ final class GatheringShardStore implements ShardStore {
         rows.put(key, value, version);
     }
 
+    /** Evicts some heads if other shards need the memory, even without writes. */
+    synchronized void shrink() {
+        if (heads.isOverBudget()) {
+            writes++;
+            flush();
+        }
+    }
+
     synchronized int cachedHeads() {
         return heads.size();
     }

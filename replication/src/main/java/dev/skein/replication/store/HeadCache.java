@@ -110,6 +110,10 @@ final class HeadCache {
         return rows.bytes();
     }
 
+    boolean isOverBudget() {
+        return rows.size() > 0 && rows.bytes() > memory.bytesMax();
+    }
+
     boolean isComplete() {
         return complete;
     }

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Heap that the shards of a process share for one purpose. A shard may use what the others leave, and always its equal
- * part. Shards give memory back only when they are written, so the total can reach twice the budget. Thread-safe.
+ * part. Shards give memory back gradually, so the total can exceed the budget for a while. Thread-safe.
  */
 public final class MemoryBudget {
 

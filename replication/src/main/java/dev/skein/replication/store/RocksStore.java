@@ -202,6 +202,11 @@ public final class RocksStore implements AutoCloseable {
         });
     }
 
+    /** Lets quiet shards give up cached heads that others need the memory of. To be called periodically. */
+    public void shrinkCaches() {
+        gathering.values().forEach(GatheringShardStore::shrink);
+    }
+
     /** Makes everything written so far survive a crash; blocks for the disk. */
     public void flush() {
         gathering.values().forEach(GatheringShardStore::flush);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.proto.admin.v1.Retention;
 import dev.skein.proto.client.v1.MessageBody;
@@ -15,6 +16,8 @@ import dev.skein.proto.replication.v1.PresenceEnter;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.nodelog.IndexRange;
+import dev.skein.replication.shard.removal.ErasureBatch;
 import dev.skein.replication.store.InMemoryShardStore;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,6 +57,8 @@ final class SimulatedYearTest {
             Map.entry('S', PRODUCER_DAYS * BURSTS + 2),
             Map.entry('I', PUBLISHES),
             Map.entry('X', PUBLISHES),
+            Map.entry('x', PUBLISHES + 1),
+            Map.entry('s', 8),
             Map.entry('L', 1),
             Map.entry('N', MEMBERS),
             Map.entry('O', MEMBERS),
@@ -81,6 +86,9 @@ final class SimulatedYearTest {
             if (day == UPGRADE_DAY) {
                 shard.policy(BOUNDED_STATE, retention.setForgetChannelsAfterMs(IDLE_DAYS * DAY));
             }
+            if (day >= DAYS / 2 && shard.machine.featureLevel() < FeatureLevel.COMBINED) {
+                shard.policy(FeatureLevel.COMBINED, retention);
+            }
             if (day > UPGRADE_DAY && random.nextInt(40) == 0) {
                 day += quietSpell();
             }
@@ -95,13 +103,26 @@ final class SimulatedYearTest {
         assertEquals(BOUNDS.keySet(), peaks.keySet(), "every table was used");
 
         quietSpell(PRODUCER_DAYS + 1);
-        assertEquals(Map.of('M', 1), shard.rows());
+        assertEquals(Map.of('M', 1, 's', 1, 'x', 1), shard.rows());
         long index = shard.machine.appliedIndex();
         quietSpell(30);
         assertEquals(index, shard.machine.appliedIndex(), "an empty shard proposes nothing");
     }
 
+    /** Finishes the erasure queue as a node would. There is no log to overwrite here. */
+    private void erase() {
+        for (boolean more = true; more; ) {
+            try (ErasureBatch batch = shard.machine
+                    .erasure()
+                    .next(new IndexRange(1, shard.machine.appliedIndex()), shard.time.wallMillis(), 1_024, true)) {
+                more = !batch.isEmpty();
+                batch.done();
+            }
+        }
+    }
+
     private void assertBounded(int day) {
+        erase();
         shard.rows().forEach((table, rows) -> {
             peaks.merge(table, rows, Math::max);
             int bound = BOUNDS.getOrDefault(table, 0);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +72,17 @@ class HeadCacheTest {
         }
         assertArrayEquals(Ints.toByteArray(7), below.get(head(7)));
         assertTrue(rows(below.ascending(TO, new byte[] {'z'})).size() < 16);
+    }
+
+    @Test
+    void aQuietShardGivesUpWhatAnotherNeeds() {
+        MemoryBudget budget = new MemoryBudget(10_000);
+        GatheringShardStore quiet = new GatheringShardStore(below, () -> 0, () -> 0, budget);
+        IntStream.range(0, 500).forEach(i -> put(quiet, i, i));
+        GatheringShardStore busy = new GatheringShardStore(new InMemoryShardStore(), () -> 0, () -> 0, budget);
+        IntStream.range(0, 500).forEach(i -> put(busy, i, i));
+        quiet.shrink();
+        assertTrue(quiet.cachedHeadBytes() + busy.cachedHeadBytes() <= 10_000);
     }
 
     @Test

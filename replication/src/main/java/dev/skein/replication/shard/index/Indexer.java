@@ -24,7 +24,7 @@ public final class Indexer {
     /** Apply helps once the unsealed entries would fill so many segments. */
     private static final int BACKLOG_SEGMENTS_MAX = 4;
 
-    /** Steps that follow each seal without a pause: more than the merges and deletions that one seal causes. */
+    /** Steps that come before the next seal: more than the merges and deletions that one seal causes. */
     private static final int STEPS_PER_SEAL = 12;
 
     /** What the indexer must know about retention. */
@@ -54,6 +54,7 @@ public final class Indexer {
     // Guarded by the lock.
     private @Nullable SegmentUpkeep upkeep;
     private boolean stopped;
+    private int stepsOwed;
 
     /** An indexer that works on the apply thread until it is configured. */
     public Indexer(ShardStore store, Retained retained, LongSupplier trimmedRuns) {
@@ -84,9 +85,7 @@ public final class Indexer {
 
     /** A batch was written. Called by the apply thread, which gets any failure of an earlier step. */
     public void applied(Progress progress) {
-        if (isUnsealed(progress, BACKLOG_SEGMENTS_MAX)) {
-            locked(this::step);
-        }
+        catchUp(progress, BACKLOG_SEGMENTS_MAX);
         if (isUnsealed(progress, 1)
                 || progress.trimmedBelow > status.oldestSegmentEnd()
                 || trimmedRuns.getAsLong() - countedTrims >= limits.sealMessages()) {
@@ -115,13 +114,25 @@ public final class Indexer {
         try {
             stopped = false;
             failure = null;
-            Progress progress = Progress.of(store);
-            boolean more = progress.hasLevel(FeatureLevel.COMBINED);
-            while (more) {
-                more = locked(this::step) && isUnsealed(progress, 1);
-            }
         } finally {
             lock.unlock();
+        }
+        Progress progress = Progress.of(store);
+        if (progress.hasLevel(FeatureLevel.COMBINED)) {
+            locked(segments -> {
+                // The snapshot may have trimmed any of the postings.
+                segments.trimmed(retained.thinsLog(progress) ? segments.list().postings() : 0);
+                return true;
+            });
+            catchUp(progress, 1);
+            schedule();
+        }
+    }
+
+    private void catchUp(Progress progress, int segmentsMax) {
+        boolean more = isUnsealed(progress, segmentsMax);
+        while (more) {
+            more = locked(segments -> isUnsealed(progress, segmentsMax) && step(segments));
         }
     }
 
@@ -135,11 +146,15 @@ public final class Indexer {
         }
     }
 
+    /** Other shards get the thread after some steps. */
     private void run() {
         queued.set(false);
-        if (locked(this::step)) {
-            schedule();
+        for (int i = 0; i < STEPS_PER_SEAL; i++) {
+            if (!locked(this::step)) {
+                return;
+            }
         }
+        schedule();
     }
 
     private boolean locked(Predicate<SegmentUpkeep> work) {
@@ -171,18 +186,18 @@ public final class Indexer {
         long trims = trimmedRuns.getAsLong();
         segments.trimmed(thins ? trims - countedTrims : 0);
         countedTrims = trims;
-        boolean seals = isUnsealed(progress, 1) || status.sealedIndex() < Math.min(sealThrough, progress.index);
-        if (seals) {
-            segments.seal(progress);
-        }
         Predicate<PostingList> live =
                 list -> !thins || retained.firstSerial(store, list.channel()) <= list.lastSerial();
-        for (int i = 0; i < STEPS_PER_SEAL; i++) {
-            if (!segments.tidy(progress.trimmedBelow, live)) {
-                return seals;
-            }
+        boolean sealDue = isUnsealed(progress, 1) || status.sealedIndex() < Math.min(sealThrough, progress.index);
+        if ((!sealDue || stepsOwed > 0) && segments.tidy(progress.trimmedBelow, live)) {
+            stepsOwed = Math.max(0, stepsOwed - 1);
+            return true;
         }
-        return true;
+        if (sealDue) {
+            segments.seal(progress);
+            stepsOwed = STEPS_PER_SEAL;
+        }
+        return sealDue;
     }
 
     private boolean isUnsealed(Progress progress, long segments) {

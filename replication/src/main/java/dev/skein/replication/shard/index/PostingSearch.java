@@ -39,6 +39,9 @@ public final class PostingSearch {
     /** Raft index of the posting before those that were found. */
     private long previousIndex;
 
+    /** Its offset, if they were found in the chain; else 0. */
+    private int previousOffset;
+
     /**
      * What a channel's head says about its postings.
      *
@@ -88,8 +91,9 @@ public final class PostingSearch {
 
     private boolean searchChain(long serial, boolean down) {
         Deque<Posting> passed = new ArrayDeque<>();
-        long index = channel.lastIndex();
-        int offset = channel.lastOffset();
+        boolean continues = previousOffset != 0 && serial < found.get(0).firstSerial();
+        long index = continues ? previousIndex : channel.lastIndex();
+        int offset = continues ? previousOffset : channel.lastOffset();
         for (int hops = 1; Math.min(index, highest) > list.sealedIndex; hops++) {
             PostingRow.Linked linked = read(index, offset);
             if (linked.posting().firstSerial() <= serial) {
@@ -122,6 +126,7 @@ public final class PostingSearch {
         }
         found = List.copyOf(postings);
         previousIndex = oldest.previousIndex();
+        previousOffset = oldest.previousOffset();
     }
 
     private PostingRow.Linked read(long index, int offset) {
@@ -155,6 +160,7 @@ public final class PostingSearch {
             return false;
         }
         List<PostingList> lists = list.segments.get(position).near(view, channel.name(), serial);
+        lists.removeIf(each -> each.lastIndex() < channel.trimmedIndex());
         for (PostingList each : lists) {
             if (each.lastSerial() < serial) {
                 lowest = Math.max(lowest, each.lastIndex());
@@ -173,5 +179,6 @@ public final class PostingSearch {
         found = new ArrayList<>();
         lists.forEach(each -> each.decodeInto(found));
         previousIndex = lists.get(0).previousIndex();
+        previousOffset = 0;
     }
 }
