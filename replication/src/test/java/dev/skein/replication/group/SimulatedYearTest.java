@@ -59,6 +59,7 @@ final class SimulatedYearTest {
             Map.entry('X', PUBLISHES),
             Map.entry('x', PUBLISHES + 1),
             Map.entry('s', 8),
+            Map.entry('d', 1),
             Map.entry('L', 1),
             Map.entry('N', MEMBERS),
             Map.entry('O', MEMBERS),
@@ -103,7 +104,7 @@ final class SimulatedYearTest {
         assertEquals(BOUNDS.keySet(), peaks.keySet(), "every table was used");
 
         quietSpell(PRODUCER_DAYS + 1);
-        assertEquals(Map.of('M', 1, 's', 1, 'x', 1), shard.rows());
+        assertEquals(Map.of('M', 1, 'd', 1, 's', 1, 'x', 1), shard.rows());
         long index = shard.machine.appliedIndex();
         quietSpell(30);
         assertEquals(index, shard.machine.appliedIndex(), "an empty shard proposes nothing");
