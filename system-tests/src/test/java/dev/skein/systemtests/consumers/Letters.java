@@ -33,12 +33,15 @@ record Letters(SkeinClient client) {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     static Letters at(RunningCluster cluster) {
-        return new Letters(SkeinClient.builder()
+        SkeinClient client = SkeinClient.builder()
                 .endpoints(cluster.server(cluster.nodes().get(0)).clientAddress())
                 .followRoutes(false)
                 .requestTimeout(PATIENCE)
                 .publishTimeout(PATIENCE)
-                .build());
+                .build();
+        // A change gets one attempt, which the first connection of a busy JVM can outlast. A read is repeated.
+        await(client.admin().namespaces());
+        return new Letters(client);
     }
 
     void create(NamespaceSpec spec) {
