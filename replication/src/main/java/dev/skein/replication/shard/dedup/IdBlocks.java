@@ -32,15 +32,14 @@ public final class IdBlocks {
     /** A repeated id costs reading its block. */
     private static final int BLOCK_BYTES = 8 << 10;
 
-    /** Blocks removed per entry beyond twice those that it added, so that removal keeps up. */
-    private static final int SWEEP_PER_ENTRY = 4;
+    /** Blocks that a sweep removes without a budget. */
+    private static final int SWEEP_BLOCKS = 64;
 
     private final PendingWrites writes;
     private final IdLookup lookup;
     private final RowWriter open = new RowWriter();
     private long first;
     private long next;
-    private long addedSinceSweep;
 
     /** Of the newest id in the first block; null if that was not read yet. */
     private @Nullable Long firstMillis;
@@ -110,7 +109,6 @@ public final class IdBlocks {
         if (open.size() > 0) {
             writes.put(key(next++), open.done());
             open.clear(2 * BLOCK_BYTES);
-            addedSinceSweep++;
         }
     }
 
@@ -125,26 +123,28 @@ public final class IdBlocks {
         return firstMillis;
     }
 
-    /** Removes expired blocks: a few, and more until a budget of ids is used up. Called once per entry. */
+    /** Removes expired blocks: some, and more until a budget of ids is used up. */
     void sweep(long idsMax, LongPredicate expired) {
-        long blocksMax = SWEEP_PER_ENTRY + 2 * addedSinceSweep;
-        addedSinceSweep = 0;
-        for (long blocks = 0, ids = 0;
-                (blocks < blocksMax || ids < idsMax)
-                        && first < next
-                        && (firstMillis == null || expired.test(firstMillis));
-                blocks++) {
-            List<Original> block = read(first);
-            firstMillis = newestMillis(block);
-            if (expired.test(firstMillis)) {
+        long before = first;
+        if (first == next || (firstMillis != null && !expired.test(firstMillis))) {
+            return;
+        }
+        // One cursor reads ahead, where a lookup per block would wait for the disk each time.
+        try (Cursor rows = writes.ascending(key(first), key(next))) {
+            for (long blocks = 0, ids = 0; rows.next(); blocks++) {
+                List<Original> block = decode(rows.value());
+                firstMillis = newestMillis(block);
+                if (!expired.test(firstMillis) || (blocks >= SWEEP_BLOCKS && ids >= idsMax)) {
+                    break;
+                }
                 lookup.remove(first, Lists.transform(block, Original::key));
                 ids += block.size();
                 writes.remove(key(first++));
-                writes.put(
-                        Keys.start(Keys.ID_BLOCKS),
-                        new RowWriter().number(first).done());
                 firstMillis = null;
             }
+        }
+        if (first > before) {
+            writes.put(Keys.start(Keys.ID_BLOCKS), new RowWriter().number(first).done());
         }
     }
 

@@ -30,6 +30,9 @@ public final class MessageIdWindow {
     /** Entries whose ids are removed per entry applied: more than one, so that it keeps up. */
     private static final int SWEEP_PER_ENTRY = 4;
 
+    /** So many entries share the cost of opening a cursor. The leader's cleanup takes what they leave. */
+    private static final int ENTRIES_PER_BLOCK_SWEEP = 8;
+
     private static final MemoryBudget MEMORY = MemoryBudget.partOfHeap(8);
 
     private final IdBlocks blocks;
@@ -141,7 +144,9 @@ public final class MessageIdWindow {
 
     /** Removes expired ids: those of a few entries, and more until a budget of ids is used up. */
     public void sweep(long idsMax) {
-        blocks.sweep(idsMax, this::isExpired);
+        if (idsMax > 0 || progress.index % ENTRIES_PER_BLOCK_SWEEP == 0) {
+            blocks.sweep(idsMax, this::isExpired);
+        }
         if (progress.logTime < nextExpiry) {
             return;
         }
