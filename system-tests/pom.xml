@@ -136,6 +136,8 @@
       <id>slow</id>
       <properties>
         <slow.skip>false</slow.skip>
+        <!-- Each of these tests runs several processes. -->
+        <test.forks>2</test.forks>
       </properties>
     </profile>
   </profiles>

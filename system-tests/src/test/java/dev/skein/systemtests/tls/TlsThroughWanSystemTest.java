@@ -69,9 +69,9 @@ class TlsThroughWanSystemTest {
         String key = directory.resolve("alice-key.pem").toString();
         String[] identity = {"--tls-certificate", certificate.toString(), "--tls-key", key};
 
-        assertEquals(0, run(new StringWriter(), identity, "publish", "room", "hello"));
+        assertEquals(0, run(new StringWriter(), identity, "publish", "room", "hello", "--timeout", "60s"));
         StringWriter read = new StringWriter();
-        assertEquals(0, run(read, identity, "history", "room"));
+        assertEquals(0, run(read, identity, "history", "room", "--timeout", "60s"));
 
         assertTrue(read.toString().contains("hello"), read::toString);
         assertTrue(bytesBetween("eu-a", "us-a") > 0, "nodes went around the emulator");
