@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The drill reports a broken product. {@code ManualCommandsIT} runs it on a correct one. */
+/** The drill is green on a whole product and red on a broken one. Bounds on time are wide open here: they belong to quiet machines. */
 @Tag("fixed-rate")
 @Tag("slow")
 class DrillSystemTest {
@@ -32,15 +32,16 @@ class DrillSystemTest {
     private Path folder;
 
     @Test
-    void findsAcknowledgementsBeforeTheCommit() throws Exception {
-        // What the defect withholds never comes, so waiting for it is kept short.
-        assertEquals(1, drill("--mutation=ack-before-commit", "--patience-seconds=8", "--silence-ms=500"));
-        assertTrue(broken().contains("G1 ACKED_NOT_LOST"), () -> broken().toString());
+    void everyPromiseIsKeptWhenTheBusiestHomeRegionIsKilled() throws Exception {
+        assertEquals(0, drill("--messages", "800", "--outage-mode", "kill", "--patience-seconds=60"));
+
         JsonNode report = report();
         for (String field : FIELDS.split(" ")) {
             assertTrue(report.has(field), field);
         }
-        assertTrue(report.get("lost").asInt() > 0, report.toString());
+        assertEquals(0, report.get("lost").asInt());
+        assertTrue(report.get("acked").asInt() >= 800, report.toString());
+        assertTrue(report.get("unknownResolved").asInt() > 0, report.toString());
         assertEquals("us", report.at("/roundDetails/0/lostRegion").asText());
         assertTrue(report.at("/publishGapMs/eu/samples").asInt() > 0, report.toString());
         DocumentBuilderFactory.newInstance()
@@ -49,11 +50,25 @@ class DrillSystemTest {
     }
 
     @Test
+    void findsAcknowledgementsBeforeTheCommit() throws Exception {
+        assertEquals(1, drillDefect("ack-before-commit", "--silence-ms=500"));
+
+        assertTrue(broken().contains("G1 ACKED_NOT_LOST"), () -> broken().toString());
+    }
+
+    @Test
     void refusesWhatItCannotDoWithoutStartingAnything() throws IOException {
         assertEquals(2, drill("--outage-mode", "flood"));
         assertEquals(2, drill("--regions", "us,eu"));
         assertEquals(2, drill("--input", folder.resolve("none.tsv").toString()));
         assertFalse(Files.exists(folder.resolve("run")));
+    }
+
+    // What a defect withholds never comes, so waiting for it is kept short.
+    private int drillDefect(String defect, String... more) {
+        List<String> arguments = new ArrayList<>(List.of("--mutation=" + defect, "--patience-seconds=8"));
+        arguments.addAll(List.of(more));
+        return drill(arguments.toArray(String[]::new));
     }
 
     private int drill(String... more) {
