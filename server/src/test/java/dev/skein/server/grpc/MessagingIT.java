@@ -148,8 +148,11 @@ class MessagingIT {
             ScriptedClient client = cluster.connect(1);
             client.publish(1, 1, "a");
             client.publish(2, 2, "b");
-            client.publish(ScriptedClient.sequenced(3, 3, "c").setTimeoutMs(1_000));
-            assertEquals(Reason.REASON_DEADLINE, client.receipts(3).getError().getReason());
+            // A node without a replica keeps sending, so its deadline may find an attempt in flight.
+            ScriptedClient atReplica = cluster.connect(0);
+            atReplica.publish(ScriptedClient.sequenced(3, 3, "c").setTimeoutMs(1_000));
+            assertEquals(
+                    Reason.REASON_DEADLINE, atReplica.receipts(3).getError().getReason());
             cluster.shard().leader(new NodeId("n0"));
             assertEquals(1, serial(client, 1));
             assertEquals(2, serial(client, 2));
