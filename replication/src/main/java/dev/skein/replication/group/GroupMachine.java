@@ -95,4 +95,9 @@ public interface GroupMachine {
         /** Writes files into the directory, durably, and closes the capture. */
         void writeTo(Path directory) throws IOException;
     }
+
+    /** Whether commits should reach this replica at once, and not only within a heartbeat. Any thread; never blocks. */
+    default boolean awaitsCommits() {
+        return true;
+    }
 }

@@ -2,6 +2,7 @@ package dev.skein.replication.group;
 
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,9 @@ import org.slf4j.LoggerFactory;
 /** Applies a shard's entries, snapshots and changes of leader. Raft calls it on the group's apply thread. */
 final class ShardApplier implements GroupMachine {
     private static final Logger LOG = LoggerFactory.getLogger(ShardApplier.class);
+
+    /** Covers the time between two polls of a pattern subscription, during which it watches nothing. */
+    private static final long WATCHED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ShardId shard;
     private final ReplicaState state;
@@ -43,7 +48,9 @@ final class ShardApplier implements GroupMachine {
     private final DiskFitness disk;
     private final Consumer<Throwable> onStorageFailure;
 
+    private final TimeSource time;
     private volatile boolean unsupported;
+    private volatile long watchedUntilNanos;
 
     /** The parts of the replica that entries and elections affect. */
     record Parts(
@@ -69,6 +76,8 @@ final class ShardApplier implements GroupMachine {
         this.dispatch = parts.dispatch();
         this.self = environment.self();
         this.disk = environment.disk();
+        this.time = environment.time();
+        this.watchedUntilNanos = time.nanoTime();
         this.onStorageFailure = environment.onStorageFailure();
     }
 
@@ -230,6 +239,15 @@ final class ShardApplier implements GroupMachine {
         if (!unsupported) {
             LOG.error("shard {} is fenced on this node: {}", shard, reason);
         }
+    }
+
+    @Override
+    public boolean awaitsCommits() {
+        long now = time.nanoTime();
+        if (machine.isWatched()) {
+            watchedUntilNanos = now + WATCHED_NANOS;
+        }
+        return now - watchedUntilNanos < 0;
     }
 
     @Override

@@ -48,7 +48,10 @@ public interface ShardLog extends AutoCloseable {
     /** Takes a snapshot now. */
     CompletableFuture<Void> snapshot();
 
-    /** Tells followers at once that everything up to this entry is committed. Does nothing when this replica doesn't lead. */
+    /**
+     * Tells followers that everything up to this entry is committed: at once if they have subscribers, otherwise within
+     * a heartbeat. Does nothing unless this replica leads.
+     */
     void pushCommit(long index, long term);
 
     /** What a member has acknowledged to this replica, while it leads; empty when it doesn't, or hasn't heard from it in its term. */

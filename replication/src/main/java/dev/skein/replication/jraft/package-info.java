@@ -38,6 +38,8 @@
  *       Assumes: an empty append advances the commit index; any voter may start an election. Guard:
  *       {@code PushedCommitTest}, {@code RaftLinksIT#followersApplyAPushedCommitAtOnce},
  *       {@code RaftLinksIT#anHeirStandsAsSoonAsItHasEverythingThatItsLeaderHas}.
+ *   <li>{@code CommitNotices} lets a follower without subscribers learn of commits with the next message. Assumes:
+ *       field 1000 of an append's response is unused. Guard: {@code CommitNoticesTest}, {@code CommitNoticesIT}.
  *   <li>{@code RaftLinks.standFirst} injects {@code TimeoutNow} for term 0, so that a new shard's first voter stands at
  *       once. Assumes: a replica in a later term ignores it. Guard: {@code FirstElectionIT}.
  *   <li>{@code LinkedNodeOptions.whenSending} lets a new leader propose before its first commit. Assumes: only leaders

@@ -33,6 +33,10 @@ final class Followers {
         return byChannel;
     }
 
+    boolean isEmpty() {
+        return byChannel.isEmpty();
+    }
+
     Following add(String channel, ChannelExtent start, TailListener listener) {
         return new Follower(
                 start, byChannel.add(ChannelKey.of(channel), event -> event.accept(listener), listener::lost));

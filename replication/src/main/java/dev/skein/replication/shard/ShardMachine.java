@@ -367,6 +367,11 @@ public final class ShardMachine implements AutoCloseable {
         return new LetterReader(store, guard, time);
     }
 
+    /** Whether anybody follows a channel, a pattern or a channel's members on this replica. Takes no lock. */
+    public boolean isWatched() {
+        return !followers.isEmpty() || scanner.isWatched() || !watches.isEmpty();
+    }
+
     /** The progress of consumer groups. */
     public ConsumerReader consumers() {
         return consumers;

@@ -24,14 +24,14 @@ import dev.skein.replication.jraft.Members;
 import dev.skein.replication.jraft.RaftPeers;
 import dev.skein.replication.jraft.patch.GroupNode;
 import dev.skein.replication.jraft.patch.GroupThreads;
+import dev.skein.replication.jraft.rpc.CommitNotices;
 import dev.skein.replication.jraft.rpc.LinkedNodeOptions;
+import dev.skein.replication.jraft.stream.CommitPush;
 import dev.skein.replication.jraft.timer.ElectionTimer;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.NodeLogDamagedException;
 import dev.skein.wire.Errors;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -173,6 +173,7 @@ public final class JRaftShardLog implements ShardLog {
         try {
 
             LinkedNodeOptions options = runtime.nodeOptions(setup, adapter);
+            options.commitNotices().awaitedWhile(adapter.machine()::awaitsCommits);
             options.whenSending(term -> elected(node, options, adapter, term));
             boolean started =
                     Disruptor.logOn(runtime.nodeLog().writer(), () -> options.start(node, setup.timing(), mayVote));
@@ -373,11 +374,16 @@ public final class JRaftShardLog implements ShardLog {
             return;
         }
         Configuration configuration = node.look().members();
-        Collection<PeerId> others = new ArrayList<>(configuration.listPeers());
-        others.addAll(configuration.listLearners());
-        others.remove(self);
-        if (!others.isEmpty()) {
-            runtime.links().pushCommit(group, self, term, index, indexTerm, others);
+        CommitNotices notices = ((LinkedNodeOptions) node.getOptions()).commitNotices();
+        for (PeerId voter : configuration.getPeers()) {
+            if (!voter.equals(self)) {
+                notices.tellVoter(new CommitPush(group, self, voter, term, index, indexTerm));
+            }
+        }
+        for (PeerId learner : configuration.getLearners()) {
+            if (!learner.equals(self)) {
+                notices.tellLearner(new CommitPush(group, self, learner, term, index, indexTerm));
+            }
         }
     }
 

@@ -126,7 +126,7 @@ final class LinkRpcClient implements RpcClient {
         }
         TermGuard guard = new TermGuard(request, links().disk());
         return request instanceof AppendEntriesRequest append && !RaftMessage.isHeartbeat(append)
-                ? offers.filter(append).then(guard)
+                ? offers.filter(append).then(guard).then(bound().commitNotices().filter(append))
                 : guard;
     }
 

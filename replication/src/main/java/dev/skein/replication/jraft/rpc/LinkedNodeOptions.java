@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.util.ThreadId;
 import dev.skein.replication.LiveTiming;
 import dev.skein.replication.jraft.patch.CrossedPreVotes;
+import dev.skein.replication.jraft.patch.PushedCommit;
 import dev.skein.replication.jraft.timer.RaftTimers;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class LinkedNodeOptions extends NodeOptions {
 
     private final RaftLinks links;
+    private final CommitNotices commitNotices;
+    private final PushedCommit pushedCommit = new PushedCommit();
     private final CrossedPreVotes preVotes = new CrossedPreVotes();
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile @Nullable LiveTiming timing;
@@ -28,6 +31,7 @@ public final class LinkedNodeOptions extends NodeOptions {
 
     public LinkedNodeOptions(RaftLinks links) {
         this.links = links;
+        this.commitNotices = new CommitNotices(links::pushCommit);
         setAppendEntriesExecutors(links.responseExecutors());
         setDisableCli(true);
     }
@@ -44,8 +48,17 @@ public final class LinkedNodeOptions extends NodeOptions {
         return RaftTimers.withElections(timing, mayStand, links.answerTimes(), () -> node.init(this));
     }
 
+    PushedCommit pushedCommit() {
+        return pushedCommit;
+    }
+
     CrossedPreVotes preVotes() {
         return preVotes;
+    }
+
+    /** Tells this group's followers of its commits. */
+    public CommitNotices commitNotices() {
+        return commitNotices;
     }
 
     RaftLinks links() {

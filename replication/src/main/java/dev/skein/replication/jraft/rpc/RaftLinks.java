@@ -31,7 +31,6 @@ import dev.skein.replication.jraft.stream.SerialLanes;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.Status;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -240,22 +239,10 @@ public final class RaftLinks implements AutoCloseable {
         return setup.answerTimes();
     }
 
-    /**
-     * Tells followers that everything up to an index is committed, so that they apply it now and not at the next heartbeat. Never
-     * waits; what can't be sent is dropped.
-     *
-     * @param leader this node's name in the group
-     * @param term the leader's term
-     * @param index committed by the leader, with the term of that entry
-     */
-    public void pushCommit(
-            String group, PeerId leader, long term, long index, long indexTerm, Collection<PeerId> followers) {
-        boolean silent = !setup.disk().mayLead();
-        for (PeerId follower : followers) {
-            if (!silent && !follower.equals(leader)) {
-                PeerLink link = link(RaftPeers.node(follower));
-                link.push(new CommitPush(group, leader, follower, term, index, indexTerm));
-            }
+    /** Queues a commit for a follower. It is dropped if it cannot be sent, since the next heartbeat repeats it. */
+    void pushCommit(CommitPush push) {
+        if (setup.disk().mayLead()) {
+            link(RaftPeers.node(push.follower())).push(push);
         }
     }
 

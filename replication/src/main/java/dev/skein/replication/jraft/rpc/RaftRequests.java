@@ -37,9 +37,6 @@ import dev.skein.replication.jraft.stream.LinkThreads;
 import dev.skein.replication.jraft.stream.RaftResponses;
 import dev.skein.replication.jraft.timer.ElectionTimer;
 import java.io.IOException;
-import java.util.Collections;
-import java.util.Map;
-import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,9 +51,6 @@ final class RaftRequests {
     private final SenderGate gate;
     private final DiskFitness disk;
     private final EarlyPreVotes earlyPreVotes;
-
-    /** What is known of each local replica's commits; goes with the replica. */
-    private final Map<Node, PushedCommit> pushedCommits = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** A request that this node refuses; the text goes to the sender. */
     private static final class Refused extends Exception {
@@ -159,7 +153,7 @@ final class RaftRequests {
             throw noRoom();
         }
         FrameReply reply = new FrameReply(leader.toString(), response -> {
-            done.sendResponse(response);
+            done.sendResponse(options(node).commitNotices().mark(response));
             appended(node, leader, request, response);
         });
         RpcRequestClosure closure = new RpcRequestClosure(reply);
@@ -182,7 +176,7 @@ final class RaftRequests {
             PushedCommit.LogPoint point = new PushedCommit.LogPoint(
                     request.getPrevLogIndex() + count,
                     request.getEntries(count - 1).getTerm());
-            PushedCommit known = pushedCommit(node);
+            PushedCommit known = options(node).pushedCommit();
             known.stable(request.getTerm(), point)
                     .ifPresent(commit -> threads.appendLanes.execute(
                             node.getNodeId().hashCode(), () -> tellOf(node, leader, request.getTerm(), commit)));
@@ -196,7 +190,7 @@ final class RaftRequests {
         HandOver wish = HandOver.parseFrom(frame.getBody());
         NodeImpl node = node(frame, wish.getHeir());
         PeerId leader = leader(link, frame, node, wish.getLeader());
-        PushedCommit known = pushedCommit(node);
+        PushedCommit known = options(node).pushedCommit();
         known.heirAt(wish.getTerm(), wish.getIndex());
         if (known.isHeir()) {
             stand(node, leader, wish.getTerm());
@@ -226,7 +220,8 @@ final class RaftRequests {
         NodeImpl node = node(frame, request.getPeerId());
         PeerId leader = sender(link, request.getServerId());
         if (gate.admitsLeader(node, leader)) {
-            pushedCommit(node)
+            options(node)
+                    .pushedCommit()
                     .pushed(
                             request.getTerm(),
                             new PushedCommit.LogPoint(request.getPrevLogIndex(), request.getPrevLogTerm()))
@@ -249,8 +244,8 @@ final class RaftRequests {
         }
     }
 
-    private PushedCommit pushedCommit(NodeImpl node) {
-        return pushedCommits.computeIfAbsent(node, key -> new PushedCommit());
+    private static LinkedNodeOptions options(NodeImpl node) {
+        return (LinkedNodeOptions) node.getOptions();
     }
 
     private @Nullable Message heartbeat(InboundLink link, LinkFrame frame, RpcRequestClosure done)

@@ -56,7 +56,9 @@ final class LinkWriter {
 
     void push(CommitPush push) {
         queue.push(push);
-        drain.signal();
+        if (push.urgent()) {
+            drain.signal();
+        }
     }
 
     /** Sends held heartbeats now. */

@@ -19,6 +19,10 @@ public final class PresenceWatches {
         return byChannel.add(channel, listener::changed, listener::lost)::close;
     }
 
+    public boolean isEmpty() {
+        return byChannel.isEmpty();
+    }
+
     public void tell(List<ChannelEvent> events) {
         if (events.isEmpty() || byChannel.isEmpty()) {
             return;

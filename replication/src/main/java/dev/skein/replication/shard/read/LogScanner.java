@@ -76,6 +76,11 @@ public final class LogScanner implements ShardScanner {
         recent.expire();
     }
 
+    /** Whether anybody waits for new messages. */
+    public boolean isWatched() {
+        return !watches.isEmpty();
+    }
+
     /** Ends all watches, and frees the recent entries. */
     public void loseAll() {
         recent.clear();

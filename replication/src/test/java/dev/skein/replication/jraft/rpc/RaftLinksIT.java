@@ -20,6 +20,7 @@ import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import com.lmax.disruptor.dsl.Disruptor;
 import dev.skein.core.NodeId;
 import dev.skein.replication.jraft.RaftPeers;
+import dev.skein.replication.jraft.stream.CommitPush;
 import dev.skein.replication.jraft.stream.RaftMessage;
 import dev.skein.replication.jraft.timer.ElectionTimer;
 import java.nio.ByteBuffer;
@@ -320,13 +321,9 @@ class RaftLinksIT {
         try (LinkedNodes nodes = LinkedNodes.three().connected().group("g", QUIET, 2)) {
             LinkedNodes.Member leader = nodes.member(0);
             NodeImpl node = leader.replica("g");
-            leader.machine("g").onAppliedIndex = index -> leader.links.pushCommit(
-                    "g",
-                    leader.peer(),
-                    1,
-                    index,
-                    1,
-                    nodes.members.stream().map(LinkedNodes.Member::peer).toList());
+            leader.machine("g").onAppliedIndex = index -> nodes.members
+                    .subList(1, 3)
+                    .forEach(to -> leader.links.pushCommit(new CommitPush("g", leader.peer(), to.peer(), 1, index, 1)));
             nodes.elect(leader, "g");
             nodes.leader("g");
             for (int i = 1; i <= 20; i++) {
@@ -353,7 +350,7 @@ class RaftLinksIT {
 
             long pushedNanos = System.nanoTime();
             leader.links.pushCommit(
-                    "g", leader.peer(), 1, last, 1, List.of(nodes.member(1).peer()));
+                    new CommitPush("g", leader.peer(), nodes.member(1).peer(), 1, last, 1));
             eventually("heard", () -> ElectionTimer.silentNanos(follower) < System.nanoTime() - pushedNanos);
         }
     }
