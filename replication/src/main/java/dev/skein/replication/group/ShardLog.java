@@ -45,6 +45,11 @@ public interface ShardLog extends AutoCloseable {
     /** The members, once they are as wanted and committed; empty when this replica doesn't lead. Known by {@link #stepTowards}. */
     Optional<Settled> settled();
 
+    /** Whether the group is idle, and this replica exchanges no heartbeats of its own. Never blocks. */
+    default boolean isAsleep() {
+        return false;
+    }
+
     /** Takes a snapshot now. */
     CompletableFuture<Void> snapshot();
 

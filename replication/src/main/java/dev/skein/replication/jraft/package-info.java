@@ -3,7 +3,8 @@
  * of groups and peers, and the peers' response times. All of it is thread-safe.
  *
  * <p>Start with {@code adapter} (a JRaft node as a {@code ShardLog}). It uses {@code storage} (log, term and vote),
- * {@code rpc} (requests), {@code stream} (connections), {@code timer} and {@code patch} (changed behaviour).
+ * {@code rpc} (requests), {@code stream} (connections), {@code timer}, {@code sleep} (idle groups) and {@code patch}
+ * (changed behaviour).
  *
  * <p>Each patch below relies on something that JRaft does not promise, and names the tests that guard it.
  * docs/jraft.md has the steps of an upgrade.
@@ -53,8 +54,13 @@
  *   <li>{@code jraft-queues} replaces the Disruptor, so that groups share threads. Assumes: JRaft uses only these
  *       types; only the log's queue has a {@code TimeoutBlockingWaitStrategy}. Guard: {@code RingBufferTest},
  *       {@code RaftLinksIT#onlyTheQueueOfTheLogRunsOnTheLogsThread}.
- *   <li>{@code GroupNode.afterReadRequest} flushes the heartbeats that confirm a read. Assumes: the leader queues them
+ *   <li>{@code GroupNode.Listener} flushes the heartbeats that confirm a read. Assumes: the leader queues them
  *       inside the handler. Guard: {@code RaftLinksIT#aReadDoesNotWaitForHeldHeartbeats}.
+ *   <li>{@code LeaderSleep} and {@code FollowerSleep} replace the heartbeats of idle groups by one beat per stream.
+ *       Assumes: a leader sends a periodic heartbeat only after the last response; listeners learn of every destroyed
+ *       replicator. Guard: {@code SleepIT}.
+ *   <li>{@code JRaftFields} advances two private timestamps for each beat, and ends each replica's read scanner.
+ *       Assumes: the fields keep their names and their clock. Guard: {@code SleepIT}.
  *   <li>{@code GroupThreads} runs callbacks on the same threads. Assumes: JRaft only submits tasks to a group's pool.
  *       Guard: {@code GroupThreadsTest}.
  *   <li>{@code RaftTimers} counts election timeouts from the leader's last message, and sends all heartbeats together.

@@ -106,7 +106,6 @@ public final class JRaftShardLog implements ShardLog {
                 () -> earliestOf(runtime, setup.group(), adapter.installed()),
                 () -> lastOf(runtime, setup.group()),
                 mayVote);
-        node.afterReadRequest(runtime.links()::flushHeartbeats);
         if (!initialised(node, runtime, setup, adapter, mayVote)) {
             node.shutdown();
             throw new ReplicationException(
@@ -238,6 +237,11 @@ public final class JRaftShardLog implements ShardLog {
             confirmed.completeExceptionally(notConfirmed(String.valueOf(stopped.getMessage())));
         }
         return confirmed;
+    }
+
+    @Override
+    public boolean isAsleep() {
+        return ((LinkedNodeOptions) node.getOptions()).isAsleep(node);
     }
 
     @Override

@@ -1,10 +1,12 @@
 package dev.skein.replication.jraft.patch;
 
+import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
@@ -40,6 +42,8 @@ public final class GroupNode extends NodeImpl {
     private static final Message NO_VOTE =
             RequestVoteResponse.newBuilder().setTerm(0).setGranted(false).build();
 
+    private static final ThreadLocal<Boolean> CONFIRMING_READ = ThreadLocal.withInitial(() -> false);
+
     private final Supplier<LogId> earliest;
     private final Supplier<LogId> stored;
     private final BooleanSupplier mayVote;
@@ -48,7 +52,20 @@ public final class GroupNode extends NodeImpl {
     private volatile Sight last = new Sight(new Configuration(), 0, 0, 0);
     private volatile @Nullable Vote lastVote;
 
-    private volatile Runnable afterRead = () -> {};
+    private volatile Listener listener = new Listener() {};
+
+    /** Must not block. */
+    public interface Listener {
+
+        /** A leader has queued the heartbeats that confirm a read. */
+        default void readRequested() {}
+
+        /** The node is about to decide on a pre-vote. */
+        default void preVoteRequested() {}
+
+        /** The node has shut down or failed. */
+        default void stopped() {}
+    }
 
     private record Vote(NodeId candidate, long nanos) {}
 
@@ -81,6 +98,7 @@ public final class GroupNode extends NodeImpl {
     @Override
     public boolean init(NodeOptions options) {
         boolean started = super.init(options);
+        JRaftFields.stopReadScanner(this);
         readLock.lock();
         try {
             last = sight();
@@ -109,21 +127,48 @@ public final class GroupNode extends NodeImpl {
                 : response;
     }
 
-    /** Sets what runs once a leader has queued the heartbeats that confirm a read. */
-    public void afterReadRequest(Runnable action) {
-        afterRead = action;
+    /** Sets the listener, before the node starts. */
+    public void listen(Listener told) {
+        listener = told;
+    }
+
+    /** Whether the heartbeats that this thread sends now confirm a read. */
+    public static boolean isConfirmingRead() {
+        return CONFIRMING_READ.get();
+    }
+
+    @Override
+    public void shutdown(Closure done) {
+        super.shutdown(done);
+        listener.stopped();
+    }
+
+    @Override
+    public void onError(RaftException error) {
+        super.onError(error);
+        listener.stopped();
     }
 
     @Override
     public void handleReadIndexRequest(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
-        super.handleReadIndexRequest(request, done);
+        CONFIRMING_READ.set(true);
+        try {
+            super.handleReadIndexRequest(request, done);
+        } finally {
+            CONFIRMING_READ.set(false);
+        }
         if (isLeader(false)) {
-            afterRead.run();
+            listener.readRequested();
         }
     }
 
     @Override
     public Message handlePreVoteRequest(RequestVoteRequest request) {
+        listener.preVoteRequested();
+        if (isLeader(false)) {
+            // JRaft renews a leader's own timestamp in the check for a quorum, which does not run during a sleep.
+            JRaftFields.leaderSeen(this, System.nanoTime());
+        }
         return mayVote.getAsBoolean() ? super.handlePreVoteRequest(request) : NO_VOTE;
     }
 

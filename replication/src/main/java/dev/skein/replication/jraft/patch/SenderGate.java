@@ -36,6 +36,12 @@ public final class SenderGate {
         heard.put(node, new Heard(leader, time.nanoTime()));
     }
 
+    /** The node of a sleeping replica's leader sent a beat this long ago. */
+    public void beat(Node node, long agoNanos) {
+        long nanos = time.nanoTime() - agoNanos;
+        heard.computeIfPresent(node, (same, last) -> nanos - last.nanos > 0 ? new Heard(last.leader, nanos) : last);
+    }
+
     public boolean admitsLeader(Node node, PeerId leader) {
         Heard last = heard.get(node);
         return (last != null && last.leader.equals(leader)) || admits(node, leader);

@@ -13,15 +13,21 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.jraft.RaftPeers;
 import dev.skein.replication.jraft.patch.AnswerFilter;
+import dev.skein.replication.jraft.patch.GroupNode;
 import dev.skein.replication.jraft.patch.SnapshotOffers;
 import dev.skein.replication.jraft.patch.TermGuard;
 import dev.skein.replication.jraft.patch.VotersLogs;
+import dev.skein.replication.jraft.sleep.LeaderSleep;
+import dev.skein.replication.jraft.stream.OutgoingStream;
+import dev.skein.replication.jraft.stream.PeerLink;
 import dev.skein.replication.jraft.stream.RaftMessage;
+import dev.skein.replication.jraft.stream.Sleep;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +102,9 @@ final class LinkRpcClient implements RpcClient {
     public void invokeAsync(
             Endpoint endpoint, Object request, @Nullable InvokeContext context, InvokeCallback callback, long timeoutMs)
             throws RemotingException {
+        if (request instanceof AppendEntriesRequest append) {
+            bound().leaderSleep().sends(append);
+        }
         DiskFitness disk = links().disk();
         if (isSilenced(request, disk)) {
             throw new RemotingException("the disk of this node is stalled", null, false, false);
@@ -116,8 +125,36 @@ final class LinkRpcClient implements RpcClient {
         if (message.isEmpty()) {
             throw new RemotingException("unexpected request " + request.getClass());
         }
-        links().link(RaftPeers.node(endpoint))
-                .invoke(message.get(), filter(request).before(callback), patience(message.get(), timeoutMs));
+        PeerLink link = links().link(RaftPeers.node(endpoint));
+        InvokeCallback filtered = filter(request).before(callback);
+        if (request instanceof AppendEntriesRequest append
+                && RaftMessage.isHeartbeat(append)
+                && !GroupNode.isConfirmingRead()) {
+            if (sendAsSleep(link, append, message.get(), filtered)) {
+                return;
+            }
+            filtered = bound().leaderSleep().filter(append).before(filtered);
+        }
+        link.invoke(message.get(), filtered, patience(message.get(), timeoutMs));
+    }
+
+    /** Returns false if the periodic heartbeat must be sent as an ordinary one. */
+    private boolean sendAsSleep(
+            PeerLink link, AppendEntriesRequest heartbeat, RaftMessage message, InvokeCallback callback)
+            throws RemotingException {
+        LeaderSleep sleeps = bound().leaderSleep();
+        ReplicatorGroup group = replicators;
+        if (group == null || !sleeps.isDue(heartbeat)) {
+            return false;
+        }
+        Optional<OutgoingStream> stream = link.stream().filter(OutgoingStream::allowsSleep);
+        ThreadId replicator = group.getReplicator(RaftPeers.parse(heartbeat.getPeerId()));
+        if (stream.isEmpty() || replicator == null) {
+            return false;
+        }
+        Sleep sleep = stream.get().sleep(message, callback, bound().heartbeatMillis());
+        sleeps.began(heartbeat.getPeerId(), replicator, sleep, bound().timeoutMillis());
+        return true;
     }
 
     private AnswerFilter filter(Object request) {

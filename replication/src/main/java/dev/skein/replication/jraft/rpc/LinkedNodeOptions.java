@@ -8,7 +8,11 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.util.ThreadId;
 import dev.skein.replication.LiveTiming;
 import dev.skein.replication.jraft.patch.CrossedPreVotes;
+import dev.skein.replication.jraft.patch.GroupNode;
 import dev.skein.replication.jraft.patch.PushedCommit;
+import dev.skein.replication.jraft.sleep.FollowerSleep;
+import dev.skein.replication.jraft.sleep.LeaderSleep;
+import dev.skein.replication.jraft.timer.Elections;
 import dev.skein.replication.jraft.timer.RaftTimers;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -23,6 +27,8 @@ public final class LinkedNodeOptions extends NodeOptions {
     private final RaftLinks links;
     private final CommitNotices commitNotices;
     private final PushedCommit pushedCommit = new PushedCommit();
+    private final FollowerSleep followerSleep = new FollowerSleep();
+    private final LeaderSleep leaderSleep = new LeaderSleep();
     private final CrossedPreVotes preVotes = new CrossedPreVotes();
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile @Nullable LiveTiming timing;
@@ -42,10 +48,33 @@ public final class LinkedNodeOptions extends NodeOptions {
      * @param mayVote while false the node does not stand for election, because that is a vote for itself
      * @return whether JRaft started it
      */
-    public boolean start(NodeImpl node, LiveTiming timing, BooleanSupplier mayVote) {
+    public boolean start(GroupNode node, LiveTiming timing, BooleanSupplier mayVote) {
         this.timing = timing;
         BooleanSupplier mayStand = () -> links.disk().mayStand() && mayVote.getAsBoolean();
-        return RaftTimers.withElections(timing, mayStand, links.answerTimes(), () -> node.init(this));
+        ReplicaEvents events = new ReplicaEvents(links, followerSleep, leaderSleep);
+        node.listen(events);
+        node.addReplicatorStateListener(events);
+        return RaftTimers.withElections(
+                new Elections(timing, mayStand, links.answerTimes(), followerSleep, leaderSleep),
+                () -> node.init(this));
+    }
+
+    /** Whether the node that has these options exchanges no heartbeats of its own. */
+    public boolean isAsleep(NodeImpl node) {
+        return node.isLeader(false) ? leaderSleep.isAsleep() : followerSleep.isAsleep();
+    }
+
+    FollowerSleep followerSleep() {
+        return followerSleep;
+    }
+
+    LeaderSleep leaderSleep() {
+        return leaderSleep;
+    }
+
+    /** The time between heartbeats, as JRaft computes it. */
+    int heartbeatMillis() {
+        return Math.max(super.getElectionTimeoutMs() / getRaftOptions().getElectionHeartbeatFactor(), 10);
     }
 
     PushedCommit pushedCommit() {

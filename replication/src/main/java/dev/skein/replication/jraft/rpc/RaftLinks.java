@@ -347,6 +347,7 @@ public final class RaftLinks implements AutoCloseable {
         tickedNanos = now;
         try {
             peers.values().forEach(link -> link.tick(now, stalled));
+            inbound.tick();
             unheard = peers.entrySet().stream()
                     .filter(peer -> peer.getValue().isUnheard(now))
                     .map(peer -> peer.getKey().value())

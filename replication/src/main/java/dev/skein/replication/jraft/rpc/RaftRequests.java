@@ -28,13 +28,17 @@ import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.jraft.GroupNames;
 import dev.skein.replication.jraft.RaftPeers;
+import dev.skein.replication.jraft.patch.JRaftFields;
 import dev.skein.replication.jraft.patch.PushedCommit;
 import dev.skein.replication.jraft.patch.SenderGate;
+import dev.skein.replication.jraft.sleep.FollowerSleep;
+import dev.skein.replication.jraft.sleep.LeaderSleep;
 import dev.skein.replication.jraft.stream.CommitPush;
 import dev.skein.replication.jraft.stream.InboundLink;
 import dev.skein.replication.jraft.stream.LinkSetup;
 import dev.skein.replication.jraft.stream.LinkThreads;
 import dev.skein.replication.jraft.stream.RaftResponses;
+import dev.skein.replication.jraft.stream.Sleep;
 import dev.skein.replication.jraft.timer.ElectionTimer;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +100,7 @@ final class RaftRequests {
             case HAND_OVER ->
                 threads.appendLanes.execute(
                         appendLane(frame, link), () -> run(link, frame, d -> handOver(link, frame)));
-            case HEARTBEAT ->
+            case HEARTBEAT, SLEEP ->
                 threads.controlLanes.execute(group, () -> run(link, frame, d -> heartbeat(link, frame, d)));
             case PRE_VOTE_OR_VOTE ->
                 threads.controlLanes.execute(group, () -> run(link, frame, d -> vote(link, frame, d)));
@@ -159,6 +163,7 @@ final class RaftRequests {
         RpcRequestClosure closure = new RpcRequestClosure(reply);
         Message response = node.handleAppendEntriesRequest(request, closure);
         ElectionTimer.heard(node, leader);
+        options(node).followerSleep().wake();
         if (response != null) {
             closure.sendResponse(response);
         }
@@ -209,6 +214,7 @@ final class RaftRequests {
         threads.controlLanes.execute(node.getGroupId().hashCode(), () -> {
             try {
                 node.handleTimeoutNowRequest(request, new RpcRequestClosure(new FrameReply("", m -> {})));
+                options(node).followerSleep().wake();
             } catch (RuntimeException e) {
                 log.error("group {} can't take over from {}", node.getGroupId(), leader, e);
             }
@@ -253,11 +259,35 @@ final class RaftRequests {
         AppendEntriesRequest request = AppendEntriesRequest.parseFrom(frame.getBody());
         NodeImpl node = node(frame, request.getPeerId());
         PeerId leader = leader(link, frame, node, request.getServerId());
+        FollowerSleep follower = options(node).followerSleep();
+        long wakeUps = follower.wakeUps();
         Message response = node.handleAppendEntriesRequest(request, done);
         if (response instanceof AppendEntriesResponse append && append.getSuccess()) {
             gate.accepted(node, leader);
         }
         ElectionTimer.heard(node, leader);
+        Sleep sleep = link.sleepOf(frame);
+        if (sleep == null || !LeaderSleep.isIdle(request, response)) {
+            return response;
+        }
+        follower.begin(
+                sleep,
+                wakeUps,
+                options(node).timeoutMillis(),
+                nanos -> creditBeat(node, nanos),
+                () -> done.sendResponse(response));
+        return null;
+    }
+
+    private void creditBeat(NodeImpl node, long nanos) {
+        JRaftFields.leaderSeen(node, nanos);
+        ElectionTimer.beat(node, nanos);
+        gate.beat(node, System.nanoTime() - nanos);
+    }
+
+    /** After a request that may have changed the replica's term or role. */
+    private static @Nullable Message woken(NodeImpl node, @Nullable Message response) {
+        options(node).followerSleep().wake();
         return response;
     }
 
@@ -275,7 +305,7 @@ final class RaftRequests {
         if (!gate.admitsCandidate(node, candidate)) {
             throw stranger(candidate, frame);
         }
-        return node.handleRequestVoteRequest(request);
+        return woken(node, node.handleRequestVoteRequest(request));
     }
 
     private @Nullable Message timeoutNow(InboundLink link, LinkFrame frame, RpcRequestClosure done)
@@ -283,7 +313,7 @@ final class RaftRequests {
         TimeoutNowRequest request = TimeoutNowRequest.parseFrom(frame.getBody());
         NodeImpl node = node(frame, request.getPeerId());
         PeerId leader = leader(link, frame, node, request.getServerId());
-        return node.handleTimeoutNowRequest(request, done);
+        return woken(node, node.handleTimeoutNowRequest(request, done));
     }
 
     private @Nullable Message readIndex(InboundLink link, LinkFrame frame, RpcRequestClosure done)
@@ -314,7 +344,7 @@ final class RaftRequests {
         if (!disk.hasRoomToMakeRoom(0)) {
             throw noRoom();
         }
-        return node.handleInstallSnapshot(request, done);
+        return woken(node, node.handleInstallSnapshot(request, done));
     }
 
     private static @Nullable Message getFile(LinkFrame frame, RpcRequestClosure done) throws IOException {
@@ -334,6 +364,7 @@ final class RaftRequests {
         if (node == null || !peer.equals(self) || !node.getNodeState().isActive()) {
             throw new Refused(RaftError.ENOENT, "group " + frame.getGroup() + " has no replica " + peerText + " here");
         }
+        options((NodeImpl) node).followerSleep().creditBeats();
         return (NodeImpl) node;
     }
 

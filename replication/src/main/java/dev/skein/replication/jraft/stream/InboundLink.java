@@ -31,6 +31,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
     private final BiConsumer<InboundLink, LinkFrame> requests;
     private final InboundLinks links;
     private final ByteBudget budget = new ByteBudget(LinkLimits.INBOUND_BYTES_MAX);
+    private final Beats beats = new Beats();
     private volatile Executor eventLoop;
     private volatile boolean closed;
     private volatile @Nullable PeerId peer;
@@ -128,10 +129,43 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
     }
 
     private void handle(LinkFrame frame) {
-        if (frame.getKind() == LinkFrame.Kind.PING) {
-            reply(frame, RaftResponses.error(RaftError.SUCCESS, ""));
+        switch (frame.getKind()) {
+            case PING -> reply(frame, RaftResponses.error(RaftError.SUCCESS, ""));
+            case BEAT -> beat(frame);
+            case SLEEP -> sleep(frame);
+            case WAKE -> beats.end(frame.getCallId());
+            default -> dispatch(frame);
+        }
+    }
+
+    private void beat(LinkFrame frame) {
+        boolean fit = setup.disk().takesRequests();
+        if (fit) {
+            beats.record(System.nanoTime());
+        }
+        reply(frame, RaftResponses.error(fit ? RaftError.SUCCESS : RaftError.EBUSY, ""));
+    }
+
+    /** Registers the sleep before its handler runs, so that a WAKE cannot overtake it. */
+    private void sleep(LinkFrame frame) {
+        if (beats.sleeping() >= LinkLimits.CALLS_MAX) {
+            busy(frame);
             return;
         }
+        beats.begin(frame.getCallId(), () -> {});
+        dispatch(frame);
+    }
+
+    /** The sleep that a frame has begun; null once it has ended. */
+    public @Nullable Sleep sleepOf(LinkFrame frame) {
+        return beats.find(frame.getCallId());
+    }
+
+    void tick() {
+        beats.check();
+    }
+
+    private void dispatch(LinkFrame frame) {
         if (!budget.take(cost(frame))) {
             busy(frame);
             return;
@@ -151,6 +185,9 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
 
     /** Answers a request, from any thread; a push has no answer. */
     public void reply(LinkFrame request, Message response) {
+        if (request.getKind() == LinkFrame.Kind.SLEEP) {
+            beats.end(request.getCallId());
+        }
         LinkWriter current = writer;
         if (request.getCallId() == 0 || current == null || closed) {
             return;
@@ -209,6 +246,7 @@ public final class InboundLink implements StreamObserver<LinkFrames> {
     private void closed() {
         closed = true;
         links.remove(this);
+        beats.close();
     }
 
     @Override

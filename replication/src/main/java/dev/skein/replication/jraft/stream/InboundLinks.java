@@ -48,11 +48,18 @@ public final class InboundLinks {
         }
     }
 
+    /** Looks for overdue beats. */
+    public void tick() {
+        all().forEach(InboundLink::tick);
+    }
+
     public void close() {
-        List<InboundLink> all;
+        all().forEach(link -> link.close(Status.UNAVAILABLE.withDescription("the node stops")));
+    }
+
+    private List<InboundLink> all() {
         synchronized (links) {
-            all = List.copyOf(links.values());
+            return List.copyOf(links.values());
         }
-        all.forEach(link -> link.close(Status.UNAVAILABLE.withDescription("the node stops")));
     }
 }

@@ -46,7 +46,7 @@ final class LinkWriter {
         if (!queue.offer(frame)) {
             return false;
         }
-        if (frame.getKind() == LinkFrame.Kind.HEARTBEAT) {
+        if (frame.getKind() == LinkFrame.Kind.HEARTBEAT || frame.getKind() == LinkFrame.Kind.SLEEP) {
             hold();
         } else {
             drain.signal();

@@ -32,7 +32,15 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
 
     public static final int VERSION = 1;
 
-    private static final InvokeCallback IGNORE = (result, failure) -> {};
+    private static final InvokeCallback IGNORE = new InvokeCallback() {
+        @Override
+        public void complete(@Nullable Object result, @Nullable Throwable failure) {}
+
+        @Override
+        public Executor executor() {
+            return Runnable::run;
+        }
+    };
 
     /** What becomes of the stream, at most once each, and what it brings; called from any thread. */
     interface Owner {
@@ -60,10 +68,13 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     private final LinkMetrics.Peer metrics;
     private final Owner owner;
     private final PendingCalls calls;
+    private final Beats beats = new Beats();
+    private final BeatSender beatSender;
     private final AtomicBoolean ended = new AtomicBoolean();
     private final long startedNanos;
     private long peerIncarnation;
     private volatile boolean open;
+    private volatile boolean peerSleeps;
     private volatile long heardNanos;
     private volatile long reachedNanos;
     private volatile long pingedNanos;
@@ -89,6 +100,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         this.metrics = metrics;
         this.owner = owner;
         this.calls = new PendingCalls(peer.value(), setup.threads().control, setup.answerTimes());
+        this.beatSender = new BeatSender(setup, beats, this::probe);
         this.startedNanos = time.nanoTime();
         this.heardNanos = startedNanos;
         this.reachedNanos = startedNanos;
@@ -123,6 +135,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     static LinkHello hello(LinkConfig config) {
         return LinkHello.newBuilder()
                 .setVersion(VERSION)
+                .setSleeps(true)
                 .setClusterId(config.clusterId())
                 .setNode(config.self().value())
                 .setStorageIncarnation(config.storageIncarnation())
@@ -149,6 +162,32 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         LinkWriter current = writer;
         if ((current == null || !current.send(message.frame(id))) && calls.withdraw(id)) {
             throw new RemotingException("send queue to " + peer + " is full");
+        }
+    }
+
+    /** Whether the peer's release lets groups sleep. */
+    public boolean allowsSleep() {
+        return peerSleeps;
+    }
+
+    /** Sends a periodic heartbeat whose response the follower holds while it sleeps. Otherwise like {@link #call}. */
+    public Sleep sleep(RaftMessage heartbeat, InvokeCallback callback, int intervalMillis) throws RemotingException {
+        long id = calls.add(LinkFrame.Kind.SLEEP, callback, 0);
+        Sleep sleep = beats.begin(id, () -> {
+            if (calls.isSleeping(id)) {
+                sendOrEnd(new RaftMessage(LinkFrame.Kind.WAKE, "", ByteString.EMPTY).frame(id));
+            }
+        });
+        sendOrEnd(new RaftMessage(LinkFrame.Kind.SLEEP, heartbeat.group(), heartbeat.body()).frame(id));
+        beatSender.sendEvery(TimeUnit.MILLISECONDS.toNanos(intervalMillis));
+        return sleep;
+    }
+
+    /** Both ends must agree on who sleeps, so these frames are never dropped from a stream that goes on. */
+    private void sendOrEnd(LinkFrame frame) {
+        LinkWriter current = writer;
+        if (current == null || !current.send(frame)) {
+            end(new RemotingException("send queue to " + peer + " is full"));
         }
     }
 
@@ -194,6 +233,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         metrics.received(message.getFramesCount(), message.getSerializedSize());
         for (LinkFrame frame : message.getFramesList()) {
             timely |= calls.answer(frame);
+            beats.end(frame.getCallId());
         }
         if (timely) {
             reachedNanos = heardNanos;
@@ -222,6 +262,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
                 config.heartbeatHold().toNanos(),
                 metrics,
                 this::end);
+        peerSleeps = hello.getSleeps();
         open = true;
         owner.opened(this, hello);
     }
@@ -232,6 +273,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
             heardNanos = nowNanos;
         }
         calls.expire(nowNanos);
+        beats.check();
         long silence = nowNanos - heardNanos;
         if (!open && nowNanos - startedNanos > TimeUnit.MILLISECONDS.toNanos(patienceMillis)) {
             end(new RemotingException("no hello from " + peer + " within " + patienceMillis + " ms"));
@@ -247,9 +289,12 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
             return;
         }
         pingedNanos = nowNanos;
+        probe(new RaftMessage(LinkFrame.Kind.PING, "", ByteString.EMPTY), IGNORE);
+    }
+
+    private void probe(RaftMessage message, InvokeCallback callback) {
         try {
-            RaftMessage ping = new RaftMessage(LinkFrame.Kind.PING, "", ByteString.EMPTY);
-            call(ping, IGNORE, config.silenceMax().toMillis());
+            call(message, callback, config.silenceMax().toMillis());
         } catch (RemotingException e) {
             // The queue is full: silence will end the stream.
         }
@@ -274,6 +319,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
             return;
         }
         calls.end(new RemotingException("link to " + peer + " is down: " + cause.getMessage(), cause));
+        beats.close();
         ClientCallStreamObserver<LinkFrames> stream = requests;
         if (stream != null) {
             stream.cancel("link ended", cause);

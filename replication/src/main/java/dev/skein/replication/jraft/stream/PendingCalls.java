@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.replication.jraft.AnswerTimes;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -31,6 +32,9 @@ final class PendingCalls {
     private final AnswerTimes times;
     private final AtomicLong nextId = new AtomicLong(1);
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
+    /** Calls of kind SLEEP, which have no deadline. Each group has at most one. */
+    private final Map<Long, Call> sleeps = new ConcurrentHashMap<>();
+
     private volatile @Nullable RemotingException ended;
 
     /** The round trip of the last ping. */
@@ -43,7 +47,9 @@ final class PendingCalls {
 
         /** Whether the answer needs little more than the way there and back. */
         boolean isQuick() {
-            return kind == LinkFrame.Kind.HEARTBEAT || kind == LinkFrame.Kind.PRE_VOTE_OR_VOTE;
+            return kind == LinkFrame.Kind.HEARTBEAT
+                    || kind == LinkFrame.Kind.BEAT
+                    || kind == LinkFrame.Kind.PRE_VOTE_OR_VOTE;
         }
     }
 
@@ -67,9 +73,10 @@ final class PendingCalls {
             throw new RemotingException("too many unanswered calls to " + peer);
         }
         long id = nextId.getAndIncrement();
-        calls.put(id, new Call(kind, callback, times.askedNanos(), deadlineNanos));
+        (kind == LinkFrame.Kind.SLEEP ? sleeps : calls)
+                .put(id, new Call(kind, callback, times.askedNanos(), deadlineNanos));
         RemotingException cause = ended;
-        if (cause != null && calls.remove(id) != null) {
+        if (cause != null && withdraw(id)) {
             throw cause;
         }
         return id;
@@ -77,12 +84,21 @@ final class PendingCalls {
 
     /** Forgets a call whose frame was not sent; false when the call has ended meanwhile. */
     boolean withdraw(long id) {
-        return calls.remove(id) != null;
+        return remove(id) != null;
+    }
+
+    boolean isSleeping(long id) {
+        return sleeps.containsKey(id);
+    }
+
+    private @Nullable Call remove(long id) {
+        Call call = calls.remove(id);
+        return call != null ? call : sleeps.remove(id);
     }
 
     /** Completes a call, and returns whether the response shows that the peer still receives requests. */
     boolean answer(LinkFrame response) {
-        Call call = calls.remove(response.getCallId());
+        Call call = remove(response.getCallId());
         Long asked = call == null ? givenUp.remove(response.getCallId()) : call.isQuick() ? call.askedNanos : null;
         if (asked != null) {
             times.answered(asked);
@@ -117,11 +133,13 @@ final class PendingCalls {
 
     void end(RemotingException cause) {
         ended = cause;
-        calls.forEach((id, call) -> {
-            if (calls.remove(id) != null) {
-                fail(call, cause);
-            }
-        });
+        for (Map<Long, Call> pending : List.of(calls, sleeps)) {
+            pending.forEach((id, call) -> {
+                if (withdraw(id)) {
+                    fail(call, cause);
+                }
+            });
+        }
     }
 
     int size() {

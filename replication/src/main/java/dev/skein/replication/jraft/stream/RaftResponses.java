@@ -25,7 +25,7 @@ public final class RaftResponses {
         }
         return switch (request) {
             case PRE_VOTE_OR_VOTE -> RequestVoteResponse.parseFrom(body);
-            case APPEND_ENTRIES, HEARTBEAT -> AppendEntriesResponse.parseFrom(body);
+            case APPEND_ENTRIES, HEARTBEAT, SLEEP -> AppendEntriesResponse.parseFrom(body);
             case INSTALL_SNAPSHOT -> InstallSnapshotResponse.parseFrom(body);
             case TIMEOUT_NOW -> TimeoutNowResponse.parseFrom(body);
             case GET_FILE -> GetFileResponse.parseFrom(body);

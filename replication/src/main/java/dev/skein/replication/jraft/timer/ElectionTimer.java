@@ -36,35 +36,26 @@ public final class ElectionTimer extends GroupTimer {
     private final LongSupplier nanoTime;
     private final BooleanSupplier mayStand;
     private final AnswerTimes answers;
+    private final TimerParking sleep;
     private volatile long heardNanos;
 
     /** Who was heard last. */
     private volatile @Nullable PeerId leader;
 
-    ElectionTimer(
-            String node,
-            LiveTiming timing,
-            ScheduledExecutorService threads,
-            LongSupplier nanoTime,
-            BooleanSupplier mayStand,
-            AnswerTimes answers) {
-        super(threads);
+    ElectionTimer(String node, Elections elections, ScheduledExecutorService threads, LongSupplier nanoTime) {
+        super(threads, elections.asFollower());
         this.node = node;
-        this.timing = timing;
+        this.timing = elections.timing();
         this.nanoTime = nanoTime;
-        this.mayStand = mayStand;
-        this.answers = answers;
+        this.mayStand = elections.mayStand();
+        this.answers = elections.answers();
+        this.sleep = elections.asFollower();
         this.heardNanos = nanoTime.getAsLong();
     }
 
     /** The timer of a replica that is being started, found by {@link #heard} until it is stopped. */
-    static ElectionTimer register(
-            String node,
-            LiveTiming timing,
-            ScheduledExecutorService threads,
-            BooleanSupplier mayStand,
-            AnswerTimes answers) {
-        ElectionTimer timer = new ElectionTimer(node, timing, threads, System::nanoTime, mayStand, answers);
+    static ElectionTimer register(String node, Elections elections, ScheduledExecutorService threads) {
+        ElectionTimer timer = new ElectionTimer(node, elections, threads, System::nanoTime);
         TIMERS.put(node, timer);
         return timer;
     }
@@ -80,14 +71,32 @@ public final class ElectionTimer extends GroupTimer {
     /** How long a replica has not heard the leader that it follows; 0 for a replica that was stopped. */
     public static long silentNanos(NodeImpl node) {
         ElectionTimer timer = TIMERS.get(node.getNodeId().toString());
-        return timer == null ? 0 : timer.nanoTime.getAsLong() - timer.heardNanos;
+        if (timer == null) {
+            return 0;
+        }
+        timer.sleep.creditBeats();
+        return timer.nanoTime.getAsLong() - timer.heardNanos;
+    }
+
+    /** The leader's node sent a beat at this time. */
+    public static void beat(NodeImpl node, long nanos) {
+        ElectionTimer timer = TIMERS.get(node.getNodeId().toString());
+        if (timer != null) {
+            timer.heardAt(nanos);
+        }
+    }
+
+    private synchronized void heardAt(long nanos) {
+        if (nanos - heardNanos > 0) {
+            heardNanos = nanos;
+        }
     }
 
     void heard(PeerId speaker) {
         if (!speaker.equals(leader)) {
             leader = speaker;
         }
-        heardNanos = nanoTime.getAsLong();
+        heardAt(nanoTime.getAsLong());
     }
 
     @Override

@@ -18,9 +18,15 @@ class GroupTimer implements Timer {
     private static final Logger log = LoggerFactory.getLogger(GroupTimer.class);
 
     private final ScheduledExecutorService threads;
+    private final TimerParking parking;
 
     GroupTimer(ScheduledExecutorService threads) {
+        this(threads, TimerParking.NEVER);
+    }
+
+    GroupTimer(ScheduledExecutorService threads, TimerParking parking) {
         this.threads = threads;
+        this.parking = parking;
     }
 
     @Override
@@ -80,6 +86,10 @@ class GroupTimer implements Timer {
 
         @Override
         public void run() {
+            if (parking.park(() -> arm(0))) {
+                return;
+            }
+            parking.creditBeats();
             long more = postponedNanos(delayNanos);
             if (more > 0 && state.get() == State.WAITING) {
                 arm(more);
@@ -91,6 +101,7 @@ class GroupTimer implements Timer {
         private void fire() {
             try {
                 task.run(this);
+                parking.fired();
             } catch (Exception e) {
                 log.error("a Raft timer's task failed", e);
             }

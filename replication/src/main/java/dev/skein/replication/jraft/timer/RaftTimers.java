@@ -6,10 +6,9 @@ import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.skein.core.Ticks;
 import dev.skein.jraft.threads.RaftThreads;
 import dev.skein.replication.ElectionTiming;
-import dev.skein.replication.LiveTiming;
-import dev.skein.replication.jraft.AnswerTimes;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -44,26 +43,18 @@ public final class RaftTimers implements RaftTimerFactory {
     /** JRaft asks for a replica's timers while it is initialised, and passes only a name. */
     private static final ThreadLocal<@Nullable Elections> STARTING = new ThreadLocal<>();
 
-    /** Counted from the start of the process, so that the nodes of one machine don't all send at once. */
-    private static final long STARTED_NANOS = System.nanoTime();
-
     /** Groups that are started from now on may send heartbeats this often; they are sent at common moments. */
     public static void heartbeatEvery(int millis) {
         HEARTBEATS_NANOS.add(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
-    /** When a replica asks for votes. */
-    private record Elections(LiveTiming timing, BooleanSupplier mayStand, AnswerTimes answers) {}
-
     /**
-     * Initialises a replica with election timers that follow {@code timing} and its peers' response times.
+     * Initialises a replica with these timers.
      *
-     * @param mayStand the timers do not fire while this is false
      * @param init calls {@link NodeImpl#init} in this thread; its result is returned
      */
-    public static boolean withElections(
-            LiveTiming timing, BooleanSupplier mayStand, AnswerTimes answers, BooleanSupplier init) {
-        STARTING.set(new Elections(timing, mayStand, answers));
+    public static boolean withElections(Elections elections, BooleanSupplier init) {
+        STARTING.set(elections);
         try {
             return init.getAsBoolean();
         } finally {
@@ -74,8 +65,7 @@ public final class RaftTimers implements RaftTimerFactory {
     @Override
     public Timer getElectionTimer(boolean shared, String name) {
         String node = nodeOf(name);
-        Elections elections = elections(node);
-        return ElectionTimer.register(node, elections.timing, ELECTIONS, elections.mayStand, elections.answers);
+        return ElectionTimer.register(node, elections(node), ELECTIONS);
     }
 
     @Override
@@ -84,15 +74,15 @@ public final class RaftTimers implements RaftTimerFactory {
         return new GroupTimer(ELECTIONS) {
             @Override
             long firstNanos(long delayNanos) {
-                ElectionTiming timing = elections.timing.now();
+                ElectionTiming timing = elections.timing().now();
                 int set = timing.timeoutMillis();
-                return timing.voteNanos(elections.timing.rebasedNanos(delayNanos, timing))
-                        + TimeUnit.MILLISECONDS.toNanos(elections.answers.silenceMillis(set, null) - set);
+                return timing.voteNanos(elections.timing().rebasedNanos(delayNanos, timing))
+                        + TimeUnit.MILLISECONDS.toNanos(elections.answers().silenceMillis(set, null) - set);
             }
 
             @Override
             long postponedNanos(long delayNanos) {
-                return elections.mayStand.getAsBoolean() ? 0 : ElectionTimer.HELD_BACK_NANOS;
+                return elections.mayStand().getAsBoolean() ? 0 : ElectionTimer.HELD_BACK_NANOS;
             }
         };
     }
@@ -113,10 +103,10 @@ public final class RaftTimers implements RaftTimerFactory {
     /** Leaders look together whether they still have a quorum, for the same reason as they send heartbeats together. */
     @Override
     public Timer getStepDownTimer(boolean shared, String name) {
-        return new GroupTimer(ELECTIONS) {
+        return new GroupTimer(ELECTIONS, elections(nodeOf(name)).asLeader()) {
             @Override
             long firstNanos(long delayNanos) {
-                return HeartbeatScheduler.untilNextNanos(delayNanos, nanosSinceStart());
+                return HeartbeatScheduler.untilNextNanos(delayNanos, Ticks.nanos());
             }
         };
     }
@@ -128,8 +118,7 @@ public final class RaftTimers implements RaftTimerFactory {
 
     @Override
     public Scheduler getRaftScheduler(boolean shared, int workers, String name) {
-        return new HeartbeatScheduler(
-                HEARTBEATS, RaftThreads.heartbeats(), HEARTBEATS_NANOS, RaftTimers::nanosSinceStart);
+        return new HeartbeatScheduler(HEARTBEATS, RaftThreads.heartbeats(), HEARTBEATS_NANOS, Ticks::nanos);
     }
 
     @Override
@@ -140,10 +129,6 @@ public final class RaftTimers implements RaftTimerFactory {
     @Override
     public Scheduler createScheduler(int workers, String name) {
         return getRaftScheduler(true, workers, name);
-    }
-
-    private static long nanosSinceStart() {
-        return System.nanoTime() - STARTED_NANOS;
     }
 
     private static ScheduledThreadPoolExecutor executor(String name, int threads) {

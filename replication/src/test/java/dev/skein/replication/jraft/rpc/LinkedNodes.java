@@ -129,7 +129,7 @@ final class LinkedNodes implements AutoCloseable {
 
     final List<Member> members = new ArrayList<>();
     private @Nullable Path snapshots;
-    private @Nullable Member onlyVoter;
+    private volatile @Nullable Member onlyVoter;
     private boolean silent;
 
     /** Lets replicas started from now on take and install snapshots. */
@@ -216,7 +216,6 @@ final class LinkedNodes implements AutoCloseable {
             options.setRpcProcessorThreadPoolSize(3);
             options.setRpcDefaultTimeout(2_000);
             GroupNode node = new GroupNode(group, member.peer(), LogId::new, LogId::new, () -> true);
-            node.afterReadRequest(member.links::flushHeartbeats);
             LiveTiming timing = LiveTiming.fixed(new RaftTiming(electionTimeoutMs, 200, 2));
             member.replicas.put(group, node);
             member.machines.put(group, machine);

@@ -256,7 +256,11 @@ final class ElectionTimerTest {
 
     private ElectionTimer timer(Supplier<ElectionTiming> present) {
         LiveTiming timing = new LiveTiming(new RaftTiming(1_000, 200, 2), present);
-        return new ElectionTimer("node", timing, threads, () -> threads.now, disk::mayStand, answers);
+        return new ElectionTimer(
+                "node",
+                new Elections(timing, disk::mayStand, answers, TimerParking.NEVER, TimerParking.NEVER),
+                threads,
+                () -> threads.now);
     }
 
     private Timeout start(long delayMillis) {

@@ -28,10 +28,11 @@ class RaftTimersTest {
         LiveTiming timing = LiveTiming.fixed(new RaftTiming(500, 200, 2));
         AnswerTimes answers = new AnswerTimes(System::nanoTime, node -> OptionalLong.empty());
 
-        boolean started = RaftTimers.withElections(timing, () -> true, answers, () -> {
-            assertInstanceOf(GroupTimer.class, timers.getVoteTimer(false, TIMER));
-            return false;
-        });
+        boolean started = RaftTimers.withElections(
+                new Elections(timing, () -> true, answers, TimerParking.NEVER, TimerParking.NEVER), () -> {
+                    assertInstanceOf(GroupTimer.class, timers.getVoteTimer(false, TIMER));
+                    return false;
+                });
 
         assertFalse(started);
         assertThrows(IllegalStateException.class, () -> timers.getVoteTimer(false, TIMER));

@@ -1,0 +1,59 @@
+package dev.skein.replication.jraft.patch;
+
+import com.alipay.sofa.jraft.ReadOnlyService;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
+import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.util.ThreadId;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** The private fields of JRaft that this project uses. If one is missing, no replica starts. Thread-safe. */
+public final class JRaftFields {
+
+    private static final VarHandle LEADER_SEEN = field(NodeImpl.class, "lastLeaderTimestamp", long.class);
+    private static final VarHandle FOLLOWER_SEEN = field(Replicator.class, "lastRpcSendTimestamp", long.class);
+    private static final VarHandle READS = field(NodeImpl.class, "readOnlyService", ReadOnlyService.class);
+    private static final VarHandle SCANNER =
+            field(ReadOnlyServiceImpl.class, "scheduledExecutorService", ScheduledExecutorService.class);
+
+    private JRaftFields() {}
+
+    /** Advances the time of the leader's last message, by which a follower refuses pre-votes. */
+    public static void leaderSeen(NodeImpl follower, long nanos) {
+        advance(LEADER_SEEN, follower, nanos);
+    }
+
+    /** Advances the time of the last acknowledged request, by which a leader decides to step down. No read uses it. */
+    public static void followerSeen(ThreadId replicator, long nanos) {
+        advance(FOLLOWER_SEEN, replicator.getData(), nanos);
+    }
+
+    /**
+     * Ends the thread that JRaft starts for each replica. Every three seconds it would complete reads that waited for a
+     * snapshot, and those time out sooner.
+     */
+    static void stopReadScanner(NodeImpl node) {
+        if (READS.get(node) instanceof ReadOnlyServiceImpl reads) {
+            ((ScheduledExecutorService) SCANNER.get(reads)).shutdown();
+        }
+    }
+
+    private static void advance(VarHandle field, Object owner, long nanos) {
+        long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
+        long before;
+        do {
+            before = (long) field.getVolatile(owner);
+        } while (before < millis && !field.compareAndSet(owner, before, millis));
+    }
+
+    private static VarHandle field(Class<?> owner, String name, Class<?> type) {
+        try {
+            return MethodHandles.privateLookupIn(owner, MethodHandles.lookup()).findVarHandle(owner, name, type);
+        } catch (ReflectiveOperationException missing) {
+            throw new LinkageError("this version of JRaft has no " + owner.getSimpleName() + "." + name, missing);
+        }
+    }
+}
