@@ -31,8 +31,8 @@ public sealed interface ScanEvent {
             implements ScanEvent {}
 
     /**
-     * Messages that the shard no longer indexes, because retention or a deletion at the start of their channel removed
-     * them. Their channels are unknown. The event is left out where it is certain that none of them matched.
+     * Messages that the shard no longer indexes, because retention, latest-per-key or a deletion at the start of their
+     * channel removed them. Their channels are unknown. The event is left out where it is certain that none matched.
      *
      * @param messages how many the shard lost here: exact for {@code namespace:*}, otherwise an upper bound
      */

@@ -179,9 +179,13 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
         lastOffset = offset;
     }
 
-    PostingSearch.Channel postings() {
-        return new PostingSearch.Channel(
-                name(), Math.max(firstSerial, postedFrom), trimmedIndex, lastIndex, lastOffset);
+    /** The postings between two holes, where null stands for an end of the channel. */
+    PostingSearch.Channel postings(@Nullable Hole below, @Nullable Hole above) {
+        long first = below == null ? Math.max(firstSerial, postedFrom) : below.lastSerial() + 1;
+        long fromIndex = below == null ? trimmedIndex : below.lastIndex();
+        return above == null
+                ? new PostingSearch.Channel(name(), first, fromIndex, lastIndex, lastOffset)
+                : new PostingSearch.Channel(name(), first, fromIndex, above.previousIndex(), above.previousOffset());
     }
 
     ByteRange name() {
@@ -210,5 +214,14 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
     /** Whether a stored gap may begin at or below a serial. */
     public boolean mayHaveGapsThrough(long serial) {
         return marks.firstGap() != 0 && marks.firstGap() <= serial;
+    }
+
+    /** No message that has left the index is newer than this; 0 if none has left. */
+    public long unindexedMillis() {
+        return Math.max(firstSerial > 1 ? Math.max(1, trimmedTime) : 0, marks.holeMillis());
+    }
+
+    boolean mayHaveHoles() {
+        return marks.holeMillis() != 0 && marks.firstGap() != 0;
     }
 }

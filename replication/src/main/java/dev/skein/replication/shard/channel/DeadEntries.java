@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Removes dead rows of {@link Keys#ENTRIES}: those whose runs were all trimmed by count or bytes. Used from level 2 on,
- * where a dead row has no effect on any result, so each replica does this at its own pace. A row whose
- * retained runs all lie in gaps is marked as {@linkplain EntryRuns#hollow hollow} instead.
+ * Removes dead rows of {@link Keys#ENTRIES}: those whose runs were all trimmed by count or bytes, or became
+ * {@link Hole}s. Used from level 2 on, where a dead row has no effect on any result, so each replica does this at its
+ * own pace. A row whose other runs all lie in gaps is marked as {@linkplain EntryRuns#hollow hollow} instead.
  *
  * <p>An entry that lost a run is a suspect, and is checked once however many it lost meanwhile. Suspects are kept in
  * memory only. Those that a restart or the memory limit dropped are found by a scan of the table.
@@ -143,12 +143,21 @@ public final class DeadEntries {
     }
 
     private void removeIfDead(byte[] key, byte[] row) {
-        if (!EntryRuns.anyRun(row, channels::isRetained)) {
+        boolean retained = EntryRuns.anyRun(row, channels::isRetained);
+        if (retained && (!progress.hasGaps || (!EntryRuns.isHollow(row) && isReadable(row)))) {
+            return;
+        }
+        if (!retained || !EntryRuns.anyRun(row, this::needsPosting)) {
             writes.remove(key);
             removedSome = true;
-        } else if (progress.hasGaps && !EntryRuns.isHollow(row) && !isReadable(row)) {
+        } else if (!EntryRuns.isHollow(row)) {
             writes.put(key, EntryRuns.hollow(row));
         }
+    }
+
+    private boolean needsPosting(EntryRuns.Name run) {
+        return channels.isRetained(run)
+                && !Hole.covers(writes, channels.head(run), run.firstSerial(), run.firstSerial());
     }
 
     /** The first test needs no lookup in the index, and decides most rows. */

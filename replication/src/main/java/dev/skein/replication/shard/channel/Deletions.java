@@ -26,6 +26,7 @@ public final class Deletions {
     private final ErasureJournal journal;
     private final GapTable gaps;
     private final KeyTable keys;
+    private final HoleTable holes;
 
     /** Channels that got a gap in the present entry. */
     private final Set<ChannelHead> touched = new LinkedHashSet<>();
@@ -42,6 +43,7 @@ public final class Deletions {
         this.retention = retention;
         this.dead = dead;
         this.journal = journal;
+        this.holes = new HoleTable(writes, progress);
         this.gaps = channels.gaps;
         this.keys = new KeyTable(writes, progress);
     }
@@ -61,7 +63,7 @@ public final class Deletions {
         if (before == null || !gaps.addIfReadable(head, before.serial(), GapCause.GAP_CAUSE_SUPERSEDED)) {
             return Optional.empty();
         }
-        lost(before.index());
+        lost(head, before.index());
         touched.add(head);
         return Optional.of(Gaps.of(before.serial(), before.serial(), GapCause.GAP_CAUSE_SUPERSEDED));
     }
@@ -74,6 +76,7 @@ public final class Deletions {
     /** Trims what the new gaps allow. The entry's runs must be indexed. */
     public void endEntry() {
         if (!touched.isEmpty()) {
+            holes.endEntry();
             touched.forEach(retention::trimCleared);
             touched.clear();
         }
@@ -94,13 +97,14 @@ public final class Deletions {
             }
             if (!run.slices().isEmpty()) {
                 keys.forget(head, run, first, last);
-                lost(run.index());
+                lost(head, run.index());
             }
             next = run.lastSerial() + 1;
         }
     }
 
-    private void lost(long index) {
+    private void lost(ChannelHead head, long index) {
+        holes.hidden(head, index);
         journal.entry(index);
         retention.hidden(index);
     }

@@ -16,9 +16,9 @@ public final class RetainedRuns implements Indexer.Retained {
     }
 
     @Override
-    public long firstSerial(StoreReader store, ByteRange channel) {
+    public boolean isNeeded(StoreReader store, ByteRange channel, long firstSerial, long lastSerial) {
         byte[] key = Keys.head(ChannelKey.of(channel));
         ChannelHead head = ChannelHead.read(key, store.get(key), false);
-        return head.exists() ? head.firstSerial : Long.MAX_VALUE;
+        return head.exists() && head.firstSerial <= lastSerial && !Hole.covers(store, head, firstSerial, lastSerial);
     }
 }

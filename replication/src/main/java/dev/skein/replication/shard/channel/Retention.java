@@ -140,6 +140,7 @@ public final class Retention {
         for (; runs < runsMax && startsWithClearedRun(head); runs++) {
             Run run = channels.oldest(head);
             take(head, run);
+            takeHoles(head);
             dead.suspect(run.index());
             journal.entry(run.index());
         }
@@ -318,6 +319,17 @@ public final class Retention {
             if (head.firstReadable() > head.firstSerial) {
                 leftOver.add(head.channel());
             }
+        }
+        takeHoles(head);
+    }
+
+    /** Expiry finds runs through their entries' rows, which a hole may have lost. */
+    private void takeHoles(ChannelHead head) {
+        for (Hole hole = Hole.at(writes, head, head.firstSerial);
+                hole != null;
+                hole = Hole.at(writes, head, head.firstSerial)) {
+            writes.remove(Hole.key(head, hole.firstSerial()));
+            take(head, hole.run());
         }
     }
 

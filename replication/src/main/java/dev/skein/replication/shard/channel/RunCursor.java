@@ -24,6 +24,10 @@ public final class RunCursor {
     private Iterator<Run> runs = Collections.emptyIterator();
     private @Nullable PostingSearch postings;
 
+    // The serials between two holes, in which that search works.
+    private long firstPosted;
+    private long lastPosted;
+
     private RunCursor(StoreReader view, ChannelHead head, long serial, boolean down) {
         this.view = view;
         this.head = head;
@@ -87,10 +91,23 @@ public final class RunCursor {
         if (serial < head.postedFrom) {
             return fromSerial(storedBlock(), Run::lastSerial);
         }
-        if (postings == null) {
-            postings = new PostingSearch(view, head.postings());
+        if (postings == null || serial < firstPosted || serial > lastPosted) {
+            Hole below = Hole.upTo(view, head, serial);
+            if (below != null && serial <= below.lastSerial()) {
+                return List.of(below.run());
+            }
+            Hole above = Hole.above(view, head, serial);
+            firstPosted = below == null ? 0 : below.lastSerial() + 1;
+            lastPosted = above == null ? Long.MAX_VALUE : above.firstSerial() - 1;
+            postings = new PostingSearch(view, head.postings(below, above));
         }
-        return Lists.transform(fromSerial(postings.find(serial, down), Posting::lastSerial), PostingBody::decode);
+        List<Posting> found = fromSerial(postings.find(serial, down), Posting::lastSerial);
+        int beyond =
+                Iterables.indexOf(found, each -> each.firstSerial() < firstPosted || each.firstSerial() > lastPosted);
+        if (beyond == 0) {
+            throw notIndexed(head, serial);
+        }
+        return Lists.transform(beyond < 0 ? found : found.subList(0, beyond), PostingBody::decode);
     }
 
     /** The part of an ascending list that the cursor has yet to pass, in its direction. */

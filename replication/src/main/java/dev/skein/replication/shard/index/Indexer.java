@@ -32,8 +32,8 @@ public final class Indexer {
         /** Whether runs may be trimmed anywhere in the log, and not only at its beginning. */
         boolean thinsLog(Progress progress);
 
-        /** The first retained serial of a channel; {@link Long#MAX_VALUE} if it was forgotten. */
-        long firstSerial(StoreReader store, ByteRange channel);
+        /** Whether any posting of a range of serials may still be searched. */
+        boolean isNeeded(StoreReader store, ByteRange channel, long firstSerial, long lastSerial);
     }
 
     /** What the apply thread reads without the lock. */
@@ -187,7 +187,7 @@ public final class Indexer {
         segments.trimmed(thins ? trims - countedTrims : 0);
         countedTrims = trims;
         Predicate<PostingList> live =
-                list -> !thins || retained.firstSerial(store, list.channel()) <= list.lastSerial();
+                list -> !thins || retained.isNeeded(store, list.channel(), list.firstSerial(), list.lastSerial());
         boolean sealDue = isUnsealed(progress, 1) || status.sealedIndex() < Math.min(sealThrough, progress.index);
         if ((!sealDue || stepsOwed > 0) && segments.tidy(progress.trimmedBelow, live)) {
             stepsOwed = Math.max(0, stepsOwed - 1);

@@ -50,7 +50,7 @@ final class TrimHorizon {
                     return Long.MAX_VALUE;
                 }
                 ChannelHead head = ChannelHead.readWithoutRuns(channel, heads.value());
-                newest = Math.max(newest, head.firstSerial > 1 ? Math.max(1, head.trimmedTime) : 0);
+                newest = Math.max(newest, head.unindexedMillis());
             }
         }
         return newest;

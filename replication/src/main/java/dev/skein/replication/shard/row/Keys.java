@@ -46,6 +46,9 @@ public final class Keys {
     /** Channel name, last serial to the first serial and cause of a gap: see {@code Gaps}. */
     public static final byte GAPS = 'D';
 
+    /** Channel name, first serial to a range of runs that need no postings: see {@code Hole}. */
+    public static final byte HOLES = 'o';
+
     /** Channel name, hash of a message key to the serial and Raft index of its latest message. */
     public static final byte LATEST = 'K';
 

@@ -55,7 +55,7 @@ final class IndexImport {
         }
         SnapshotSections.DELETION.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
         SnapshotSections.CONSUMERS.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
-        List.of(Keys.LETTERS, Keys.ID_BLOCKS, Keys.SPILLED_IDS, Keys.SPILLED_BLOCKS)
+        List.of(Keys.LETTERS, Keys.HOLES, Keys.ID_BLOCKS, Keys.SPILLED_IDS, Keys.SPILLED_BLOCKS)
                 .forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
         load.writeChunk();
         state.read(directory, load);

@@ -45,6 +45,7 @@ final class SnapshotTables {
         }
         if (progress.hasLevel(FeatureLevel.COMBINED)) {
             rows += writeTable(out, view, Keys.LETTERS);
+            rows += writeTable(out, view, Keys.HOLES);
             if (tables.contains(Keys.MESSAGE_IDS)) {
                 rows += writeTable(out, view, Keys.ID_BLOCKS);
             }
