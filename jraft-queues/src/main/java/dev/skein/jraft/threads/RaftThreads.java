@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,8 @@ public final class RaftThreads implements Executor {
 
     private static final RaftThreads HEARTBEATS = new RaftThreads("raft-heartbeat", 1);
 
+    private static final ThreadLocal<@Nullable Executor> DIVERTED = new ThreadLocal<>();
+
     private final String name;
     private final int enough;
 
@@ -57,9 +60,25 @@ public final class RaftThreads implements Executor {
         return HEARTBEATS;
     }
 
+    /** Runs an action, and gives the steps that it queues to another executor. With null they stay here. */
+    public static void divert(@Nullable Executor steps, Runnable action) {
+        Executor before = DIVERTED.get();
+        DIVERTED.set(steps);
+        try {
+            action.run();
+        } finally {
+            DIVERTED.set(before);
+        }
+    }
+
     /** Runs a task soon; never waits. */
     @Override
     public void execute(Runnable task) {
+        Executor elsewhere = DIVERTED.get();
+        if (elsewhere != null) {
+            divert(null, () -> elsewhere.execute(task));
+            return;
+        }
         Worker woken;
         synchronized (this) {
             waiting.add(task);

@@ -61,6 +61,8 @@
  *       replicator. Guard: {@code SleepIT}.
  *   <li>{@code JRaftFields} advances two private timestamps for each beat, and ends each replica's read scanner.
  *       Assumes: the fields keep their names and their clock. Guard: {@code SleepIT}.
+ *   <li>{@code LoopSteps} runs small proposals, appends, reads and responses on event loops. Assumes: JRaft syncs under
+ *       its lock only for a new term or vote, and reorders responses. Guard: {@code LoopStepsTest}, {@code BrokenDiskIT}.
  *   <li>{@code GroupThreads} runs callbacks on the same threads. Assumes: JRaft only submits tasks to a group's pool.
  *       Guard: {@code GroupThreadsTest}.
  *   <li>{@code RaftTimers} counts election timeouts from the leader's last message, and sends all heartbeats together.

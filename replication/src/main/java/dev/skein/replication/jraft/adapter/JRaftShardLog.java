@@ -210,7 +210,7 @@ public final class JRaftShardLog implements ShardLog {
     public void propose(ByteBuffer entry, long expectedTerm, Proposal proposal) {
         ProposalClosure closure = new ProposalClosure(proposal);
         try {
-            node.apply(new Task(entry, closure, expectedTerm));
+            options().loopSteps().submit(entry.remaining(), () -> node.apply(new Task(entry, closure, expectedTerm)));
         } catch (RuntimeException stopped) {
             closure.run(new com.alipay.sofa.jraft.Status(RaftError.EBUSY, "%s", stopped.getMessage()));
         }
@@ -223,7 +223,7 @@ public final class JRaftShardLog implements ShardLog {
         }
         CompletableFuture<Void> confirmed = new CompletableFuture<>();
         try {
-            node.readIndex(NO_CONTEXT, new ReadIndexClosure(millisMax) {
+            ReadIndexClosure closure = new ReadIndexClosure(millisMax) {
                 @Override
                 public void run(com.alipay.sofa.jraft.Status status, long index, byte[] context) {
                     if (status.isOk()) {
@@ -232,7 +232,8 @@ public final class JRaftShardLog implements ShardLog {
                         confirmed.completeExceptionally(notConfirmed(status.getErrorMsg()));
                     }
                 }
-            });
+            };
+            options().loopSteps().submit(0, () -> node.readIndex(NO_CONTEXT, closure));
         } catch (RuntimeException stopped) {
             confirmed.completeExceptionally(notConfirmed(String.valueOf(stopped.getMessage())));
         }
@@ -241,12 +242,16 @@ public final class JRaftShardLog implements ShardLog {
 
     @Override
     public boolean isAsleep() {
-        return ((LinkedNodeOptions) node.getOptions()).isAsleep(node);
+        return options().isAsleep(node);
     }
 
     @Override
     public boolean isBehind() {
         return node.isBehind();
+    }
+
+    private LinkedNodeOptions options() {
+        return (LinkedNodeOptions) node.getOptions();
     }
 
     private ReplicationException notConfirmed(String why) {
@@ -266,7 +271,7 @@ public final class JRaftShardLog implements ShardLog {
             return CompletableFuture.failedFuture(new ReplicationException(
                     Reason.REASON_NOT_FOUND, "node: " + to + " (expected: a voter of " + group + ")"));
         }
-        long nextIndex = ((LinkedNodeOptions) node.getOptions()).nextIndexOf(target.get());
+        long nextIndex = options().nextIndexOf(target.get());
         if (nextIndex + TRANSFER_LAG_MAX < sight.lastIndex()) {
             return CompletableFuture.failedFuture(new ReplicationException(
                     Reason.REASON_NOT_LEADER,
@@ -342,7 +347,7 @@ public final class JRaftShardLog implements ShardLog {
 
     /** What it still lacks when it becomes a voter must arrive within an election timeout. */
     private boolean isReady(PeerId peer, long lastIndex, long earlierIndex) {
-        long nextIndex = ((LinkedNodeOptions) node.getOptions()).nextIndexOf(peer);
+        long nextIndex = options().nextIndexOf(peer);
         if (nextIndex > lastIndex || nextIndex > earlierIndex) {
             ready.add(peer);
         }
@@ -378,7 +383,7 @@ public final class JRaftShardLog implements ShardLog {
             return;
         }
         Configuration configuration = node.look().members();
-        CommitNotices notices = ((LinkedNodeOptions) node.getOptions()).commitNotices();
+        CommitNotices notices = options().commitNotices();
         for (PeerId voter : configuration.getPeers()) {
             if (!voter.equals(self)) {
                 notices.tellVoter(new CommitPush(group, self, voter, term, index, indexTerm));
@@ -418,7 +423,7 @@ public final class JRaftShardLog implements ShardLog {
         if (term == 0) {
             return Optional.empty();
         }
-        LinkedNodeOptions options = (LinkedNodeOptions) node.getOptions();
+        LinkedNodeOptions options = options();
         return Stream.concat(sight.members().listPeers().stream(), sight.members().listLearners().stream())
                 .filter(peer -> RaftPeers.node(peer).equals(member) && !peer.equals(self))
                 .map(peer ->

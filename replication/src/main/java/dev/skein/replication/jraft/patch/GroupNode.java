@@ -229,6 +229,15 @@ public final class GroupNode extends NodeImpl {
         return catchUp.isLate(look().appliedIndex, System.nanoTime());
     }
 
+    /** Whether a request would have to wait for the node's lock now. */
+    public boolean isLocked() {
+        if (!readLock.tryLock()) {
+            return true;
+        }
+        readLock.unlock();
+        return false;
+    }
+
     /** The node now; as it was seen last while somebody holds its lock. */
     public Sight look() {
         if (readLock.tryLock()) {

@@ -36,6 +36,11 @@ public final class PushedCommit {
         return next();
     }
 
+    /** Whether this replica has stored entries from the leader of a term, and none after an index. */
+    public synchronized boolean endsBy(long leaderTerm, long index) {
+        return leaderTerm == term && stable.index > 0 && stable.index <= index;
+    }
+
     /** The leader of a term wants this node to take over when it has everything up to an index. */
     public synchronized void heirAt(long leaderTerm, long index) {
         if (enter(leaderTerm)) {

@@ -126,6 +126,8 @@ final class LinkRpcClient implements RpcClient {
             throw new RemotingException("unexpected request " + request.getClass());
         }
         PeerLink link = links().link(RaftPeers.node(endpoint));
+        bound().loopSteps()
+                .sends(request, link.stream().map(OutgoingStream::eventLoop).orElse(null));
         InvokeCallback filtered = filter(request).before(callback);
         if (request instanceof AppendEntriesRequest append
                 && RaftMessage.isHeartbeat(append)
@@ -135,7 +137,8 @@ final class LinkRpcClient implements RpcClient {
             }
             filtered = bound().leaderSleep().filter(append).before(filtered);
         }
-        link.invoke(message.get(), filtered, patience(message.get(), timeoutMs));
+        link.invoke(
+                message.get(), bound().loopSteps().onLoop(message.get(), filtered), patience(message.get(), timeoutMs));
     }
 
     /** Returns false if the periodic heartbeat must be sent as an ordinary one. */

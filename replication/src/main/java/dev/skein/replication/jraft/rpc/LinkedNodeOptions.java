@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class LinkedNodeOptions extends NodeOptions {
 
     private final RaftLinks links;
+    private final LoopSteps loopSteps;
     private final CommitNotices commitNotices;
     private final PushedCommit pushedCommit = new PushedCommit();
     private final FollowerSleep followerSleep = new FollowerSleep();
@@ -37,6 +38,7 @@ public final class LinkedNodeOptions extends NodeOptions {
 
     public LinkedNodeOptions(RaftLinks links) {
         this.links = links;
+        this.loopSteps = new LoopSteps(links.disk(), pushedCommit);
         this.commitNotices = new CommitNotices(links::pushCommit);
         setAppendEntriesExecutors(links.responseExecutors());
         setDisableCli(true);
@@ -51,7 +53,8 @@ public final class LinkedNodeOptions extends NodeOptions {
     public boolean start(GroupNode node, LiveTiming timing, BooleanSupplier mayVote) {
         this.timing = timing;
         BooleanSupplier mayStand = () -> links.disk().mayStand() && mayVote.getAsBoolean();
-        ReplicaEvents events = new ReplicaEvents(links, followerSleep, leaderSleep);
+        ReplicaEvents events = new ReplicaEvents(links, followerSleep, leaderSleep, loopSteps);
+        loopSteps.start(node::isLocked);
         node.listen(events);
         node.addReplicatorStateListener(events);
         return RaftTimers.withElections(
@@ -88,6 +91,11 @@ public final class LinkedNodeOptions extends NodeOptions {
     /** Tells this group's followers of its commits. */
     public CommitNotices commitNotices() {
         return commitNotices;
+    }
+
+    /** Where the short steps of this group run. */
+    public LoopSteps loopSteps() {
+        return loopSteps;
     }
 
     RaftLinks links() {

@@ -38,6 +38,7 @@ import dev.skein.replication.jraft.stream.InboundLink;
 import dev.skein.replication.jraft.stream.LinkSetup;
 import dev.skein.replication.jraft.stream.LinkThreads;
 import dev.skein.replication.jraft.stream.RaftResponses;
+import dev.skein.replication.jraft.stream.SerialLanes;
 import dev.skein.replication.jraft.stream.Sleep;
 import dev.skein.replication.jraft.timer.ElectionTimer;
 import java.io.IOException;
@@ -80,7 +81,7 @@ final class RaftRequests {
         this.earlyPreVotes = new EarlyPreVotes(threads);
     }
 
-    /** Queues a request for the thread that may handle it. Never waits. */
+    /** Handles a request, or queues it for a thread that may wait. Never waits. */
     void dispatch(InboundLink link, LinkFrame frame) {
         if (frame.getKind() != LinkFrame.Kind.GET_FILE && !disk.takesRequests()) {
             // Its handler could wait for the disk, and others for its lock: a leader here must still be able to step
@@ -93,27 +94,43 @@ final class RaftRequests {
         int group = frame.getGroup().hashCode();
         switch (frame.getKind()) {
             case APPEND_ENTRIES ->
-                threads.appendLanes.execute(
-                        appendLane(frame, link), () -> run(link, frame, d -> append(link, frame, d)));
+                step(
+                        frame,
+                        threads.appendLanes,
+                        appendLane(frame, link),
+                        () -> run(link, frame, d -> append(link, frame, d)));
             case COMMIT_PUSH ->
-                threads.appendLanes.execute(appendLane(frame, link), () -> run(link, frame, d -> push(link, frame)));
+                step(
+                        frame,
+                        threads.appendLanes,
+                        appendLane(frame, link),
+                        () -> run(link, frame, d -> push(link, frame)));
             case HAND_OVER ->
                 threads.appendLanes.execute(
                         appendLane(frame, link), () -> run(link, frame, d -> handOver(link, frame)));
             case HEARTBEAT, SLEEP ->
-                threads.controlLanes.execute(group, () -> run(link, frame, d -> heartbeat(link, frame, d)));
+                step(frame, threads.controlLanes, group, () -> run(link, frame, d -> heartbeat(link, frame, d)));
             case PRE_VOTE_OR_VOTE ->
                 threads.controlLanes.execute(group, () -> run(link, frame, d -> vote(link, frame, d)));
             case TIMEOUT_NOW ->
                 threads.controlLanes.execute(group, () -> run(link, frame, d -> timeoutNow(link, frame, d)));
             case READ_INDEX ->
-                threads.controlLanes.execute(group, () -> run(link, frame, d -> readIndex(link, frame, d)));
+                step(frame, threads.controlLanes, group, () -> run(link, frame, d -> readIndex(link, frame, d)));
             case INSTALL_SNAPSHOT -> threads.install.execute(() -> run(link, frame, d -> install(link, frame, d)));
             case GET_FILE -> threads.disk.execute(() -> run(link, frame, d -> getFile(frame, d)));
             default -> {
                 link.release(frame);
                 link.reply(frame, RaftResponses.error(RaftError.EINVAL, "unknown kind of request"));
             }
+        }
+    }
+
+    private void step(LinkFrame frame, SerialLanes lanes, int lane, Runnable step) {
+        if (NodeManager.getInstance().get(frame.getGroup(), self) instanceof NodeImpl node
+                && options(node).loopSteps().takes(frame)) {
+            lanes.executeHere(lane, step);
+        } else {
+            lanes.execute(lane, step);
         }
     }
 

@@ -20,7 +20,7 @@
  * all daemons:
  *
  * <ul>
- *   <li>{@code link-timer}, 1, never blocks: call timeouts, pings, reconnecting, held heartbeats.
+ *   <li>{@code link-timer}, 1, never blocks: call timeouts, beats, pings, reconnecting, held heartbeats.
  *   <li>{@code link-control}, 4, may block for one fsync (votes): votes, heartbeats, ReadIndex, TimeoutNow, connecting.
  *   <li>{@code link-install}, up to 4, blocks for a whole snapshot download: InstallSnapshot.
  *   <li>{@code link-disk}, up to 2, blocks on disk: GetFile and both ends of FetchEntries.
@@ -29,7 +29,7 @@
  * <p>AppendEntries, commit pushes and responses run on the process's {@link dev.skein.jraft.threads.RaftThreads}, in
  * lanes that keep their order.
  *
- * <p>gRPC's own threads, event loops included, only queue: they never run Raft code.
+ * <p>Small steps that cannot wait for the disk run on the event loops instead; {@code LoopSteps} decides.
  */
 @NullMarked
 package dev.skein.replication.jraft.rpc;

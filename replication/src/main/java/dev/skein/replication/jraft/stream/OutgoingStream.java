@@ -81,6 +81,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     private volatile boolean reluctant;
     private volatile @Nullable ClientCallStreamObserver<LinkFrames> requests;
     private volatile @Nullable LinkWriter writer;
+    private volatile @Nullable Executor eventLoop;
 
     /** @param patienceMillis from starting to connect to the peer's hello */
     OutgoingStream(
@@ -255,9 +256,11 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
             end(e);
             return;
         }
+        Executor loop = eventLoops.get();
+        eventLoop = loop;
         writer = new LinkWriter(
                 Objects.requireNonNull(requests),
-                eventLoops.get(),
+                loop,
                 setup,
                 config.heartbeatHold().toNanos(),
                 metrics,
@@ -337,6 +340,11 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
     /** Whether the peer said last that it wants no leadership. */
     boolean isReluctant() {
         return reluctant;
+    }
+
+    /** The event loop that writes this stream; null until it is open. */
+    public @Nullable Executor eventLoop() {
+        return eventLoop;
     }
 
     public ManagedChannel channel() {

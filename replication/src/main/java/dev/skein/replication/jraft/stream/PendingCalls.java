@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import dev.skein.proto.replication.v1.LinkFrame;
 import dev.skein.replication.jraft.AnswerTimes;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Calls of one stream that have no answer yet. Every call ends exactly once: with a response, at its deadline, or when the
- * stream ends. Callbacks run on the executor that they name, never in the thread that ends the call.
+ * stream ends. Callbacks run on the executor that they name, unless a {@link LoopCallback} declines it.
  */
 final class PendingCalls {
 
@@ -103,7 +104,7 @@ final class PendingCalls {
         if (asked != null) {
             times.answered(asked);
         }
-        if (call != null) {
+        if (call != null && !completeHere(call, response)) {
             run(call, () -> complete(call, response));
         }
         return call != null && isTimely(call, times.askedNanos() - call.askedNanos);
@@ -144,6 +145,22 @@ final class PendingCalls {
 
     int size() {
         return calls.size();
+    }
+
+    private static boolean completeHere(Call call, LinkFrame frame) {
+        if (!(call.callback instanceof LoopCallback callback)) {
+            return false;
+        }
+        try {
+            Message response = RaftResponses.parse(call.kind, frame);
+            boolean quick = callback.isQuick(response);
+            if (quick) {
+                callback.complete(response, null);
+            }
+            return quick;
+        } catch (InvalidProtocolBufferException reportedOnItsExecutor) {
+            return false;
+        }
     }
 
     private void complete(Call call, LinkFrame response) {

@@ -23,7 +23,18 @@ public final class SerialLanes {
 
     /** The task must not throw. */
     public void execute(int key, Runnable task) {
-        lanes[Math.floorMod(key * 0x9E3779B9 >>> 7, lanes.length)].add(task);
+        lane(key).add(task);
+    }
+
+    /** Like {@link #execute}, but on this thread if nothing in the lane comes before it. */
+    public void executeHere(int key, Runnable task) {
+        if (!lane(key).turn.tryRun(task)) {
+            execute(key, task);
+        }
+    }
+
+    private Lane lane(int key) {
+        return lanes[Math.floorMod(key * 0x9E3779B9 >>> 7, lanes.length)];
     }
 
     private static final class Lane {

@@ -24,6 +24,21 @@ public final class SerialTask {
         }
     }
 
+    /** Runs other work in the body's place on this thread. Returns false, without running it, if the body is due. */
+    boolean tryRun(Runnable work) {
+        if (!signals.compareAndSet(0, 1)) {
+            return false;
+        }
+        try {
+            work.run();
+        } finally {
+            if (signals.decrementAndGet() > 0) {
+                submit();
+            }
+        }
+        return true;
+    }
+
     private void run() {
         int seen = signals.get();
         boolean whole = false;
