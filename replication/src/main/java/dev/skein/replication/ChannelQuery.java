@@ -26,6 +26,9 @@ public record ChannelQuery(
         long logBytesMax,
         long window) {
 
+    /** The {@code fromSerial} of a backward read that starts at the end of its channel. */
+    public static final long NEWEST = Long.MAX_VALUE;
+
     /** For a page that is filled however much of the log that takes. */
     public ChannelQuery(
             String channel,

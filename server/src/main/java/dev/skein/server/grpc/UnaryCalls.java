@@ -280,11 +280,11 @@ final class UnaryCalls {
         if (request.hasFromSerial()) {
             return reads.page(shard, query.apply(request.getFromSerial()), linearizable);
         }
+        if (request.getBackward()) {
+            return reads.page(shard, query.apply(ChannelQuery.NEWEST), linearizable);
+        }
         return reads.head(shard, channel.full(), linearizable)
-                .thenCompose(extent -> reads.page(
-                        shard,
-                        query.apply(Math.max(1, request.getBackward() ? extent.lastSerial() : extent.firstSerial())),
-                        linearizable));
+                .thenCompose(extent -> reads.page(shard, query.apply(Math.max(1, extent.firstSerial())), linearizable));
     }
 
     private static int limit(int asked) {
