@@ -38,6 +38,9 @@ public final class LoopSteps {
 
     private volatile BooleanSupplier locked = () -> true;
 
+    /** The log keeps only a small last entry in memory, and JRaft reads that entry for its term. */
+    private volatile boolean afterLargeEntry;
+
     /** Of the link that the group used last. */
     private volatile @Nullable Executor loop;
 
@@ -67,6 +70,9 @@ public final class LoopSteps {
             loop = writer;
         }
         if (request instanceof AppendEntriesRequest append && !RaftMessage.isHeartbeat(append)) {
+            if (append.getEntriesCount() > 0) {
+                afterLargeEntry = append.getData().size() > BYTES_MAX;
+            }
             if (append.getPrevLogIndex() + append.getEntriesCount() < append.getCommittedIndex()) {
                 lagging.add(append.getPeerId());
             } else {
@@ -82,7 +88,12 @@ public final class LoopSteps {
 
     /** Whether a request may be handled on the loop that has read it. */
     boolean takes(LinkFrame frame) {
-        if (frame.getBody().size() > BYTES_MAX || !isClear()) {
+        boolean large = frame.getBody().size() > BYTES_MAX;
+        boolean clear = !large && isClear();
+        if (frame.getKind() == LinkFrame.Kind.APPEND_ENTRIES) {
+            afterLargeEntry = large;
+        }
+        if (!clear) {
             return false;
         }
         if (frame.getKind() == LinkFrame.Kind.READ_INDEX) {
@@ -129,7 +140,7 @@ public final class LoopSteps {
     }
 
     private boolean isClear() {
-        return lagging.isEmpty() && disk.takesRequests() && !locked.getAsBoolean();
+        return !afterLargeEntry && lagging.isEmpty() && disk.takesRequests() && !locked.getAsBoolean();
     }
 
     /** @param next takes the steps that this one queues */

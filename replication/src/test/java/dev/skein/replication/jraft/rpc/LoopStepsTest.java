@@ -67,6 +67,15 @@ class LoopStepsTest {
     }
 
     @Test
+    void theAppendAfterALargeOneLeavesTheLoop() {
+        assertFalse(takes(append(2, 10).toBuilder()
+                .setData(ByteString.copyFrom(new byte[LoopSteps.BYTES_MAX]))
+                .build()));
+        assertFalse(takes(append(2, 11)));
+        assertTrue(takes(append(2, 12)));
+    }
+
+    @Test
     void aRefusalIsNotHandledOnTheLoop() {
         LoopCallback callback =
                 (LoopCallback) steps.onLoop(RaftMessage.of(append(2, 10)).orElseThrow(), (result, failure) -> {});
