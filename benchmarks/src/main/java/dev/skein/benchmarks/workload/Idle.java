@@ -21,12 +21,12 @@ final class Idle implements Workload {
 
     @Override
     public String about() {
-        return "processor time and memory of three servers with 12 and with 96 shards and no client";
+        return "processor time and memory of three servers with 24 and with 1,000 shards and no client";
     }
 
     @Override
     public List<Shape> shapes() {
-        return List.of(Shape.of(0, 12, 0), Shape.of(0, 96, 0));
+        return List.of(Shape.of(0, 24, 0), Shape.of(0, 1_000, 0));
     }
 
     @Override

@@ -146,13 +146,18 @@ public final class ShardDispatch implements ShardGroups {
 
     /** Call it a few times a second, and when the leadership changes. */
     public void tick() {
-        Definitions defined = definitions;
-        boolean hasGroups = defined != null
-                && !(defined.groups().isEmpty() && machine.consumers().headers().isEmpty());
-        if (dispatching || (hasGroups && leadership.term() != 0)) {
+        if (needsTicks()) {
             ticked = true;
             wake();
         }
+    }
+
+    /** Whether this replica dispatches for consumer groups, or should. */
+    public boolean needsTicks() {
+        Definitions defined = definitions;
+        boolean hasGroups = defined != null
+                && !(defined.groups().isEmpty() && machine.consumers().headers().isEmpty());
+        return dispatching || (hasGroups && leadership.term() != 0);
     }
 
     void execute(Runnable task) {

@@ -76,6 +76,13 @@ final class CleanupDuty {
         proposer.proposeCleanup(round);
     }
 
+    /** Whether nothing is due within {@link Activity#REST_MILLIS}. */
+    boolean isIdle() {
+        OptionalLong now = proposer.cleanupTime();
+        long horizon = now.orElse(0) + Activity.REST_MILLIS;
+        return now.isPresent() && backlog.isIdleUntil(horizon) && expiredSince() > horizon;
+    }
+
     private int roundEntriesMax() {
         long affordable = ROUND_NANOS_MAX / Math.max(1, machine.housekeeping().cleanupNanos());
         return (int) Math.max(1, Math.min(ROUND_ENTRIES_MAX, affordable));

@@ -100,4 +100,7 @@ public interface GroupMachine {
     default boolean awaitsCommits() {
         return true;
     }
+
+    /** The group may no longer be {@linkplain ShardLog#isAsleep asleep}. Any thread; must not block. */
+    default void woken() {}
 }

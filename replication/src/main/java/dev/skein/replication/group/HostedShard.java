@@ -340,6 +340,20 @@ public final class HostedShard implements ShardReplica {
             applier.openIfReady();
             duties.tick(attached, directive, term);
         }
+        state.activity.visited(attached.isAsleep() && isIdle() && (term == 0 || duties.isIdle(attached, directive)));
+    }
+
+    private boolean isIdle() {
+        return membership.isSettled()
+                && history.isWhole()
+                && !machine.housekeeping().isUntidy()
+                && !snapshots.isWaiting()
+                && !dispatch.needsTicks();
+    }
+
+    /** Whether {@link #tick} is needed. */
+    public Activity activity() {
+        return state.activity;
     }
 
     /**

@@ -50,9 +50,7 @@ final class LeaderDuties {
 
     /** One turn in the term in which this replica leads. */
     void tick(ShardLog log, ShardDirective directive, long term) {
-        if (machine.policyVersion() < directive.policy().getVersion()
-                || machine.policyVersion() == directive.policy().getVersion()
-                        && machine.featureLevel() < directive.policy().getFeatureLevel()) {
+        if (lacks(directive.policy())) {
             proposePolicy(directive.policy(), term);
             return;
         }
@@ -62,6 +60,21 @@ final class LeaderDuties {
         presence.tick(machine.policy());
         cleanUp(term);
         directive.leaderWanted().ifPresent(wanted -> moveLeader(log, wanted, term));
+    }
+
+    /** Whether the last turn left nothing to do for {@link Activity#REST_MILLIS}. */
+    boolean isIdle(ShardLog log, ShardDirective directive) {
+        return !lacks(directive.policy())
+                && log.settled().isPresent()
+                && directive.leaderWanted().isEmpty()
+                && machine.holders().isEmpty()
+                && cleanup.isIdle();
+    }
+
+    private boolean lacks(ShardPolicy policy) {
+        return machine.policyVersion() < policy.getVersion()
+                || (machine.policyVersion() == policy.getVersion()
+                        && machine.featureLevel() < policy.getFeatureLevel());
     }
 
     private void proposePolicy(ShardPolicy policy, long term) {

@@ -48,6 +48,10 @@ final class ReleaseSchedule {
         urgent = true;
     }
 
+    boolean isWanted() {
+        return wanted;
+    }
+
     /** True once for each snapshot that is due. */
     boolean takeIfDue(long nowNanos, boolean shortOfSpace, long snapshotBytes) {
         boolean prompt = urgent || shortOfSpace || nowNanos - publishedNanos >= PAUSE_NANOS;

@@ -63,6 +63,10 @@ final class ReplicaMembership {
         return behind;
     }
 
+    boolean isSettled() {
+        return !stranded && !behind && !retiring && hasState();
+    }
+
     void movedAway(boolean away) {
         ShardLog attached = state.log;
         stranded =

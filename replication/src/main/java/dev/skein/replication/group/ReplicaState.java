@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Whether a replica runs and leads, and the refusals that follow. Its parts share this; any thread may read it. */
 final class ReplicaState {
     final ShardId shard;
+    final Activity activity = new Activity();
 
     volatile @Nullable ShardLog log;
 

@@ -100,6 +100,7 @@ final class ShardApplier implements GroupMachine {
         mine.forEach(applied -> applied.tell().run());
         pushCommit(end);
         openIfReady();
+        state.activity.note();
     }
 
     private void pushCommit(End end) {
@@ -186,6 +187,7 @@ final class ShardApplier implements GroupMachine {
     @Override
     public void leaderKnown(Optional<NodeId> node) {
         state.leader = node;
+        state.activity.note();
         if (node.isPresent()) {
             confirmations.leaderKnown();
         }
@@ -230,6 +232,7 @@ final class ShardApplier implements GroupMachine {
     @Override
     public void failed(String reason) {
         state.fenced = Optional.of(reason);
+        state.activity.note();
         archive.stopFetching();
         state.leadingTerm = 0;
         state.leader = Optional.empty();
@@ -248,6 +251,11 @@ final class ShardApplier implements GroupMachine {
             watchedUntilNanos = now + WATCHED_NANOS;
         }
         return now - watchedUntilNanos < 0;
+    }
+
+    @Override
+    public void woken() {
+        state.activity.note();
     }
 
     @Override

@@ -88,6 +88,11 @@ final class ShardSnapshots {
         return distance.snapshotBytes();
     }
 
+    /** Whether a snapshot waits for its time. */
+    boolean isWaiting() {
+        return schedule.isWanted();
+    }
+
     /** Takes one if it is time. */
     void tick(ShardLog log) {
         if (disk.hasRoom() && distance.takeIfDue() || releasesSpace(log)) {

@@ -4,6 +4,7 @@ import dev.skein.core.NodeId;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.jraft.rpc.RaftLinks;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -30,12 +31,15 @@ final class PeerFitness implements LeaderChoice.Sight {
      * Looks at every node; called several times a second, so that the time a link is up is known when it is asked for. Every node wants to hear every
      * other, for each may be asked whom it hears.
      */
-    void observe(Iterable<NodeId> nodes) {
-        for (NodeId node : nodes) {
-            links.connect(node);
-            isFit(node);
-        }
+    List<State> observe(List<NodeId> nodes) {
+        nodes.forEach(links::connect);
+        return nodes.stream()
+                .map(node -> new State(isFit(node), canLead(node), links.unheardBy(node)))
+                .toList();
     }
+
+    /** What the choice of a leader knows about one node. */
+    record State(boolean fit, boolean canLead, List<String> unreachable) {}
 
     @Override
     public boolean hears(NodeId node, NodeId other) {

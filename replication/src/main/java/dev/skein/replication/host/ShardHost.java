@@ -128,6 +128,7 @@ final class ShardHost {
     /** Replicas of which somebody is being asked whether they can be deleted; any thread. */
     private final Set<ShardId> asked = ConcurrentHashMap.newKeySet();
 
+    private final VisitSchedule<HostedShard> visits = new VisitSchedule<>();
     private int ticks;
 
     ShardHost(
@@ -249,6 +250,8 @@ final class ShardHost {
         if (hosted != null) {
             shards.remove(hosted.shard());
             moves.remove(hosted.shard());
+            visits.remove(hosted);
+            memory.keep(other -> !other.equals(group));
             hosted.close();
         }
     }
@@ -274,6 +277,7 @@ final class ShardHost {
                 HostedShard hosted = open(shard, placed);
                 groups.put(placed.group(), hosted);
                 shards.put(shard, hosted);
+                visits.add(hosted, hosted.activity());
             }
         } catch (RuntimeException failed) {
             UnsupportedFormatException.in(failed).ifPresent(runtime.onStorageFailure());
@@ -338,21 +342,27 @@ final class ShardHost {
             notStarted.clear();
             startMissing();
         }
-        if (ticks % REMEMBER_TICKS == 0) {
-            remember(present.others(self));
+        List<NodeId> others = present.others(self);
+        List<HostedShard> due = visits.due(
+                List.of(present, fitness.observe(others), disk.report().condition()),
+                environment.clock().wallMillis());
+        tickAll(due);
+        for (HostedShard hosted : due) {
+            if (ticks % REMEMBER_TICKS == 0 || hosted.activity().isResting()) {
+                remember(hosted, others);
+            }
         }
-        fitness.observe(present.others(self));
-        tickAll(shards.values());
-        if (!switching().isEmpty() && !threads.isClosing()) {
+        if (!switching(due).isEmpty() && !threads.isClosing()) {
             for (long delay = SWITCH_TICK_MILLIS; delay < TICK_MILLIS; delay += SWITCH_TICK_MILLIS) {
-                threads.host.schedule(() -> tickAll(switching()), delay, TimeUnit.MILLISECONDS);
+                threads.host.schedule(() -> tickAll(switching(due)), delay, TimeUnit.MILLISECONDS);
             }
         }
     }
 
     /** The replicas for which the normal tick would add to the pause of a move. */
-    private List<HostedShard> switching() {
-        return shards.values().stream()
+    private List<HostedShard> switching(List<HostedShard> replicas) {
+        return replicas.stream()
+                .filter(hosted -> shards.get(hosted.shard()) == hosted)
                 .filter(hosted -> hosted.awaitsSwitch() || isSwitching(hosted.shard()))
                 .toList();
     }
@@ -498,16 +508,15 @@ final class ShardHost {
         return known;
     }
 
-    private void remember(List<NodeId> others) {
+    private void remember(HostedShard hosted, List<NodeId> others) {
+        Optional<ShardPlan.Placed> placed = plan.shard(hosted.shard());
         long now = config.time().nanoTime();
-        groups.forEach((group, hosted) -> {
-            for (NodeId node : others) {
-                if (runtime.links().isUp(node)) {
-                    hosted.acknowledged(node).ifPresent(entries -> memory.saw(node, group, entries, now));
-                }
+        for (NodeId node : others) {
+            if (placed.isPresent() && runtime.links().isUp(node)) {
+                hosted.acknowledged(node)
+                        .ifPresent(entries -> memory.saw(node, placed.get().group(), entries, now));
             }
-        });
-        memory.keep(groups::containsKey);
+        }
     }
 
     /** Begins to compare the states of the replicas here with those of others. */

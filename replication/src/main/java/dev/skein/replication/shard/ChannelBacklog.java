@@ -110,6 +110,15 @@ public final class ChannelBacklog {
         return due;
     }
 
+    /** Whether no step has work before a log time, unless something is applied. */
+    public boolean isIdleUntil(long millis) {
+        return scanFrom == null
+                && channels.isEmpty()
+                && !scanWanted
+                && !isIdleScanDue(millis)
+                && !restored.isScanDue(millis, scanEndedMillis);
+    }
+
     private void follow(ChannelLimits present) {
         if (!present.equals(limits)) {
             limits = present;

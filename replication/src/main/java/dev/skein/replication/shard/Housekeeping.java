@@ -51,7 +51,7 @@ public final class Housekeeping {
 
     /**
      * Does a bounded step of local work, which changes no result: on the calling thread if no batch is in progress,
-     * else at the end of that batch. Every replica calls it several times a second.
+     * else at the end of that batch. Every active replica calls it several times a second.
      */
     public synchronized void tidy() {
         wanted = paused;
@@ -59,6 +59,11 @@ public final class Housekeeping {
             state.tidy();
             state.flush(store);
         }
+    }
+
+    /** Whether {@link #tidy} may have work. */
+    public synchronized boolean isUntidy() {
+        return paused || (state != null && state.isUntidy());
     }
 
     /** No message id expires and no producer can be removed before this log time. */

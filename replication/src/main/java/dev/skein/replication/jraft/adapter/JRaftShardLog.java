@@ -173,6 +173,7 @@ public final class JRaftShardLog implements ShardLog {
 
             LinkedNodeOptions options = runtime.nodeOptions(setup, adapter);
             options.commitNotices().awaitedWhile(adapter.machine()::awaitsCommits);
+            options.whenWoken(adapter.machine()::woken);
             options.whenSending(term -> elected(node, options, adapter, term));
             boolean started =
                     Disruptor.logOn(runtime.nodeLog().writer(), () -> options.start(node, setup.timing(), mayVote));

@@ -67,6 +67,12 @@ public final class LinkedNodeOptions extends NodeOptions {
         return node.isLeader(false) ? leaderSleep.isAsleep() : followerSleep.isAsleep();
     }
 
+    /** Sets what runs when {@link #isAsleep} may have become false. It must not block. */
+    public void whenWoken(Runnable action) {
+        followerSleep.whenResumed(action);
+        leaderSleep.whenResumed(action);
+    }
+
     FollowerSleep followerSleep() {
         return followerSleep;
     }

@@ -185,10 +185,15 @@ public final class RaftLinks implements AutoCloseable {
         return unheard;
     }
 
+    /** The nodes that a peer last reported as unreachable. */
+    public List<String> unheardBy(NodeId peer) {
+        PeerLink link = peers.get(peer);
+        return link == null ? List.of() : link.hearing().unheard();
+    }
+
     /** Whether a peer says that it doesn't hear somebody whom this node hears. */
     public boolean misses(NodeId peer) {
-        PeerLink link = peers.get(peer);
-        List<String> unheard = link == null ? List.of() : link.hearing().unheard();
+        List<String> unheard = unheardBy(peer);
         return !unheard.isEmpty()
                 && peers.keySet().stream().anyMatch(third -> unheard.contains(third.value()) && hears(third));
     }

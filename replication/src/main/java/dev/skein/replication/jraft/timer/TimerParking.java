@@ -20,6 +20,13 @@ public abstract class TimerParking {
     /** JRaft has one timeout per timer. Cancelled ones stay until the replica wakes. */
     private final List<Runnable> parked = new ArrayList<>(1);
 
+    private volatile Runnable onResume = () -> {};
+
+    /** Sets what else runs when the replica may have woken. It must not block. */
+    public final void whenResumed(Runnable action) {
+        onResume = action;
+    }
+
     /** Whether the timer is not needed now. Whoever makes this false must then call {@link #resume}. */
     public abstract boolean isAsleep();
 
@@ -35,6 +42,7 @@ public abstract class TimerParking {
             parked.forEach(Runnable::run);
             parked.clear();
         }
+        onResume.run();
     }
 
     /** Returns false if the timer is needed. Otherwise {@code rearm} runs when it is. */
