@@ -10,6 +10,7 @@ import dev.skein.proto.replication.v1.ControlState;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -71,6 +72,11 @@ public interface Replication extends AutoCloseable {
     /** Whether this node has learned that it was removed from the cluster. */
     default boolean isRemoved() {
         return false;
+    }
+
+    /** Empty while any shard's replica here is active. Otherwise a number that changes whenever their reports may. */
+    default OptionalLong restingRevision() {
+        return OptionalLong.empty();
     }
 
     /** Why this node's storage takes no part, if it doesn't. */

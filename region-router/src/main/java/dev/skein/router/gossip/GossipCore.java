@@ -51,6 +51,10 @@ public final class GossipCore {
     private final DuplicateWatch doubles = new DuplicateWatch();
     private final Set<String> inFlight = new HashSet<>();
     private final Map<String, List<String>> wantedBy = new HashMap<>();
+
+    /** Addresses of the peers that have taken this node's present facts. */
+    private final Set<String> informed = new HashSet<>();
+
     private String learnedClusterId = "";
     private String ownClusterId = "";
     private boolean started;
@@ -96,7 +100,7 @@ public final class GossipCore {
         }
         lastTurnNanos = nowNanos;
         table.judge(nowNanos);
-        doubles.pastToOutbid(self.record().getIncarnation(), nowNanos).ifPresent(self::outbid);
+        doubles.pastToOutbid(self.record().getIncarnation(), nowNanos).ifPresent(this::outbid);
         List<Outgoing> outgoing = new ArrayList<>();
         if (nowNanos - nearDueNanos >= 0) {
             nearDueNanos = nowNanos + jittered(config.intraRegionInterval());
@@ -162,12 +166,31 @@ public final class GossipCore {
         table.find(response.getFrom()).ifPresent(peer -> {
             rtts.measured(peer.region(), rttNanos);
             rememberWanted(peer.node(), response.getWantedList());
+            noteInformed(outgoing, response);
         });
+    }
+
+    private void noteInformed(Outgoing outgoing, ExchangeResponse response) {
+        MemberRecord sent = outgoing.request().getSelf();
+        if (response.getWantedList().stream()
+                .anyMatch(wanted -> wanted.getNode().equals(identity.node()))) {
+            informed.remove(outgoing.address());
+        } else if (sent.getIncarnation() == self.record().getIncarnation()
+                && sent.getFactsVersion() == self.record().getFactsVersion()
+                && informed.size() < GossipConfig.MEMBERS_MAX) {
+            informed.add(outgoing.address());
+        }
+    }
+
+    private void outbid(long incarnation) {
+        self.outbid(incarnation);
+        informed.clear();
     }
 
     /** The exchange failed; the reason when the peer gave one of ours. */
     public void onFailure(Outgoing outgoing, @Nullable Reason reason, long nowNanos) {
         inFlight.remove(outgoing.address());
+        informed.remove(outgoing.address());
         if (reason == Reason.REASON_DUPLICATE_NODE && doubles.refusedByPeer(nowNanos)) {
             duplicates.accept(new DuplicateNode(identity.node(), "", 0, true));
         }
@@ -215,6 +238,9 @@ public final class GossipCore {
         SelfFacts now = facts.get();
         ownClusterId = now.clusterId();
         self.beat(now, rtts.measured(), table.suspects(), nowNanos);
+        if (self.record().getFactsVersion() == self.record().getVersion()) {
+            informed.clear();
+        }
         leaders.claims(
                 identity.node(),
                 self.record().getLeft() ? List.of() : now.said().getShardsLedList());
@@ -323,16 +349,16 @@ public final class GossipCore {
     private void begin(List<PeerChooser.Peer> peers, List<Outgoing> outgoing) {
         for (PeerChooser.Peer peer : peers) {
             if (inFlight.size() < IN_FLIGHT_MAX && inFlight.add(peer.address())) {
-                outgoing.add(new Outgoing(peer.address(), peer.sameRegion(), request(peer.node())));
+                outgoing.add(new Outgoing(peer.address(), peer.sameRegion(), request(peer)));
             }
         }
     }
 
-    private ExchangeRequest request(String peer) {
+    private ExchangeRequest request(PeerChooser.Peer peer) {
         ExchangeRequest.Builder request = ExchangeRequest.newBuilder()
                 .setClusterId(clusterId())
                 .setFrom(identity.node())
-                .setSelf(self.record())
+                .setSelf(informed.contains(peer.address()) ? self.abridged() : self.record())
                 .addKnown(MemberDigest.newBuilder()
                         .setNode(identity.node())
                         .setIncarnation(self.record().getIncarnation())
@@ -341,7 +367,7 @@ public final class GossipCore {
         table.all().stream()
                 .filter(member -> !member.isGoneGateway())
                 .forEach(member -> request.addKnown(member.digest()));
-        List<String> wanted = wantedBy.remove(peer);
+        List<String> wanted = wantedBy.remove(peer.node());
         if (wanted != null) {
             RecordBudget budget = new RecordBudget();
             for (String node : wanted) {

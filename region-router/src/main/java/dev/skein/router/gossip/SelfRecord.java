@@ -8,9 +8,12 @@ import java.util.List;
 
 /**
  * This node's own record. Every heartbeat raises the version; the facts version follows only when something changed. What
- * routing needs (leaders, draining, suspects) changes at once, what only people read at most once per interval.
+ * routing needs (leaders, draining, suspects) changes at once, what only people read at most once per interval. A change that
+ * is only {@link Noise} waits for {@value #NOISE_INTERVALS} intervals: each change sends the record to every node.
  */
 final class SelfRecord {
+
+    private static final int NOISE_INTERVALS = 30;
 
     private final SelfIdentity identity;
     private final long slowIntervalNanos;
@@ -40,8 +43,7 @@ final class SelfRecord {
         long version = record.getVersion() + 1;
         MemberRecord newUrgent = urgentFacts(facts.said(), suspects);
         MemberRecord newSlow = slowFacts(facts.said(), rtts);
-        boolean slowDue = version == 1 || nowNanos - slowSinceNanos >= slowIntervalNanos;
-        boolean changed = !newUrgent.equals(urgent) || slowDue && !newSlow.equals(slow);
+        boolean changed = version == 1 || !newUrgent.equals(urgent) || isDue(newSlow, nowNanos - slowSinceNanos);
         if (!changed) {
             record = record.toBuilder().setVersion(version).build();
             return;
@@ -54,6 +56,26 @@ final class SelfRecord {
                 .setIncarnation(record.getIncarnation())
                 .setVersion(version)
                 .setFactsVersion(version)
+                .build();
+    }
+
+    private boolean isDue(MemberRecord newSlow, long ageNanos) {
+        return ageNanos >= slowIntervalNanos
+                && !newSlow.equals(slow)
+                && (ageNanos >= NOISE_INTERVALS * slowIntervalNanos || !Noise.explains(slow, newSlow));
+    }
+
+    /**
+     * The record for a peer that has these facts. Its facts version is 0, so a peer that has lost them, of any release,
+     * learns who calls and replaces it with the whole record as soon as it gets that.
+     */
+    MemberRecord abridged() {
+        return record.toBuilder()
+                .setFactsVersion(0)
+                .clearReplicas()
+                .clearShardsLed()
+                .clearRtts()
+                .clearVitals()
                 .build();
     }
 

@@ -38,6 +38,10 @@ public final class Balancer implements Balancing {
     private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
 
     private static final long ROUND_MILLIS = 1_000;
+
+    /** A round costs a report of every replica. Balanced and idle, the cluster gets one round of this many. */
+    private static final int IDLE_ROUNDS = 5;
+
     private static final long PROPOSE_TIMEOUT_MILLIS = 3_000;
 
     /** An older status is from a leader that has lost its office or its link to this node. */
@@ -53,6 +57,9 @@ public final class Balancer implements Balancing {
 
     /** Null unless this node leads the control group. Owned by the balance thread. */
     private @Nullable MoveSchedule schedule;
+
+    private long roundVersion;
+    private int roundsSkipped;
 
     private volatile BalancerStatus own = BalancerStatus.getDefaultInstance();
     private volatile @Nullable Received received;
@@ -79,7 +86,9 @@ public final class Balancer implements Balancing {
             ControlState state = control.state();
             local.observe(state, recent() != null);
             if (control.leads() && isOn(state)) {
-                lead(state);
+                if (isRoundDue(state)) {
+                    lead(state);
+                }
             } else {
                 schedule = null;
                 own = BalancerStatus.getDefaultInstance();
@@ -89,6 +98,15 @@ public final class Balancer implements Balancing {
             // Thrown on, it would end the repetition.
             LOG.error("a round of the balancer failed", failed);
         }
+    }
+
+    private boolean isRoundDue(ControlState state) {
+        boolean idle = own.getState() == BalancerState.BALANCER_STATE_BALANCED
+                && state.getVersion() == roundVersion
+                && local.isIdle();
+        roundVersion = state.getVersion();
+        roundsSkipped = idle ? (roundsSkipped + 1) % IDLE_ROUNDS : 0;
+        return roundsSkipped == 0;
     }
 
     private static boolean isOn(ControlState state) {

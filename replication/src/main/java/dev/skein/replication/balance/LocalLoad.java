@@ -14,7 +14,9 @@ import dev.skein.replication.jraft.rpc.RaftLinks;
 import dev.skein.replication.nodelog.NodeLog;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Measures this node for the balancer. The balance thread calls {@link #observe}; any thread may ask for a report. */
@@ -31,6 +33,8 @@ public final class LocalLoad {
     private volatile Map<String, Long> silentMillis = Map.of();
     private volatile long diskTotalBytes;
     private long observedNanos;
+    private Supplier<OptionalLong> restingRevision = OptionalLong::empty;
+    private OptionalLong measuredRevision = OptionalLong.empty();
 
     /** @param groups a live, thread-safe view of the local replicas by group */
     public LocalLoad(
@@ -42,6 +46,11 @@ public final class LocalLoad {
         this.sizes = new ReplicaSizes(log);
         this.observedNanos = config.time().nanoTime();
         config.metrics().gauge("disk.total_bytes", () -> (Gauge<Long>) () -> diskTotalBytes > 0 ? diskTotalBytes : -1);
+    }
+
+    /** Sets the source of {@link dev.skein.replication.Replication#restingRevision}, before the balancer starts. */
+    public void restsWhile(Supplier<OptionalLong> revision) {
+        restingRevision = revision;
     }
 
     /**
@@ -63,8 +72,17 @@ public final class LocalLoad {
         }
         silentMillis = Map.copyOf(silent);
         diskTotalBytes = config.dataDirectory().toFile().getTotalSpace();
-        Map<String, HostedShard> replicas = Map.copyOf(groups);
-        sizes.refresh(replicas.keySet(), group -> isFetching(replicas.get(group)), now);
+        OptionalLong revision = restingRevision.get();
+        if (revision.isEmpty() || !revision.equals(measuredRevision)) {
+            Map<String, HostedShard> replicas = Map.copyOf(groups);
+            boolean complete = sizes.refresh(replicas.keySet(), group -> isFetching(replicas.get(group)), now);
+            measuredRevision = complete ? revision : OptionalLong.empty();
+        }
+    }
+
+    /** Whether every node was reachable, and every replica here at rest, at the last observation. */
+    boolean isIdle() {
+        return silentMillis.isEmpty() && restingRevision.get().isPresent();
     }
 
     boolean reaches(String node) {

@@ -31,8 +31,12 @@ final class ReplicaSizes {
         return bytes.getOrDefault(group, 0L);
     }
 
-    /** @param fetching whether a group's replica is filling in older records */
-    void refresh(Set<String> groups, Predicate<String> fetching, long now) {
+    /**
+     * Returns whether every group has a size.
+     *
+     * @param fetching whether a group's replica is filling in older records
+     */
+    boolean refresh(Set<String> groups, Predicate<String> fetching, long now) {
         samples.keySet().retainAll(groups);
         bytes.keySet().retainAll(groups);
         int budget = SAMPLES_PER_TICK;
@@ -54,6 +58,7 @@ final class ReplicaSizes {
                 bytes.put(group, (long) ((double) sample.bytes() * records / sample.records()));
             }
         }
+        return samples.size() == groups.size();
     }
 
     private static boolean isOutdated(Sample sample, long records, long now) {

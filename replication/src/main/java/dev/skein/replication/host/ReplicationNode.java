@@ -46,6 +46,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -315,6 +316,11 @@ public final class ReplicationNode implements Replication {
 
     private List<AcknowledgedEntries> acknowledged(NodeId node) {
         return host().map(host -> host.acknowledged(node)).orElse(List.of());
+    }
+
+    @Override
+    public OptionalLong restingRevision() {
+        return host().map(ShardHost::restingRevision).orElse(OptionalLong.empty());
     }
 
     private Collection<HostedShard> hosted() {

@@ -49,6 +49,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -535,9 +536,14 @@ final class ShardHost {
     /** Starts this node's part in the balancer. */
     void startBalancer(ControlGroup control) {
         LocalLoad load = new LocalLoad(config, groups, runtime.links(), runtime.nodeLog(), disk);
+        load.restsWhile(this::restingRevision);
         Balancer started = new Balancer(config, control, runtime.links(), load);
         started.start(threads.balance);
         balancer = Optional.of(started);
+    }
+
+    OptionalLong restingRevision() {
+        return visits.restingRevision();
     }
 
     Optional<Balancer> balancer() {

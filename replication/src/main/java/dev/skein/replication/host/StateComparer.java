@@ -68,17 +68,18 @@ final class StateComparer {
     private void tick() {
         List<NodeId> others = nodes.get();
         asked.keySet().retainAll(others);
+        long applied = appliedSum();
         for (int i = 0; i < others.size(); i++) {
             NodeId node = others.get(Math.floorMod(turn++, others.size()));
-            if (isDue(node) && ask(node)) {
+            if (isDue(node, applied) && ask(node)) {
                 return;
             }
         }
     }
 
-    private boolean isDue(NodeId node) {
+    private boolean isDue(NodeId node, long applied) {
         Asked last = asked.get(node);
-        return last == null || last.appliedSum() != appliedSum() || time.nanoTime() - last.nanos() > IDLE_NANOS;
+        return last == null || last.appliedSum() != applied || time.nanoTime() - last.nanos() > IDLE_NANOS;
     }
 
     private long appliedSum() {

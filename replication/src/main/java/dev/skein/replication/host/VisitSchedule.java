@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,15 +21,24 @@ final class VisitSchedule<R> {
     private final Queue<R> woken = new ConcurrentLinkedQueue<>();
     private List<?> conditions = List.of();
     private long period;
+    private long revision;
+    private volatile OptionalLong resting = OptionalLong.empty();
 
     void add(R replica, Activity activity) {
+        resting = OptionalLong.empty();
         all.put(replica, activity);
         active.add(replica);
         activity.whenWoken(() -> woken.add(replica));
     }
 
     void remove(R replica) {
+        resting = OptionalLong.empty();
         all.remove(replica);
+    }
+
+    /** See {@link dev.skein.replication.Replication#restingRevision}. Any thread. */
+    OptionalLong restingRevision() {
+        return woken.isEmpty() ? resting : OptionalLong.empty();
     }
 
     /**
@@ -42,11 +52,15 @@ final class VisitSchedule<R> {
             all.values().forEach(Activity::note);
         }
         for (R replica = woken.poll(); replica != null; replica = woken.poll()) {
+            resting = OptionalLong.empty();
             active.add(replica);
         }
         active.removeIf(replica -> !all.containsKey(replica) || all.get(replica).isResting());
         long before = period;
         period = wallMillis / Activity.REST_MILLIS;
+        if (active.isEmpty() && (resting.isEmpty() || period != before)) {
+            resting = OptionalLong.of(++revision);
+        }
         return List.copyOf(period == before ? active : all.keySet());
     }
 }

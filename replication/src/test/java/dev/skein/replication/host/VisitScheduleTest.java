@@ -1,9 +1,11 @@
 package dev.skein.replication.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.replication.group.Activity;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,5 +50,18 @@ class VisitScheduleTest {
         quiet.note();
 
         assertEquals(List.of("busy"), schedule.due(List.of(), 0));
+    }
+
+    @Test
+    void theRevisionLastsOnlyWhileAllReplicasRest() {
+        assertTrue(schedule.restingRevision().isEmpty());
+        schedule.remove("busy");
+        schedule.due(List.of(), 0);
+        long first = schedule.restingRevision().orElseThrow();
+        schedule.due(List.of(), 1);
+        assertEquals(OptionalLong.of(first), schedule.restingRevision());
+
+        quiet.note();
+        assertTrue(schedule.restingRevision().isEmpty());
     }
 }

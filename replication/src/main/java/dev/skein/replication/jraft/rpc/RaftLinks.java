@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import dev.skein.core.NodeId;
+import dev.skein.core.Ticks;
 import dev.skein.jraft.threads.RaftThreads;
 import dev.skein.proto.replication.v1.FetchEntriesRequest;
 import dev.skein.proto.replication.v1.HandOver;
@@ -111,8 +112,8 @@ public final class RaftLinks implements AutoCloseable {
     /** Lets Raft nodes of this process start. */
     public void start() {
         NodeManager.getInstance().addAddress(RaftPeers.endpoint(setup.config().self()));
-        threads.timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-        threads.timer.scheduleWithFixedDelay(RaftLinks::relieve, RELIEF_MILLIS, RELIEF_MILLIS, TimeUnit.MILLISECONDS);
+        Ticks.repeat(threads.timer, TICK_MILLIS, TICK_MILLIS, this::tick);
+        Ticks.repeat(threads.timer, RELIEF_MILLIS, RELIEF_MILLIS, RaftLinks::relieve);
     }
 
     private static void relieve() {

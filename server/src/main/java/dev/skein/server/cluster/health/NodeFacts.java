@@ -12,6 +12,7 @@ import dev.skein.replication.Replication;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.runtime.NodeContext;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -29,6 +30,10 @@ public final class NodeFacts implements Supplier<MemberRecord> {
     private volatile boolean draining;
     private volatile String edgeAddress = "";
     private volatile boolean shedding;
+    private volatile Shards shards = new Shards(OptionalLong.empty(), MemberRecord.getDefaultInstance());
+
+    /** The summaries of the replicas, which are reused while all of them rest. */
+    private record Shards(OptionalLong revision, MemberRecord record) {}
 
     public NodeFacts(NodeContext context, Replication replication, Load load) {
         this.self = context.self();
@@ -73,10 +78,21 @@ public final class NodeFacts implements Supplier<MemberRecord> {
         if (!gateway) {
             add(replication.controlReport(), true, CatchUpReport.NONE, record);
         }
-        replication
-                .replicas()
-                .forEach(replica -> add(replica.report(), replica.isWhole(), replica.catchUpReport(), record));
-        return record.build();
+        return record.mergeFrom(shards()).build();
+    }
+
+    private MemberRecord shards() {
+        OptionalLong revision = replication.restingRevision();
+        Shards known = shards;
+        if (revision.isEmpty() || !revision.equals(known.revision())) {
+            MemberRecord.Builder record = MemberRecord.newBuilder();
+            replication
+                    .replicas()
+                    .forEach(replica -> add(replica.report(), replica.isWhole(), replica.catchUpReport(), record));
+            known = new Shards(revision, record.build());
+            shards = known;
+        }
+        return known.record();
     }
 
     /** Much cheaper than the whole record. */
