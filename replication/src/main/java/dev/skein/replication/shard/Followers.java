@@ -62,7 +62,7 @@ final class Followers {
             }
         }
         trimmed.forEach((channel, through) -> {
-            Delivery delivery = delivery(ChannelKey.of(channel), open, deliveries);
+            Delivery delivery = delivery(channel, open, deliveries);
             if (delivery != null) {
                 delivery.gaps.add(Gaps.of(1, through, GapCause.GAP_CAUSE_RETENTION));
             }

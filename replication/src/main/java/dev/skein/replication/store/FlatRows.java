@@ -43,7 +43,10 @@ final class FlatRows {
     private int fetched;
 
     int find(byte[] key) {
-        int hash = HashSlots.hash(seed, key, 0, key.length);
+        return find(key, HashSlots.hash(seed, key, 0, key.length));
+    }
+
+    private int find(byte[] key, int hash) {
         for (int slot = slots.first(hash); slot != HashSlots.ABSENT; slot = slots.next(hash, slot)) {
             int row = slots.number(slot);
             if (Arrays.equals(bytes, row + HEADER_BYTES, valueAt(row), key, 0, key.length)) {
@@ -75,19 +78,26 @@ final class FlatRows {
         return row;
     }
 
-    /** See {@link HashSlots#prefetch}. */
-    void prefetch(List<byte[]> keys) {
-        int[] found = new int[keys.size()];
-        Arrays.setAll(found, i -> HashSlots.hash(seed, keys.get(i), 0, keys.get(i).length));
-        slots.prefetch(found);
+    /** Finds several rows, with their cache misses overlapped. */
+    int[] find(List<byte[]> keys) {
+        int[] hashes = new int[keys.size()];
+        int[] found = new int[hashes.length];
+        for (int i = 0; i < hashes.length; i++) {
+            hashes[i] = HashSlots.hash(seed, keys.get(i), 0, keys.get(i).length);
+        }
+        slots.prefetch(hashes);
         for (int i = 0; i < found.length; i++) {
-            int slot = slots.first(found[i]);
+            int slot = slots.first(hashes[i]);
             found[i] = slot == HashSlots.ABSENT ? ABSENT : slots.number(slot);
         }
         prefetch(found, 0, found.length);
+        for (int i = 0; i < found.length; i++) {
+            found[i] = find(keys.get(i), hashes[i]);
+        }
+        return found;
     }
 
-    /** The same for rows. Most of them reach into a second cache line. */
+    /** Brings rows into the processor's cache. Most of them reach into a second cache line. */
     void prefetch(int[] rows, int from, int to) {
         int sum = 0;
         for (int i = from; i < to; i++) {
@@ -104,6 +114,11 @@ final class FlatRows {
 
     byte[] key(int row) {
         return Arrays.copyOfRange(bytes, row + HEADER_BYTES, valueAt(row));
+    }
+
+    /** Adds a row to a journal without a copy in between. */
+    void copyTo(int row, HeadJournal journal) {
+        journal.add(bytes, row + HEADER_BYTES, u16(row + KEY_LENGTH), u16(row + VALUE_LENGTH));
     }
 
     byte[] value(int row) {

@@ -114,8 +114,14 @@ final class GatheringShardStore implements ShardStore {
     }
 
     @Override
-    public synchronized void prefetch(List<byte[]> keys) {
-        heads.prefetch(keys);
+    public synchronized List<byte @Nullable []> getHeads(List<byte[]> keys) {
+        List<byte @Nullable []> found = heads.get(keys);
+        for (int i = 0; i < keys.size() && !heads.isComplete(); i++) {
+            if (found.get(i) == null) {
+                found.set(i, get(keys.get(i)));
+            }
+        }
+        return found;
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.skein.replication.store;
 
-import com.google.common.primitives.Ints;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /**
  * A multimap from a hash to numbers that are not 0, in one array: open addressing with linear probing. The owner
@@ -11,6 +13,7 @@ public final class HashSlots {
     public static final int ABSENT = -1;
 
     private static final int SLOTS_MIN = 16;
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     /** The hash in the upper half and the number in the lower one; 0 when free. At most three quarters full. */
     private long[] slots = new long[SLOTS_MIN];
@@ -26,7 +29,7 @@ public final class HashSlots {
         long hash = seed;
         int at = from;
         for (; at + Integer.BYTES <= to; at += Integer.BYTES) {
-            hash = mix(hash, Ints.fromBytes(bytes[at], bytes[at + 1], bytes[at + 2], bytes[at + 3]));
+            hash = mix(hash, (int) INTS.get(bytes, at));
         }
         for (; at < to; at++) {
             hash = mix(hash, bytes[at]);

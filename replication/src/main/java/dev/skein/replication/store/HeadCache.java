@@ -118,8 +118,13 @@ final class HeadCache {
         return complete;
     }
 
-    void prefetch(List<byte[]> keys) {
-        rows.prefetch(keys);
+    /** Null for each head that is not cached. */
+    List<byte @Nullable []> get(List<byte[]> keys) {
+        List<byte @Nullable []> values = new ArrayList<>(keys.size());
+        for (int row : rows.find(keys)) {
+            values.add(row == FlatRows.ABSENT ? null : rows.value(row));
+        }
+        return values;
     }
 
     void startJournal() {
@@ -221,7 +226,7 @@ final class HeadCache {
         }
         rows.setFlags(row, journaling ? DIRTY : 0);
         if (journaling) {
-            journal.add(rows.key(row), rows.value(row));
+            rows.copyTo(row, journal);
         } else {
             below.accept(rows.key(row), rows.value(row));
         }
@@ -250,7 +255,7 @@ final class HeadCache {
     private void release(int row) {
         preserve(row);
         if (journaling && rows.has(row, DIRTY)) {
-            journal.add(rows.key(row), null);
+            journal.release(rows.key(row));
         }
         rows.remove(row);
     }
@@ -258,7 +263,7 @@ final class HeadCache {
     private void copyForward(long bytes) {
         for (long end = Math.min(rows.end(), lap + bytes); lap < end; lap = rows.after(lap)) {
             if (rows.has(lap, DIRTY)) {
-                journal.add(rows.key(lap), rows.value(lap));
+                rows.copyTo(lap, journal);
             }
         }
         if (lap == rows.end()) {

@@ -46,13 +46,18 @@ final class HeadJournal {
         return next > 0;
     }
 
-    /** Notes a head's value, or with null that it has left memory. */
-    void add(byte[] key, byte @Nullable [] value) {
-        append(key.length, key);
-        append(value == null ? RELEASED : value.length, value == null ? new byte[0] : value);
+    /** Notes a head whose key and value follow each other in an array. */
+    void add(byte[] source, int keyAt, int keyLength, int valueLength) {
+        append(keyLength, source, keyAt);
+        append(valueLength, source, keyAt + keyLength);
         if (size >= ROW_BYTES) {
             closeRow();
         }
+    }
+
+    /** Notes that a head has left memory. */
+    void release(byte[] key) {
+        add(key, 0, key.length, RELEASED);
     }
 
     /** Every head that needs the journal has been added since the last call, so the rows before that call can go. */
@@ -74,14 +79,14 @@ final class HeadJournal {
         open = new byte[0];
     }
 
-    private void append(int length, byte[] bytes) {
-        int end = size + Short.BYTES + bytes.length;
+    private void append(int length, byte[] source, int from) {
+        int end = size + Short.BYTES + Math.max(0, length);
         if (end > open.length) {
             open = Arrays.copyOf(open, 2 * end);
         }
         open[size] = (byte) (length >> 8);
         open[size + 1] = (byte) length;
-        System.arraycopy(bytes, 0, open, size + Short.BYTES, bytes.length);
+        System.arraycopy(source, from, open, size + Short.BYTES, Math.max(0, length));
         size = end;
     }
 

@@ -1,5 +1,6 @@
 package dev.skein.replication.store;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,10 @@ public interface StoreReader {
         return get(key);
     }
 
-    /** These heads will be read next. A store in memory can overlap their cache misses. */
-    default void prefetch(List<byte[]> heads) {}
+    /** The rows of several heads, null where there is none. Fetching them together overlaps their cache misses. */
+    default List<byte @Nullable []> getHeads(List<byte[]> keys) {
+        List<byte @Nullable []> rows = new ArrayList<>(keys.size());
+        keys.forEach(key -> rows.add(get(key)));
+        return rows;
+    }
 }

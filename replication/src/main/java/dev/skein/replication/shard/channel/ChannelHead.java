@@ -60,6 +60,9 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
 
     boolean gapsTried;
 
+    /** Whether {@link TrimmedChannels} has it. Not part of the row. */
+    boolean listedAsTrimmed;
+
     /** Whether a reader made this head for a channel without a row. */
     boolean atFloor;
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The channels' heads and the index of their messages. Serials are given out here: contiguous per channel and per shard. Owned by
@@ -118,9 +119,12 @@ public final class ChannelTable {
                 found[i] = head;
             }
         }
-        if (!missing.isEmpty()) {
-            writes.prefetch(missing);
-            Arrays.setAll(found, i -> heads.get(channels[i]));
+        List<byte @Nullable []> rows = missing.isEmpty() ? List.of() : writes.getHeads(missing);
+        for (int i = 0, next = 0; next < missing.size(); i++) {
+            if (found[i] == null) {
+                found[i] = heads.addIfAbsent(channels[i], ChannelHead.read(missing.get(next), rows.get(next), true));
+                next++;
+            }
         }
         return found;
     }

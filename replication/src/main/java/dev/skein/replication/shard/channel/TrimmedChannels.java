@@ -1,17 +1,21 @@
 package dev.skein.replication.shard.channel;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
+import dev.skein.wire.ChannelKey;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.ObjLongConsumer;
 
 /** The channels from which retention took readable messages in one batch of entries. Owned by the apply thread. */
 public final class TrimmedChannels {
 
-    private final Set<ChannelHead> heads = new LinkedHashSet<>();
+    private final List<ChannelHead> heads = new ArrayList<>();
     private long lastShardSerial;
 
     void add(ChannelHead head, Run run) {
-        heads.add(head);
+        if (!head.listedAsTrimmed) {
+            head.listedAsTrimmed = true;
+            heads.add(head);
+        }
         for (Slice slice : run.slices()) {
             lastShardSerial = Math.max(lastShardSerial, slice.shardSerial() + slice.count() - 1);
         }
@@ -23,12 +27,13 @@ public final class TrimmedChannels {
     }
 
     /** Passes each channel's full name and its last trimmed serial. */
-    public void forEach(ObjLongConsumer<String> action) {
-        heads.forEach(head -> action.accept(head.channel(), head.firstSerial - 1));
+    public void forEach(ObjLongConsumer<ChannelKey> action) {
+        heads.forEach(head -> action.accept(ChannelKey.of(head.name()), head.firstSerial - 1));
     }
 
     /** Starts the next batch. */
     public void clear() {
+        heads.forEach(head -> head.listedAsTrimmed = false);
         heads.clear();
         lastShardSerial = 0;
     }

@@ -80,6 +80,11 @@ public final class PostingRow {
         return count;
     }
 
+    /** Reads a byte from each end of a usual posting. */
+    int touch(int offset) {
+        return row[offset] + row[Math.min(row.length - 1, offset + POSTING_BYTES)];
+    }
+
     Linked at(int offset) {
         return read(new RowReader(row, offset));
     }

@@ -114,7 +114,8 @@ public final class PendingWrites implements StoreReader, StoreChanges {
     }
 
     @Override
-    public void prefetch(List<byte[]> heads) {
-        store.prefetch(heads);
+    public List<byte @Nullable []> getHeads(List<byte[]> keys) {
+        byte[] changed = changes.ceilingKey(Keys.start(Keys.HEADS));
+        return changed != null && changed[0] == Keys.HEADS ? StoreReader.super.getHeads(keys) : store.getHeads(keys);
     }
 }

@@ -60,6 +60,17 @@ public final class RecentRows<K, V extends RecentRow<K>> {
         return row;
     }
 
+    /** Takes a row that the caller has loaded, and returns the one that is here now. */
+    public V addIfAbsent(K key, V loaded) {
+        V row = peek(key);
+        if (row != null) {
+            return row;
+        }
+        add(loaded, key.hashCode() * SPREAD);
+        loaded.used = true;
+        return loaded;
+    }
+
     /** Null if the row is not here. */
     public @Nullable V peek(K key) {
         V row = slots[find(key, key.hashCode() * SPREAD)];
@@ -125,7 +136,7 @@ public final class RecentRows<K, V extends RecentRow<K>> {
     /** The first slot from this one on that is free or has a row of this hash. */
     private int withHash(int hash, int from) {
         int slot = from;
-        while (hashes[slot] != hash && slots[slot] != null) {
+        while (slots[slot] != null && hashes[slot] != hash) {
             slot = after(slot);
         }
         return slot;

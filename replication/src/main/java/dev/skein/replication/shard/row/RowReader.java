@@ -35,14 +35,18 @@ public final class RowReader {
     }
 
     public long number() {
+        byte[] row = bytes;
+        int next = at;
         long value = 0;
-        for (int shift = 0; shift < Long.SIZE; shift += 7) {
-            byte next = take();
-            value |= (long) (next & 0x7F) << shift;
-            if (next >= 0) {
+        for (int shift = 0; shift < Long.SIZE && next < row.length; shift += 7) {
+            byte part = row[next++];
+            value |= (long) (part & 0x7F) << shift;
+            if (part >= 0) {
+                at = next;
                 return value;
             }
         }
+        at = next;
         throw broken();
     }
 
