@@ -20,6 +20,11 @@ final class CleanupDuty {
     /** Runs or rows per entry and kind of work: publishes behind the entry wait for some milliseconds. */
     static final int BUDGET = 4_096;
 
+    /** Added to a round beside publishes, and once more for each step of time that the backlog has lasted. */
+    static final int BUSY_BUDGET = 512;
+
+    private static final long BUSY_STEP_MILLIS = 60_000;
+
     /** Half of the entries that may be in flight, so that publishes go on. */
     private static final int ROUND_ENTRIES_MAX = 16;
 
@@ -43,10 +48,13 @@ final class CleanupDuty {
 
     private boolean expiryProposed;
     private int channelEntries;
+    private long shardSerial;
+    private long backlogSinceMillis;
 
     CleanupDuty(ShardMachine machine, Proposer proposer) {
         this.machine = machine;
         this.proposer = proposer;
+        this.shardSerial = machine.applied().shardSerial();
         this.backlog = new ChannelBacklog(machine.housekeeping());
     }
 
@@ -60,6 +68,12 @@ final class CleanupDuty {
         ChannelBacklog.Due due = bounded ? backlog.step(machine.policy(), now) : ChannelBacklog.Due.NOTHING;
         channelEntries = due.trim().isEmpty() ? 0 : Math.max(1, Math.min(2 * channelEntries, roundEntriesMax()));
         int expiryEntries = expiryEntries(now);
+        long allowance = allowance(now);
+        int budget = BUDGET;
+        if (bounded && due.isEmpty()) {
+            expiryEntries = (int) Math.min(expiryEntries, 1 + (allowance - 1) / BUDGET);
+            budget = (int) Math.min(BUDGET, allowance);
+        }
         int entries = Math.max(Math.max(channelEntries, expiryEntries), due.isEmpty() ? 0 : 1);
 
         List<ShardEntry> round = new ArrayList<>();
@@ -69,7 +83,7 @@ final class CleanupDuty {
                 entry.setTrimBeforeMs(now - ageMillis());
             }
             if (bounded) {
-                entry.setCleanup(cleanup(due, i, entries));
+                entry.setCleanup(cleanup(due, i, entries).setBudget(budget));
             }
             round.add(entry.build());
         }
@@ -81,6 +95,15 @@ final class CleanupDuty {
         OptionalLong now = proposer.cleanupTime();
         long horizon = now.orElse(0) + Activity.REST_MILLIS;
         return now.isPresent() && backlog.isIdleUntil(horizon) && expiredSince() > horizon;
+    }
+
+    /** How much a round of expiry may remove. Beside publishes it outpaces them, but does not hurry. */
+    private long allowance(long now) {
+        long published = machine.applied().shardSerial() - shardSerial;
+        shardSerial += published;
+        return published <= 0
+                ? Long.MAX_VALUE
+                : 2 * published + BUSY_BUDGET * (1 + Math.max(0, now - backlogSinceMillis) / BUSY_STEP_MILLIS);
     }
 
     private int roundEntriesMax() {
@@ -101,6 +124,7 @@ final class CleanupDuty {
             checkedMillis = now;
         }
         if (!leftOver) {
+            backlogSinceMillis = now;
             return expiryProposed ? 1 : 0;
         }
         return (int) Math.min(roundEntriesMax(), 1 + (now - since) / OVERDUE_MILLIS_PER_ENTRY);
@@ -122,8 +146,8 @@ final class CleanupDuty {
     }
 
     /** One entry's share of the channels. If there are fewer to trim than entries, they are named repeatedly. */
-    private static Cleanup cleanup(ChannelBacklog.Due due, int entry, int entries) {
-        Cleanup.Builder cleanup = Cleanup.newBuilder().setBudget(BUDGET);
+    private static Cleanup.Builder cleanup(ChannelBacklog.Due due, int entry, int entries) {
+        Cleanup.Builder cleanup = Cleanup.newBuilder();
         List<String> trim = due.trim();
         for (int i = trim.isEmpty() ? 0 : entry % trim.size(); i < trim.size(); i += entries) {
             cleanup.addTrimChannels(trim.get(i));
@@ -131,6 +155,6 @@ final class CleanupDuty {
         for (int i = entry; i < due.forget().size(); i += entries) {
             cleanup.addForgetChannels(due.forget().get(i));
         }
-        return cleanup.build();
+        return cleanup;
     }
 }

@@ -3,6 +3,7 @@ package dev.skein.replication.group;
 import static dev.skein.core.FeatureLevel.BOUNDED_STATE;
 import static dev.skein.core.FeatureLevel.INITIAL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
@@ -117,6 +118,24 @@ final class CleanupDutyTest {
             assertEquals(0, retained(ROOM), "level " + level);
             assertProposesNothing();
         }
+    }
+
+    @Test
+    void besidePublishesABacklogGoesInSmallRounds() {
+        shard.policy(BOUNDED_STATE, Retention.newBuilder());
+        publish(3 * CleanupDuty.BUDGET);
+        shard.run(LedShard.TICK_MILLIS);
+        shard.skip(Duration.ofHours(1).toMillis());
+        shard.policy(BOUNDED_STATE, Retention.newBuilder().setAgeMs(60_000));
+
+        for (int tick = 0; tick < 30; tick++) {
+            publish(10);
+            long before = retained(ROOM);
+            shard.run(LedShard.TICK_MILLIS);
+            assertTrue(before - retained(ROOM) <= CleanupDuty.BUSY_BUDGET + 20, "tick " + tick);
+        }
+
+        assertEquals(300, retained(ROOM));
     }
 
     @Test
