@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>{@code host} (1): control states, starting and stopping replicas, looking after them; may block for storage
- *   <li>{@code linger} (1): proposes what has gathered; never blocks
- *   <li>{@code snapshot} (1): writes snapshots; blocks for the disk
+ *   <li>{@code linger} (one per four cores): proposes what has gathered; never blocks
+ *   <li>{@code snapshot}, {@code index} (as many): write snapshots and index segments; block for the disk
  *   <li>{@code fetch} (1): asks whether replicas that moved away can go; blocks for the network
  *   <li>{@code backfill} (up to 4): fetches older entries after a snapshot; blocks for the network and the rate limit
  *   <li>{@code store} (1): flushes and compacts the store; blocks for the disk
@@ -59,7 +59,7 @@ final class NodeThreads implements AutoCloseable {
 
     NodeThreads(String node) {
         host = scheduled(node, "host");
-        linger = scheduled(node, "linger");
+        linger = kept(Executors.newScheduledThreadPool(STORAGE_THREADS, named(node, "linger")));
         store = scheduled(node, "store");
         scrub = scheduled(node, "scrub");
         mend = scheduled(node, "mend");

@@ -72,6 +72,9 @@ final class RocksOptions implements AutoCloseable {
      */
     private static final int BACKGROUND_JOBS = Math.max(4, Runtime.getRuntime().availableProcessors() / 2);
 
+    /** With fewer cores, writers rarely meet, and each row would pay for an atomic insertion. */
+    private static final int PARALLEL_WRITES_CORES = 8;
+
     private static final int BLOOM_BITS = 10;
 
     final Options options;
@@ -98,7 +101,7 @@ final class RocksOptions implements AutoCloseable {
                 .setArenaBlockSize(WRITE_BUFFER_BYTES / 64)
                 .setTargetFileSizeBase(TABLE_FILE_BYTES)
                 .setMaxBytesForLevelBase(4 * WRITE_BUFFER_BYTES)
-                .setAllowConcurrentMemtableWrite(false)
+                .setAllowConcurrentMemtableWrite(Runtime.getRuntime().availableProcessors() >= PARALLEL_WRITES_CORES)
                 // Writers that wait for their turn spin by default, on cores that have other work.
                 .setEnableWriteThreadAdaptiveYield(false)
                 // The index is a twentieth of the log and less: half of that isn't worth the processor time.

@@ -5,10 +5,9 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.google.common.collect.MapMaker;
 import dev.skein.core.TimeSource;
-import java.util.Collections;
 import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -23,7 +22,7 @@ public final class SenderGate {
     private final TimeSource time;
 
     /** The leader each local replica heard from last; goes with the replica. */
-    private final Map<Node, Heard> heard = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<Node, Heard> heard = new MapMaker().weakKeys().makeMap();
 
     private record Heard(PeerId leader, long nanos) {}
 
