@@ -161,7 +161,7 @@ public final class BenchMain implements Callable<Integer> {
     @Option(
             names = "--messages",
             paramLabel = "N",
-            description = "Messages that catchup, consume and pages store (2000000).")
+            description = "Messages that catchup, consume, pages and expiry store (2000000).")
     private @Nullable Integer messages;
 
     @Option(names = "--failures", paramLabel = "N", description = "Failures in one run of failover (${DEFAULT-VALUE}).")

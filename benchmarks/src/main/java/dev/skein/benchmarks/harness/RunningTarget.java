@@ -1,6 +1,7 @@
 package dev.skein.benchmarks.harness;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -87,6 +88,11 @@ public interface RunningTarget extends AutoCloseable {
     /** Has every replica take a snapshot, and returns how many did; 0 if the system has no such request. */
     default int snapshot() {
         return 0;
+    }
+
+    /** Changes the age at which messages expire; zero keeps them. */
+    default void retainFor(Duration age) {
+        throw new UnsupportedOperationException("no change of retention");
     }
 
     /** The process that leads the channel's shard now. */

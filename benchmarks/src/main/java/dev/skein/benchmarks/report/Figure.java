@@ -20,6 +20,8 @@ public enum Figure {
     /** The time to read a channel's newest page, and its median by that of a publish. */
     PAGE_P50_MS("pageP50Ms", "page p50", 2, false),
     PAGE_P99_MS("pageP99Ms", "page p99", 2, false),
+    P99_BY_QUIET("p99ByQuiet", "p99/without", 2, false),
+    EXPIRY_SECONDS("expirySeconds", "expiry s", 0, false),
     PAGE_BY_PUBLISH("pageByPublish", "page/publish", 2, false),
     /** Bytes that all servers read, from files and sockets, for each byte of payload in a page. */
     BYTES_READ("bytesReadPerPayloadByte", "read/B", 1, false),

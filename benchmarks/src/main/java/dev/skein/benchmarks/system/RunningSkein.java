@@ -12,6 +12,8 @@ import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinClientBuilder;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.ClusterStatus;
+import dev.skein.client.admin.NamespaceChange;
+import dev.skein.client.admin.Retention;
 import dev.skein.local.launch.NodeRecord;
 import dev.skein.local.process.ClusterException;
 import dev.skein.wire.ChannelHash;
@@ -110,6 +112,15 @@ final class RunningSkein implements RunningGateways {
     private SkeinClientBuilder builder(List<String> nodes) {
         SkeinClientBuilder builder = SkeinClient.builder().endpoints(nodes).agent("skein-bench");
         return files.clientTls().map(builder::tls).orElse(builder);
+    }
+
+    @Override
+    public void retainFor(Duration age) {
+        try (SkeinClient client = builder().build()) {
+            BlockingClient.await(client.admin()
+                    .alterNamespace(NamespaceChange.of(SkeinTarget.NAMESPACE)
+                            .withRetention(Retention.unlimited().withAge(age))));
+        }
     }
 
     @Override
