@@ -158,6 +158,7 @@ final class ShardHost {
         this.catchUpRate = new CatchUpRate(config.catchUpBytesPerSecond(), config.time());
         this.backfiller =
                 new Backfiller(runtime.links(), threads.backfill, catchUpRate, disk, config.time(), config.metrics());
+        config.metrics().gauge("shard.replicas_sleeping", () -> (Gauge<Long>) this::sleeping);
         config.metrics().gauge("catchup.entriesMissing", () -> (Gauge<Long>) this::entriesMissing);
         this.environment = new ShardEnvironment(
                 self,
@@ -323,6 +324,12 @@ final class ShardHost {
                 GroupTiming.ofShard(config, () -> followed, shard),
                 placed.syncsEveryAppend(),
                 tombstone);
+    }
+
+    private long sleeping() {
+        return shards.values().stream()
+                .filter(hosted -> hosted.activity().isResting())
+                .count();
     }
 
     private long entriesMissing() {
