@@ -18,7 +18,7 @@ import java.util.List;
  *
  * @param kill SIGKILL, or SIGSTOP
  */
-record Failover(String name, String about, boolean kill) implements Workload {
+record Failover(String name, String about, boolean kill, boolean idle) implements Workload {
 
     private static final int RATE_MAX = 500;
     private static final int SECONDS_OF_BACKLOG = 60;
@@ -31,11 +31,17 @@ record Failover(String name, String about, boolean kill) implements Workload {
     private static final Duration POLL = Duration.ofMillis(20);
 
     static Failover killing() {
-        return new Failover("failover", "longest time without an acknowledgement when the leader is killed", true);
+        return new Failover(
+                "failover", "longest time without an acknowledgement when the leader is killed", true, false);
     }
 
     static Failover stopping() {
-        return new Failover("failover-stop", "the same when the leader hangs (SIGSTOP)", false);
+        return new Failover("failover-stop", "the same when the leader hangs (SIGSTOP)", false, false);
+    }
+
+    static Failover whileIdle() {
+        return new Failover(
+                "failover-idle", "the same for a sleeping shard, whose traffic starts at the failure", false, true);
     }
 
     @Override
@@ -52,6 +58,7 @@ record Failover(String name, String about, boolean kill) implements Workload {
 
         private final RunningTarget target;
         private final int failures;
+        private final int rate;
         private final String channel = Measuring.channels(1).get(0);
         private final Silence silence = new Silence();
         private final Acks acks = new Acks(silence);
@@ -61,7 +68,7 @@ record Failover(String name, String about, boolean kill) implements Workload {
         Failures(RunningTarget target, Shape shape, Settings settings) throws IOException {
             this.target = target;
             this.failures = settings.failures();
-            int rate = Math.min(RATE_MAX, settings.ratePerSecond());
+            rate = Math.min(RATE_MAX, settings.ratePerSecond());
             int backlog = rate * SECONDS_OF_BACKLOG;
             client = target.connect(Aim.LATENCY, backlog);
             load = new PublishLoad(client, List.of(channel), shape.payloadBytes(), backlog, acks);
@@ -85,11 +92,15 @@ record Failover(String name, String about, boolean kill) implements Workload {
 
         private double oneFailure() throws IOException {
             target.awaitWhole();
+            if (idle) {
+                load.drain(LONGEST);
+            }
             Measuring.letPass(BEFORE);
             ServerProcess leader = target.leaderOf(channel);
             long start = System.nanoTime();
             silence.reset(start);
             takeOut(leader);
+            load.go(rate);
             try {
                 awaitAnswers(start);
                 Measuring.letPass(AFTER);

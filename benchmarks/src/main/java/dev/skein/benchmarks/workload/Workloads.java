@@ -30,6 +30,7 @@ public final class Workloads {
             new WanIdle(),
             Failover.killing(),
             Failover.stopping(),
+            Failover.whileIdle(),
             new Idle(),
             new IdleSockets(),
             new SocketOutage(),

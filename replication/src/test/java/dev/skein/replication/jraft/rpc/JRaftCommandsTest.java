@@ -50,6 +50,9 @@ class JRaftCommandsTest {
                         LinkFrame.Kind.RESPONSE,
                         LinkFrame.Kind.ERROR_RESPONSE,
                         LinkFrame.Kind.HAND_OVER,
+                        LinkFrame.Kind.SLEEP,
+                        LinkFrame.Kind.WAKE,
+                        LinkFrame.Kind.BEAT,
                         LinkFrame.Kind.UNRECOGNIZED),
                 EnumSet.allOf(LinkFrame.Kind.class));
     }
