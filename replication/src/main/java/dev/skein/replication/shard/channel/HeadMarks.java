@@ -12,13 +12,13 @@ import dev.skein.replication.shard.row.RowWriter;
  * @param clearedThrough all serials up to this one are trimmed or in gaps
  * @param keys rows in the table of keys
  * @param lastExpiring no later serial has a time to live in the index; 0 below feature level 7
- * @param holeMillis log time of the newest run that became a {@link Hole}; 0 if none did
  * @param tally {@link Tally#NONE} below feature level 7
+ * @param holeMillis log time of the newest run that became a {@link Hole}; 0 if none did
  */
 record HeadMarks(
-        long era, long firstGap, long clearedThrough, long keys, long lastExpiring, long holeMillis, Tally tally) {
+        long era, long firstGap, long clearedThrough, long keys, long lastExpiring, Tally tally, long holeMillis) {
 
-    static final HeadMarks NONE = new HeadMarks(0, 0, 0, 0, 0, 0, Tally.NONE);
+    static final HeadMarks NONE = new HeadMarks(0, 0, 0, 0, 0, Tally.NONE, 0);
 
     static HeadMarks read(RowReader row) {
         return row.hasMore()
@@ -28,8 +28,8 @@ record HeadMarks(
                         row.number(),
                         row.number(),
                         row.hasMore() ? row.number() : 0,
-                        row.hasMore() ? row.number() : 0,
-                        Tally.read(row))
+                        Tally.read(row),
+                        row.hasMore() ? row.number() : 0)
                 : NONE;
     }
 
@@ -38,33 +38,38 @@ record HeadMarks(
             return row;
         }
         row.number(era).number(firstGap).number(clearedThrough).number(keys);
-        return lastExpiring == 0 && holeMillis == 0 && tally.equals(Tally.NONE)
-                ? row
-                : tally.write(row.number(lastExpiring).number(holeMillis));
+        boolean hasTally = holeMillis != 0 || !tally.equals(Tally.NONE);
+        if (hasTally || lastExpiring != 0) {
+            row.number(lastExpiring);
+        }
+        if (hasTally) {
+            tally.write(row);
+        }
+        return holeMillis == 0 ? row : row.number(holeMillis);
     }
 
     HeadMarks inEra(long present) {
-        return new HeadMarks(present, firstGap, clearedThrough, keys, lastExpiring, holeMillis, tally);
+        return new HeadMarks(present, firstGap, clearedThrough, keys, lastExpiring, tally, holeMillis);
     }
 
     HeadMarks withGaps(long first, long cleared) {
-        return new HeadMarks(era, first, cleared, keys, lastExpiring, holeMillis, tally);
+        return new HeadMarks(era, first, cleared, keys, lastExpiring, tally, holeMillis);
     }
 
     HeadMarks plusKeys(long more) {
-        return new HeadMarks(era, firstGap, clearedThrough, keys + more, lastExpiring, holeMillis, tally);
+        return new HeadMarks(era, firstGap, clearedThrough, keys + more, lastExpiring, tally, holeMillis);
     }
 
     HeadMarks withLastExpiring(long serial) {
-        return new HeadMarks(era, firstGap, clearedThrough, keys, serial, holeMillis, tally);
+        return new HeadMarks(era, firstGap, clearedThrough, keys, serial, tally, holeMillis);
     }
 
     HeadMarks withTally(Tally counted) {
-        return new HeadMarks(era, firstGap, clearedThrough, keys, lastExpiring, holeMillis, counted);
+        return new HeadMarks(era, firstGap, clearedThrough, keys, lastExpiring, counted, holeMillis);
     }
 
     HeadMarks withHoleAt(long millis) {
         return new HeadMarks(
-                era, firstGap, clearedThrough, keys, lastExpiring, Math.max(Math.max(1, millis), holeMillis), tally);
+                era, firstGap, clearedThrough, keys, lastExpiring, tally, Math.max(Math.max(1, millis), holeMillis));
     }
 }

@@ -23,14 +23,8 @@ record Tally(long policyVersion, long through, long messages, long bytes, long e
         return row.hasMore() ? new Tally(row.number(), row.number(), row.number(), row.number(), row.number()) : NONE;
     }
 
-    RowWriter write(RowWriter row) {
-        return equals(NONE)
-                ? row
-                : row.number(policyVersion)
-                        .number(through)
-                        .number(messages)
-                        .number(bytes)
-                        .number(expiresMillis);
+    void write(RowWriter row) {
+        row.number(policyVersion).number(through).number(messages).number(bytes).number(expiresMillis);
     }
 
     Tally plus(long moreMessages, long moreBytes) {
