@@ -17,6 +17,7 @@ import java.util.List;
  * without an acknowledgement. Then it comes back, and when all is whole again the next one is taken out.
  *
  * @param kill SIGKILL, or SIGSTOP
+ * @param idle whether the traffic pauses before each failure
  */
 record Failover(String name, String about, boolean kill, boolean idle) implements Workload {
 

@@ -31,7 +31,7 @@ public final class Disruptor<T> {
         boolean ownThread = log != null && strategy instanceof TimeoutBlockingWaitStrategy;
         this.queue = ownThread
                 ? new RingBuffer<>(events, slots, LOG_TURN_MAX, log)
-                : new RingBuffer<>(events, slots, TURN_MAX, RaftThreads.shared());
+                : new RingBuffer<>(events, slots, TURN_MAX, RaftThreads::step);
     }
 
     /**

@@ -60,7 +60,13 @@ public final class RaftThreads implements Executor {
         return HEARTBEATS;
     }
 
-    /** Runs an action, and gives the steps that it queues to another executor. With null they stay here. */
+    /** Queues a step of one group: on the {@link #shared} threads, unless the caller is inside {@link #divert}. */
+    public static void step(Runnable step) {
+        Executor elsewhere = DIVERTED.get();
+        (elsewhere == null ? SHARED : elsewhere).execute(step);
+    }
+
+    /** Runs an action, and gives each {@link #step} that it queues to another executor; with null, to none. */
     public static void divert(@Nullable Executor steps, Runnable action) {
         Executor before = DIVERTED.get();
         DIVERTED.set(steps);
@@ -74,11 +80,6 @@ public final class RaftThreads implements Executor {
     /** Runs a task soon; never waits. */
     @Override
     public void execute(Runnable task) {
-        Executor elsewhere = DIVERTED.get();
-        if (elsewhere != null) {
-            divert(null, () -> elsewhere.execute(task));
-            return;
-        }
         Worker woken;
         synchronized (this) {
             waiting.add(task);

@@ -294,7 +294,9 @@ public final class HostedShard implements ShardReplica {
     @Override
     public CompletableFuture<Void> snapshot() {
         ShardLog attached = state.log;
-        return attached == null ? CompletableFuture.failedFuture(state.starting()) : snapshots.take(attached);
+        return attached == null
+                ? CompletableFuture.failedFuture(state.starting())
+                : snapshots.take(attached).whenComplete((taken, failure) -> state.activity.note());
     }
 
     @Override

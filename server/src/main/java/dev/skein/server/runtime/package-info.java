@@ -14,8 +14,7 @@
  *       group locks.
  *   <li>{@code raft-election-timer, raft-heartbeat*} (2, 2): timers and heartbeats of all groups. Blocks on group
  *       locks.
- *   <li>{@code ReadOnlyService-*, JRaft-*} (one per replica; on demand): JRaft's read scanner and closures. Blocks on
- *       nothing.
+ *   <li>{@code JRaft-*} (on demand): JRaft's closures. Blocks on nothing.
  *   <li>{@code NODE-link-{timer,control,install,disk}} (up to 1, 4, 4, 2): pings; votes; snapshots; entry fetches.
  *       Blocks on disk.
  *   <li>{@code nodelog-{writer,floor,maintenance}} (1 each): group commit; durable floor; reclaiming. Blocks on disk.

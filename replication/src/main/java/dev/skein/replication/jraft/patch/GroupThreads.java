@@ -40,7 +40,7 @@ public final class GroupThreads {
 
         @Override
         public void execute(Runnable task) {
-            RaftThreads.shared().execute(task);
+            RaftThreads.step(task);
         }
     }
 }

@@ -91,7 +91,7 @@ class LoopStepsTest {
         Runnable step = () -> thread.complete(Thread.currentThread());
         for (int i = 0; i < chain; i++) {
             Runnable next = step;
-            step = () -> RaftThreads.shared().execute(next);
+            step = () -> RaftThreads.step(next);
         }
         steps.submit(bytes, step);
         while (!loop.isEmpty()) {
