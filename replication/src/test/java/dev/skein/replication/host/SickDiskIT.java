@@ -133,7 +133,8 @@ class SickDiskIT {
     @ResourceLock(ELECTION_TIMERS)
     void whatALeaderLeftUncommittedIsCommittedByTheNextOneHoweverMuchItIs() throws Exception {
         DiskRules patient = new DiskRules(Duration.ofMinutes(10), Duration.ZERO, 1 << 20);
-        try (TestCluster cluster = started(patient)) {
+        // The leader must last until it has sent everything: stalled followers cannot elect it again.
+        try (TestCluster cluster = started(configured(patient).electionTimeout(2_000))) {
             publishEverywhere(cluster, 1);
             String leader = awaitHome(cluster);
             long committed = report(cluster, leader).lastIndex();
@@ -337,9 +338,15 @@ class SickDiskIT {
     }
 
     private TestCluster started(DiskRules rules) throws IOException {
-        TestCluster cluster = new TestCluster(directory, "us/a", "eu/a", "ap/a")
-                .diskRules(rules)
-                .startAll();
+        return started(configured(rules));
+    }
+
+    private TestCluster configured(DiskRules rules) throws IOException {
+        return new TestCluster(directory, "us/a", "eu/a", "ap/a").diskRules(rules);
+    }
+
+    private static TestCluster started(TestCluster cluster) throws IOException {
+        cluster.startAll();
         for (String node : List.of("us-a", "eu-a", "ap-a")) {
             // Whatever this machine's disk has.
             cluster.disk(node, PLENTY);

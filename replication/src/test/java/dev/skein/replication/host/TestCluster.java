@@ -98,6 +98,7 @@ final class TestCluster implements AutoCloseable {
     private final Map<String, WireProxy> ways = new ConcurrentHashMap<>();
     private final Map<String, Integer> levels = new ConcurrentHashMap<>();
     private boolean cuttable;
+    private int electionTimeoutMillis;
     private long snapshotEntries = 1_000_000;
     private ScrubConfig scrub = ScrubConfig.standard();
     private long catchUpBytesPerSecond = CatchUpRate.BYTES_PER_SECOND_DEFAULT;
@@ -182,6 +183,12 @@ final class TestCluster implements AutoCloseable {
     /** Each node reaches each other by a wire of its own. */
     TestCluster cuttable() {
         cuttable = true;
+        return this;
+    }
+
+    /** Leaders outlast a pause of this process that is shorter. */
+    TestCluster electionTimeout(int millis) {
+        electionTimeoutMillis = millis;
         return this;
     }
 
@@ -395,8 +402,8 @@ final class TestCluster implements AutoCloseable {
                 founders,
                 founders.stream().map(NodeRecord::getRegion).distinct().toList(),
                 storage,
-                new RaftTiming(500, 200, 5),
-                new RaftTiming(500, 200, 5),
+                new RaftTiming(Math.max(500, electionTimeoutMillis), 200, 5),
+                new RaftTiming(Math.max(500, electionTimeoutMillis), 200, 5),
                 1 << 20,
                 snapshotEntries,
                 1L << 40,
