@@ -257,7 +257,7 @@ class ReplicationNodeIT {
     @Test
     @Tag("slow")
     void aFollowerThatIsLateGetsEachEntryOnce() throws Exception {
-        try (TestCluster cluster = threeRegions()) {
+        try (TestCluster cluster = threeRegions().electionTimeout(2_000)) {
             cluster.offerAll();
             cluster.begin("us-a", "eu-a");
             cluster.startBehindNarrowWire("ap-a", 10 << 20);

@@ -28,6 +28,9 @@ final class PendingCalls {
     /** The longest round trip that the links are timed for, and some time to respond. */
     static final long TIMELY_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
+    /** How long an append waits at least after the response to one ahead of it. */
+    static final long QUEUED_APPEND_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final String peer;
     private final Executor fallback;
     private final AnswerTimes times;
@@ -44,7 +47,14 @@ final class PendingCalls {
     /** When those were asked whom nobody waits for any more: their answers still tell how long answers take. */
     private final Map<Long, Long> givenUp = new ConcurrentHashMap<>();
 
+    /** The first append that got a response since the last {@link #expire}; 0 if none did. */
+    private final AtomicLong answeredAppend = new AtomicLong();
+
     private record Call(LinkFrame.Kind kind, InvokeCallback callback, long askedNanos, long deadlineNanos) {
+
+        Call restartedAt(long nowNanos) {
+            return new Call(kind, callback, askedNanos, nowNanos + QUEUED_APPEND_NANOS);
+        }
 
         /** Whether the answer needs little more than the way there and back. */
         boolean isQuick() {
@@ -104,6 +114,9 @@ final class PendingCalls {
         if (asked != null) {
             times.answered(asked);
         }
+        if (call != null && call.kind == LinkFrame.Kind.APPEND_ENTRIES) {
+            answeredAppend.compareAndSet(0, response.getCallId());
+        }
         if (call != null && !completeHere(call, response)) {
             run(call, () -> complete(call, response));
         }
@@ -120,10 +133,14 @@ final class PendingCalls {
         return roundTripNanos <= limit;
     }
 
+    /** Appends do not expire while those ahead of them get responses: sending them again would only slow the link. */
     void expire(long nowNanos) {
+        long answered = answeredAppend.getAndSet(0);
         givenUp.values().removeIf(asked -> nowNanos - asked > GIVEN_UP_NANOS);
         calls.forEach((id, call) -> {
-            if (nowNanos - call.deadlineNanos >= 0 && calls.remove(id) != null) {
+            if (call.kind == LinkFrame.Kind.APPEND_ENTRIES && answered > 0 && id > answered) {
+                calls.replace(id, call.restartedAt(nowNanos));
+            } else if (nowNanos - call.deadlineNanos >= 0 && calls.remove(id) != null) {
                 if (call.isQuick()) {
                     givenUp.put(id, call.askedNanos);
                 }

@@ -61,6 +61,20 @@ class PendingCallsTest {
     }
 
     @Test
+    void anAppendWaitsWhileThoseAheadOfItGetResponses() throws Exception {
+        calls.add(LinkFrame.Kind.APPEND_ENTRIES, callback(null), 100);
+        respondAfter(LinkFrame.Kind.APPEND_ENTRIES, 0);
+        calls.add(LinkFrame.Kind.APPEND_ENTRIES, callback(null), 100);
+
+        calls.expire(100);
+        assertEquals(1, calls.size(), "only the overtaken one has expired");
+        calls.expire(99 + PendingCalls.QUEUED_APPEND_NANOS);
+        assertEquals(1, calls.size());
+        calls.expire(100 + PendingCalls.QUEUED_APPEND_NANOS);
+        assertEquals(0, calls.size());
+    }
+
+    @Test
     void aLateAnswerStillTellsHowLongAnswersTake() throws Exception {
         long id = calls.add(LinkFrame.Kind.HEARTBEAT, callback(null), 100);
         calls.expire(100);
