@@ -3,6 +3,7 @@ package dev.skein.benchmarks.workload;
 import dev.skein.benchmarks.harness.RoomClient;
 import dev.skein.benchmarks.harness.RunningTarget;
 import dev.skein.benchmarks.harness.TargetClient;
+import dev.skein.benchmarks.harness.Waiting;
 import dev.skein.benchmarks.measure.Latencies;
 import dev.skein.benchmarks.measure.LatencyRecorder;
 import dev.skein.benchmarks.measure.ProcessGauge;
@@ -20,6 +21,9 @@ import java.util.concurrent.CompletableFuture;
 final class Pages implements OwnWorkload {
 
     private static final Duration DRAIN = Duration.ofSeconds(60);
+    private static final Duration SETTLING_MAX = Duration.ofMinutes(10);
+    private static final Duration QUIET = Duration.ofSeconds(2);
+    private static final long QUIET_BYTES_MAX = 1 << 20;
 
     @Override
     public String name() {
@@ -64,7 +68,15 @@ final class Pages implements OwnWorkload {
 
         @Override
         public Figures measure() throws IOException {
+            Waiting.until("background reads end", SETTLING_MAX, this::isQuiet);
             return measure(length);
+        }
+
+        /** The count of bytes is per process, and so includes compaction and the expiry of message ids. */
+        private boolean isQuiet() throws IOException {
+            long before = readBytes();
+            Measuring.letPass(QUIET);
+            return readBytes() - before < QUIET_BYTES_MAX;
         }
 
         Figures measure(Duration time) throws IOException {

@@ -49,11 +49,15 @@ final class FlatRows {
     private int find(byte[] key, int hash) {
         for (int slot = slots.first(hash); slot != HashSlots.ABSENT; slot = slots.next(hash, slot)) {
             int row = slots.number(slot);
-            if (Arrays.equals(bytes, row + HEADER_BYTES, valueAt(row), key, 0, key.length)) {
+            if (hasKey(row, key)) {
                 return row;
             }
         }
         return ABSENT;
+    }
+
+    private boolean hasKey(int row, byte[] key) {
+        return Arrays.equals(bytes, row + HEADER_BYTES, valueAt(row), key, 0, key.length);
     }
 
     /**
@@ -92,7 +96,9 @@ final class FlatRows {
         }
         prefetch(found, 0, found.length);
         for (int i = 0; i < found.length; i++) {
-            found[i] = find(keys.get(i), hashes[i]);
+            if (found[i] != ABSENT && !hasKey(found[i], keys.get(i))) {
+                found[i] = find(keys.get(i), hashes[i]);
+            }
         }
         return found;
     }

@@ -1,5 +1,6 @@
 package dev.skein.replication.store;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -60,13 +61,17 @@ final class GatheringShardStore implements ShardStore {
         long now = nanoTime.getAsLong();
         sinceNanos = writes == 0 ? now : sinceNanos;
         version++;
+        List<byte[]> headKeys = new ArrayList<>();
+        List<byte @Nullable []> headRows = new ArrayList<>();
         changes.forEach((key, value) -> {
             if (HeadCache.isHead(key)) {
-                heads.put(key, value, version);
+                headKeys.add(key);
+                headRows.add(value);
             } else {
                 gather(key, value);
             }
         });
+        heads.put(headKeys, headRows, version);
         writes++;
         boolean enough = writes >= WRITES_ENOUGH && rows.size() >= ROWS_PER_HEAD * heads.pendingRows();
         if (enough || rows.bytes() + heads.pendingBytes() >= bytesMax.getAsLong() || now - sinceNanos > AGE_NANOS_MAX) {

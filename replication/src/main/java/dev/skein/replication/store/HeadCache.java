@@ -137,8 +137,20 @@ final class HeadCache {
         return row == FlatRows.ABSENT ? null : rows.value(row);
     }
 
-    void put(byte[] key, byte @Nullable [] value, long version) {
-        int row = rows.find(key);
+    /** Changes heads in order, with their cache misses overlapped. A null value removes its head. */
+    void put(List<byte[]> keys, List<byte @Nullable []> values, long version) {
+        for (int from = 0; from < keys.size(); from += PREFETCHED_ROWS) {
+            int[] found = rows.find(new ArrayList<>(keys.subList(from, Math.min(keys.size(), from + PREFETCHED_ROWS))));
+            for (int i = 0; i < found.length; i++) {
+                byte[] key = keys.get(from + i);
+                // An earlier change of the same head may have added, moved or removed its row.
+                int row = rows.has(found[i], FlatRows.LIVE) ? found[i] : rows.find(key);
+                put(row, key, values.get(from + i), version);
+            }
+        }
+    }
+
+    private void put(int row, byte[] key, byte @Nullable [] value, long version) {
         int end = rows.end();
         if (value == null || !fits(key, value)) {
             complete &= value == null;

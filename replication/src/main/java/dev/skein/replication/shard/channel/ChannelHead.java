@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChannelHead extends RecentRow<ChannelKey> {
 
-    /** What a row takes besides {@link #open}, mostly less. */
-    private static final int NUMBERS_BYTES = 48;
-
     private static final long NO_POSTINGS = Long.MAX_VALUE;
 
     /** See {@link Keys#head}. Nothing else holds the channel's name: it would be two more objects for each of them. */
@@ -42,8 +39,8 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
 
     /** The serial after that block if it is full and was read, else 0. Saves a second read. Not part of the row. */
     long firstBlockEnd;
-    /** The block that still grows. */
-    public RunBlock open = new RunBlock(1);
+    /** Null stands for an empty block at serial 1. A channel with postings never needs one. */
+    private @Nullable RunBlock open;
 
     /** Which one of the present entry's runs is the channel's, from 1; 0 when none is.  */
     int runOfEntry;
@@ -74,7 +71,7 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
     int lastOffset;
     long trimmedIndex;
 
-    private ChannelHead(byte[] key) {
+    ChannelHead(byte[] key) {
         this.key = key;
     }
 
@@ -88,11 +85,15 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
     }
 
     static ChannelHead read(byte[] key, byte @Nullable [] row, boolean withRuns) {
-        ChannelHead head = new ChannelHead(key);
+        return new ChannelHead(key).load(row, withRuns);
+    }
+
+    /** Fills a new head from its row, if it has one. */
+    ChannelHead load(byte @Nullable [] row, boolean withRuns) {
         if (row != null) {
-            head.read(new RowReader(row), withRuns);
+            read(new RowReader(row), withRuns);
         }
-        return head;
+        return this;
     }
 
     private void read(RowReader row, boolean withRuns) {
@@ -137,6 +138,19 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
         lastSerial = serial;
         firstSerial = serial + 1;
         firstBlock = firstSerial;
+        openBlock();
+    }
+
+    /** The block that still grows. */
+    public RunBlock open() {
+        if (open == null) {
+            open = new RunBlock(1);
+        }
+        return open;
+    }
+
+    /** Begins an empty block at the first retained serial. */
+    void openBlock() {
         open = new RunBlock(firstSerial);
     }
 
@@ -156,7 +170,13 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
 
     /** The row. A 0 in place of the first serial announces the fields of postings. */
     public byte[] value() {
-        RowWriter row = new RowWriter(NUMBERS_BYTES + open.size()).number(lastSerial);
+        return value(new RowWriter());
+    }
+
+    /** The same, written through a buffer that the caller reuses. */
+    byte[] value(RowWriter row) {
+        row.clear(Integer.MAX_VALUE);
+        row.number(lastSerial);
         if (postedFrom != NO_POSTINGS) {
             row.number(0)
                     .number(postedFrom)
@@ -166,7 +186,7 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
         }
         row.number(firstSerial).number(bytes).number(trimmedTime);
         if (postedFrom != 0) {
-            row.number(firstBlock).number(open.firstSerial()).bytes(open.bytes(), 0, open.size());
+            row.number(firstBlock).number(open().firstSerial()).bytes(open().bytes(), 0, open().size());
         }
         return marks.write(row).done();
     }

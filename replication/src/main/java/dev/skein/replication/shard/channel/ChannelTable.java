@@ -5,6 +5,7 @@ import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.RecentRows;
+import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.replication.shard.row.StateBrokenException;
 import dev.skein.wire.ChannelKey;
 import java.util.ArrayDeque;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,21 +112,21 @@ public final class ChannelTable {
     /** The heads of a section's channels, by part. */
     public ChannelHead[] heads(ChannelKey[] channels) {
         ChannelHead[] found = new ChannelHead[channels.length];
-        List<byte[]> missing = new ArrayList<>();
+        List<ChannelHead> missing = new ArrayList<>(channels.length);
+        List<byte[]> keys = new ArrayList<>(channels.length);
+        Function<ChannelKey, ChannelHead> loadLater = channel -> {
+            ChannelHead head = new ChannelHead(Keys.head(channel));
+            missing.add(head);
+            keys.add(head.key());
+            return head;
+        };
+        heads.reserve(channels.length);
         for (int i = 0; i < channels.length; i++) {
-            ChannelHead head = heads.peek(channels[i]);
-            if (head == null) {
-                missing.add(Keys.head(channels[i]));
-            } else {
-                found[i] = head;
-            }
+            found[i] = heads.get(channels[i], loadLater);
         }
-        List<byte @Nullable []> rows = missing.isEmpty() ? List.of() : writes.getHeads(missing);
-        for (int i = 0, next = 0; next < missing.size(); i++) {
-            if (found[i] == null) {
-                found[i] = heads.addIfAbsent(channels[i], ChannelHead.read(missing.get(next), rows.get(next), true));
-                next++;
-            }
+        List<byte @Nullable []> rows = keys.isEmpty() ? List.of() : writes.getHeads(keys);
+        for (int i = 0; i < rows.size(); i++) {
+            missing.get(i).load(rows.get(i), true);
         }
         return found;
     }
@@ -215,7 +217,7 @@ public final class ChannelTable {
             head.trimmedIndex = run.index();
         } else if (head.isEmpty() || head.firstSerial == head.postedFrom) {
             removeBlock(head);
-            head.open = new RunBlock(head.firstSerial);
+            head.openBlock();
             head.postedFrom = head.isEmpty() ? head.postedFrom : 0;
         }
         heads.changed(head);
@@ -224,7 +226,8 @@ public final class ChannelTable {
     }
 
     public void settle() {
-        Consumer<ChannelHead> write = head -> writes.change(head.key(), head.value());
+        RowWriter buffer = new RowWriter();
+        Consumer<ChannelHead> write = head -> writes.change(head.key(), head.value(buffer));
         if (isCheapToDecode()) {
             heads.settleAndClear(write);
         } else {
@@ -266,8 +269,8 @@ public final class ChannelTable {
     }
 
     private List<Run> firstBlock(ChannelHead head) {
-        if (head.firstBlock == head.open.firstSerial()) {
-            return head.open.runs();
+        if (head.firstBlock == head.open().firstSerial()) {
+            return head.open().runs();
         }
         byte[] row = writes.get(Keys.run(head.key(), head.firstBlock));
         if (row == null && head.firstBlock < head.firstSerial) {
@@ -284,7 +287,7 @@ public final class ChannelTable {
 
     /** Everything in the first block is gone. */
     private void removeBlock(ChannelHead head) {
-        if (head.firstBlock != head.open.firstSerial()) {
+        if (head.firstBlock != head.open().firstSerial()) {
             writes.remove(Keys.run(head.key(), head.firstBlock));
         }
         head.firstBlock = head.firstSerial;

@@ -6,6 +6,7 @@ import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.wire.ByteRange;
+import dev.skein.wire.ChannelKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -93,6 +94,15 @@ public record EntryRuns(long timeMillis, List<Name> runs) {
             }
         }
         return false;
+    }
+
+    /** The channel of each run. */
+    ChannelKey[] channels() {
+        ChannelKey[] keys = new ChannelKey[runs.size()];
+        for (int i = 0; i < keys.length; i++) {
+            keys[i] = ChannelKey.of(runs.get(i).name());
+        }
+        return keys;
     }
 
     public static EntryRuns read(byte[] row) {

@@ -7,7 +7,6 @@ import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.StateBrokenException;
 import dev.skein.replication.store.Cursor;
-import dev.skein.wire.ChannelKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -226,9 +225,7 @@ public final class Retention {
                 if (entry.timeMillis() >= before) {
                     return;
                 }
-                ChannelHead[] heads = channels.heads(entry.runs().stream()
-                        .map(run -> ChannelKey.of(run.name()))
-                        .toArray(ChannelKey[]::new));
+                ChannelHead[] heads = channels.heads(entry.channels());
                 for (int i = 0; i < heads.length; i++) {
                     runs += trimIfRetained(heads[i], entry.runs().get(i)) ? 1 : 0;
                 }

@@ -120,8 +120,8 @@ public final class RunCursor {
     }
 
     private List<Run> storedBlock() {
-        if (serial >= head.open.firstSerial()) {
-            return head.open.runs();
+        if (serial >= head.open().firstSerial()) {
+            return head.open().runs();
         }
         try (Cursor found = view.descending(Keys.run(head.key(), head.firstBlock), Keys.run(head.key(), serial + 1))) {
             return found.next() ? RunBlock.runs(Keys.lastNumber(found.key()), found.value()) : List.of();

@@ -20,7 +20,8 @@ import java.util.function.Predicate;
  */
 public final class PostingRow {
 
-    private static final int POSTING_BYTES_MIN = 7;
+    private static final int POSTING_NUMBERS = 5;
+    private static final int POSTING_BYTES_MIN = POSTING_NUMBERS + 2;
     private static final int POSTING_BYTES = 48;
 
     private final byte[] row;
@@ -73,6 +74,17 @@ public final class PostingRow {
         for (int i = 0; i < count; i++) {
             int offset = reader.position();
             action.accept(read(reader), offset);
+        }
+    }
+
+    /** Like {@link #forEach}, but decodes only the channel. */
+    void forEachChannel(ObjIntConsumer<ByteRange> action) {
+        RowReader reader = new RowReader(row, firstOffset);
+        for (int i = 0; i < count; i++) {
+            int offset = reader.position();
+            action.accept(reader.range(), offset);
+            reader.skipNumbers(POSTING_NUMBERS);
+            reader.range();
         }
     }
 

@@ -31,9 +31,9 @@ final class Sealer {
             order = Arrays.copyOf(order, 2 * (count + row.count()));
             places = Arrays.copyOf(places, order.length);
         }
-        row.forEach((posting, offset) -> {
+        row.forEachChannel((channel, offset) -> {
             places[count] = (long) rows.size() << Integer.SIZE | offset;
-            order[count] = (long) PostingList.hash(posting.channel()) << Integer.SIZE | count;
+            order[count] = (long) PostingList.hash(channel) << Integer.SIZE | count;
             count++;
         });
         rows.add(row);
@@ -95,6 +95,10 @@ final class Sealer {
 
     /** The sort is stable, so each channel's postings stay in log order. Names that collide only make it slower. */
     private void write(int hash, List<PostingRow.Linked> postings, SegmentWriter segment) {
+        if (isOneList(postings)) {
+            segment.add(PostingList.of(hash, postings, buffer));
+            return;
+        }
         postings.sort((one, other) -> PostingList.compareNames(one.channel(), other.channel()));
         int from = 0;
         for (int to = 1; to <= postings.size(); to++) {
@@ -105,6 +109,14 @@ final class Sealer {
                 from = to;
             }
         }
+    }
+
+    private static boolean isOneList(List<PostingRow.Linked> postings) {
+        boolean one = postings.size() <= LIST_POSTINGS_MAX;
+        for (int i = 1; one && i < postings.size(); i++) {
+            one = continues(postings.get(i - 1), postings.get(i));
+        }
+        return one;
     }
 
     private static boolean continues(PostingRow.Linked before, PostingRow.Linked next) {

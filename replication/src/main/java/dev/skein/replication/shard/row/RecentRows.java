@@ -49,35 +49,26 @@ public final class RecentRows<K, V extends RecentRow<K>> {
     }
 
     public V get(K key) {
+        return get(key, load);
+    }
+
+    /** The same with another way to make a row that is not here. */
+    public V get(K key, Function<K, V> make) {
         int hash = key.hashCode() * SPREAD;
-        int slot = find(key, hash);
-        V row = slots[slot];
+        V row = slots[find(key, hash)];
         if (row == null) {
-            row = load.apply(key);
+            row = make.apply(key);
             add(row, hash);
         }
         row.used = true;
         return row;
     }
 
-    /** Takes a row that the caller has loaded, and returns the one that is here now. */
-    public V addIfAbsent(K key, V loaded) {
-        V row = peek(key);
-        if (row != null) {
-            return row;
+    /** Grows once for so many more rows. */
+    public void reserve(int rows) {
+        if (2 * (size + rows) > slots.length) {
+            resize(4 * Integer.highestOneBit(size + rows));
         }
-        add(loaded, key.hashCode() * SPREAD);
-        loaded.used = true;
-        return loaded;
-    }
-
-    /** Null if the row is not here. */
-    public @Nullable V peek(K key) {
-        V row = slots[find(key, key.hashCode() * SPREAD)];
-        if (row != null) {
-            row.used = true;
-        }
-        return row;
     }
 
     /** A row was changed that was looked up since the last call of {@link #trim}. */
@@ -117,7 +108,7 @@ public final class RecentRows<K, V extends RecentRow<K>> {
     public void settleAndClear(Consumer<V> write) {
         handOut(write);
         if (size > keepMax.getAsInt()) {
-            slots = slots(4 * Integer.highestOneBit(keepMax.getAsInt()));
+            slots = slots(SLOTS_MIN);
             hashes = new int[slots.length];
             size = 0;
             hand = 0;
@@ -143,18 +134,21 @@ public final class RecentRows<K, V extends RecentRow<K>> {
     }
 
     private void add(V row, int hash) {
-        if (2 * ++size > slots.length) {
-            V[] before = slots;
-            int[] hashesBefore = hashes;
-            slots = slots(2 * before.length);
-            hashes = new int[slots.length];
-            for (int i = 0; i < before.length; i++) {
-                if (before[i] != null) {
-                    put(before[i], hashesBefore[i]);
-                }
+        reserve(1);
+        size++;
+        put(row, hash);
+    }
+
+    private void resize(int length) {
+        V[] before = slots;
+        int[] hashesBefore = hashes;
+        slots = slots(length);
+        hashes = new int[length];
+        for (int i = 0; i < before.length; i++) {
+            if (before[i] != null) {
+                put(before[i], hashesBefore[i]);
             }
         }
-        put(row, hash);
     }
 
     private void put(V row, int hash) {

@@ -35,6 +35,21 @@ public final class RowReader {
     }
 
     public long number() {
+        return at < bytes.length && bytes[at] >= 0 ? bytes[at++] : longNumber();
+    }
+
+    /** Passes so many numbers without decoding them. */
+    public void skipNumbers(int count) {
+        int next = at;
+        for (int left = count; left > 0; left -= ~bytes[next++] >>> 31) {
+            if (next == bytes.length) {
+                throw broken();
+            }
+        }
+        at = next;
+    }
+
+    private long longNumber() {
         byte[] row = bytes;
         int next = at;
         long value = 0;

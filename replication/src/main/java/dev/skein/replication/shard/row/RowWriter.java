@@ -24,6 +24,14 @@ public class RowWriter {
     }
 
     public RowWriter number(long value) {
+        if (value >>> 7 != 0 || size == bytes.length) {
+            return longNumber(value);
+        }
+        bytes[size++] = (byte) value;
+        return this;
+    }
+
+    private RowWriter longNumber(long value) {
         reserve(NUMBER_BYTES_MAX);
         byte[] to = bytes;
         int at = size;

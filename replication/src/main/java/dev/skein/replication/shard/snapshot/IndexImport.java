@@ -110,6 +110,7 @@ final class IndexImport {
 
     private Extent extent(String channel) {
         ChannelHead head = ChannelHead.read(channel, store.get(Keys.head(channel)));
-        return new Extent(head.firstSerial, head.lastSerial, head.firstBlock, head.open.firstSerial());
+        return new Extent(
+                head.firstSerial, head.lastSerial, head.firstBlock, head.open().firstSerial());
     }
 }

@@ -1,7 +1,6 @@
 package dev.skein.replication.shard.row;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -108,9 +107,8 @@ class RecentRowsTest {
     @Test
     void rowsAreToldApartThoughTheirHashesAreEqual() {
         Row first = rows.get("Aa");
-        assertNull(rows.peek("BB"));
         assertEquals("BB", rows.get("BB").key);
-        assertSame(first, rows.peek("Aa"));
+        assertSame(first, rows.get("Aa"));
         assertEquals(List.of("Aa", "BB"), loaded);
     }
 
