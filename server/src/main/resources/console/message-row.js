@@ -3,6 +3,8 @@
 import { bytes, duration, el } from './dom.js';
 import { hexDump, untrusted } from './text.js';
 
+const AUTHOR_HEADER = 'skein-edge-info';
+
 const GAPS = {
   retention: 'removed by retention',
   expired: 'expired',
@@ -24,13 +26,19 @@ function field(name, value) {
   return [el('dt', {}, untrusted(name)), el('dd', {}, untrusted(value))];
 }
 
-function fields({ id, key, ttlMs, headers }) {
+function shown({ text, hex, truncated }) {
+  return `${text ?? `0x${hex}`}${truncated ? '…' : ''}`;
+}
+
+function fields({ id, key, ttlMs, author, headers }) {
   return el('dl', {}, ...[
+    author && field('user', author.user || '(guest)'),
+    author?.client && field('client', author.client),
+    author?.info.bytes && field('info', shown(author.info)),
     key && field('key', key),
     id && field('id', id),
     ttlMs && field('time to live', ttlMs < 1_000 ? `${ttlMs} ms` : duration(ttlMs)),
-    ...headers.map(({ name, text, hex, truncated }) =>
-      field(`${name}:`, `${text ?? `0x${hex}`}${truncated ? '…' : ''}`)),
+    ...headers.filter(({ name }) => name !== AUTHOR_HEADER).map((header) => field(`${header.name}:`, shown(header))),
   ].filter(Boolean).flat());
 }
 

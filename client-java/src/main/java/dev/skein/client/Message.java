@@ -1,5 +1,7 @@
 package dev.skein.client;
 
+import com.google.protobuf.ByteString;
+import dev.skein.wire.Authors;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -71,5 +73,18 @@ public record Message(
     /** The payload read as UTF-8. */
     public String text() {
         return payload.utf8();
+    }
+
+    /** Who published it through the gateway or a publish hook; empty for other messages. */
+    public Optional<Author> author() {
+        return headers.stream()
+                .filter(header -> header.key().equals(Authors.HEADER))
+                .findFirst()
+                .map(header -> Authors.parse(ByteString.copyFrom(header.value().asReadOnlyBuffer())))
+                .map(info -> new Author(
+                        info.getUser(),
+                        info.getClient(),
+                        Payload.of(info.getConnInfo().toByteArray()),
+                        Payload.of(info.getChanInfo().toByteArray())));
     }
 }

@@ -26,6 +26,7 @@ public final class SectionView {
     private long expectedLastSerial;
     private boolean atomic;
     private boolean ephemeral;
+    private boolean compareIds;
 
     private int parts;
 
@@ -103,6 +104,11 @@ public final class SectionView {
 
     public boolean ephemeral() {
         return ephemeral;
+    }
+
+    /** Whether a retry is recognised by its message ids, and not by all its bytes. */
+    public boolean compareIds() {
+        return compareIds;
     }
 
     public int parts() {
@@ -206,6 +212,7 @@ public final class SectionView {
             }
             case PublishSection.ATOMIC_FIELD_NUMBER -> atomic = value != 0;
             case PublishSection.EPHEMERAL_FIELD_NUMBER -> ephemeral = value != 0;
+            case PublishSection.COMPARE_IDS_FIELD_NUMBER -> compareIds = value != 0;
             default -> {
                 // a field of a later version
             }

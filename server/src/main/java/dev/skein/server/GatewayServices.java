@@ -4,6 +4,7 @@ import dev.skein.router.RouterNode;
 import dev.skein.server.admin.stateless.AdminRelay;
 import dev.skein.server.admin.stateless.ControlFollower;
 import dev.skein.server.admin.stateless.GatewayAdmin;
+import dev.skein.server.gateway.api.TokenRevoker;
 import dev.skein.server.gateway.console.ConsoleDrain;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
@@ -52,6 +53,11 @@ final class GatewayServices implements RoleServices {
     @Override
     public ConsoleDrain consoleDrain() {
         return (request, sender) -> relay.drain(request, sender.authorization(), sender.address());
+    }
+
+    @Override
+    public TokenRevoker tokenRevoker() {
+        return (revocation, caller) -> relay.revokeTokens(revocation, caller.authorization());
     }
 
     @Override

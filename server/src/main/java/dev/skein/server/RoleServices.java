@@ -7,6 +7,7 @@ import dev.skein.server.cluster.health.Draining;
 import dev.skein.server.cluster.health.NodeFacts;
 import dev.skein.server.cluster.status.ClusterView;
 import dev.skein.server.consumer.ConsumerGroups;
+import dev.skein.server.gateway.api.TokenRevoker;
 import dev.skein.server.gateway.console.ConsoleDrain;
 import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.peer.ControlPlane;
@@ -50,6 +51,8 @@ interface RoleServices {
 
     /** How the console drains a node. */
     ConsoleDrain consoleDrain();
+
+    TokenRevoker tokenRevoker();
 
     /** Adds what the client port needs beside the services. */
     default void configure(NettyServerBuilder clientPort) {}

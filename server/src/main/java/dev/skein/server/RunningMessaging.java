@@ -13,6 +13,7 @@ import dev.skein.server.consumer.dispatch.DeadLetterPublisher;
 import dev.skein.server.consumer.letters.LetterRelay;
 import dev.skein.server.gateway.EdgePort;
 import dev.skein.server.gateway.api.ServerApiCalls;
+import dev.skein.server.gateway.api.TokenRevoker;
 import dev.skein.server.gateway.channel.ClientPortHooks;
 import dev.skein.server.gateway.console.Console;
 import dev.skein.server.gateway.console.api.ConsoleApi;
@@ -90,7 +91,10 @@ final class RunningMessaging implements AutoCloseable {
         letterRelay = cleanup.add(new LetterRelay(services, deadLetters::inFlight));
         groups = new ConsumerGroups(services);
         MessagingCalls grpc = new MessagingCalls(services);
-        gateway = context.config().node().edge().map(configured -> new EdgeSessions(services, access, audit, hooks));
+        gateway = context.config()
+                .node()
+                .edge()
+                .map(configured -> new EdgeSessions(services, access, audit, hooks, configured.subscriptionsMax()));
         clientServices = List.of(
                 grpc,
                 grpc.patterns(),
@@ -117,7 +121,7 @@ final class RunningMessaging implements AutoCloseable {
      * @return where it listens, with the real port
      * @throws StartException when the port is taken
      */
-    String openEdge(EdgeConfig config, Console console, Readiness readiness) {
+    String openEdge(EdgeConfig config, Console console, Readiness readiness, TokenRevoker revoker) {
         EdgeSessions sessions = gateway.orElseThrow();
         boolean showsConsole = sessions.parts().access().isPresent() || !config.isReachable();
         try {
@@ -130,6 +134,7 @@ final class RunningMessaging implements AutoCloseable {
                     showsConsole ? Optional.of(console) : Optional.empty(),
                     readiness,
                     sessions,
+                    revoker,
                     context.loops().edgeAcceptor(),
                     context.loops().edge());
             cleanup.add(opened);

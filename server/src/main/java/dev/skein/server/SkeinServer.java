@@ -316,7 +316,7 @@ public final class SkeinServer implements AutoCloseable {
         Console console =
                 new Console(() -> view.status(true), router::members, role.consoleDrain(), api, metrics, time);
         house.every(Console.LOOK_MILLIS, console::look);
-        return messaging.openEdge(edge, console, readiness);
+        return messaging.openEdge(edge, console, readiness, role.tokenRevoker());
     }
 
     private IsolationWatch isolationWatch(TimeSource time) {

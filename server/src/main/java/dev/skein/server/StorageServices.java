@@ -25,6 +25,7 @@ import dev.skein.server.cluster.home.HomeLoop;
 import dev.skein.server.cluster.home.SurveyService;
 import dev.skein.server.consumer.letters.LetterSurvey;
 import dev.skein.server.consumer.letters.ResidencyGuard;
+import dev.skein.server.gateway.api.TokenRevoker;
 import dev.skein.server.gateway.console.ConsoleDrain;
 import dev.skein.server.peer.Forwarded;
 import dev.skein.server.runtime.NodeContext;
@@ -110,6 +111,11 @@ final class StorageServices implements RoleServices {
     @Override
     public ConsoleDrain consoleDrain() {
         return ConsoleDrain.audited(drain::drain, shared.audit());
+    }
+
+    @Override
+    public TokenRevoker tokenRevoker() {
+        return TokenRevoker.local(shared.control(), shared.audit());
     }
 
     @Override

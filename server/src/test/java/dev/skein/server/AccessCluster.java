@@ -50,7 +50,7 @@ final class AccessCluster implements AutoCloseable {
                   - {secret: services, audience: skein, holders: services, allow: %2$s}
                   - {secret: unspecified, audience: skein, allow: %2$s}
                   - {secret: browsers, audience: skein, holders: users, clientPort: false, allow: %2$s}
-                apiKeys: [{name: configured, key: configured, allow: %2$s}]
+                apiKeys: [{name: configured, key: configured, allow: %2$s}, {name: operator, key: operator}]
                 guests: {allow: %3$s}
               edge:
                 listen: "127.0.0.1:0"

@@ -196,6 +196,15 @@ class AccessMatrixIT {
                 new TreeSet<>(AccessRow.all().stream().map(AccessRow::route).toList()));
     }
 
+    @Test
+    void everyReservedMethodHasARow() throws IOException {
+        List<String> methods = literals("gateway/session/ReservedMethod.java", "", "\"(skein\\.\\w+)\"");
+        String requests =
+                AccessRow.all().stream().map(AccessRow::request).toList().toString();
+        assertFalse(methods.isEmpty());
+        methods.forEach(method -> assertTrue(requests.contains("'" + method + "'"), method));
+    }
+
     /** HTTP has no reflection, so routes are found in the source. */
     private static List<String> literals(String source, String prefix, String regex) throws IOException {
         List<String> found = new ArrayList<>();

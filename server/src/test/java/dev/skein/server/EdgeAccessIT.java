@@ -38,7 +38,7 @@ class EdgeAccessIT {
         Path jwks = Files.writeString(directory.resolve("jwks"), ISSUER.jwks());
         nodes = new TestNodes(directory, "[{name: default, shards: 1}]", "us", "eu", "ap")
                 .withNodeOptions("  access:\n    tokens: {jwks: " + jwks + ", audience: " + Tokens.AUDIENCE
-                        + "}\n  edge: {listen: \"127.0.0.1:0\"}\n")
+                        + "}\n  edge: {listen: \"127.0.0.1:0\", subscriptionsMax: 128}\n")
                 .startAll();
     }
 

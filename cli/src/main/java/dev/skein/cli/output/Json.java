@@ -63,6 +63,18 @@ public final class Json {
                 "messageId", message.messageId().orElse(null),
                 "headers", headers);
         message.key().ifPresent(key -> json.put("key", key));
+        message.author()
+                .ifPresent(author -> json.put(
+                        "author",
+                        of(
+                                "user",
+                                author.user(),
+                                "client",
+                                author.client(),
+                                "info",
+                                text(author.info()),
+                                "channelInfo",
+                                text(author.channelInfo()))));
         // A map cannot hold a repeated key or a binary value.
         if (headers.size() < message.headers().size() || headers.containsValue(null)) {
             json.put(

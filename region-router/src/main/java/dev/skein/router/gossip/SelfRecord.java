@@ -105,6 +105,7 @@ final class SelfRecord {
                 .setFallsBehind(facts.getFallsBehind())
                 .setLeft(left)
                 .setEdgeAddress(facts.getEdgeAddress())
+                .setEdgeListed(facts.getEdgeListed())
                 .addAllShardsLed(facts.getShardsLedList())
                 .addAllSuspects(suspects)
                 .build();

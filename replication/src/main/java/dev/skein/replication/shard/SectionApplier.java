@@ -1,6 +1,7 @@
 package dev.skein.replication.shard;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.client.v1.ReceiptRun;
 import dev.skein.proto.error.v1.Error;
@@ -56,6 +57,9 @@ record SectionApplier(
         }
         if (section.producer().isEmpty()) {
             return outcome(List.of(), publish(section, keys, ordinal, 0));
+        }
+        if (section.compareIds() && progress.hasLevel(FeatureLevel.COMBINED)) {
+            marks = SectionShape.idMarks(section, keys);
         }
         SequenceVerdict verdict = producers.check(section, marks);
         if (verdict instanceof SequenceVerdict.Refuse refuse) {

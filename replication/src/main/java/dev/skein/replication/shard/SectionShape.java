@@ -5,9 +5,13 @@ import dev.skein.core.ChannelName;
 import dev.skein.core.Limits;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.MessageFields;
 import dev.skein.replication.shard.row.Refusals;
+import dev.skein.wire.ByteRange;
+import dev.skein.wire.ChannelHash;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
+import dev.skein.wire.WireReader;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -66,6 +70,18 @@ final class SectionShape {
                 section.checksum(i, crc);
                 marks[i] = target ^ (int) crc.getValue();
             }
+        }
+        return marks;
+    }
+
+    /** Marks that are made of the channel and the message id alone. */
+    static int[] idMarks(SectionView section, ChannelKey[] channels) {
+        int[] marks = new int[section.messages()];
+        WireReader reader = section.reader();
+        for (int i = 0; i < marks.length; i++) {
+            ByteRange id = ByteRange.of(MessageFields.messageId(section, i, reader));
+            marks[i] = channels[section.partOf(i)].checksum() * 0x9E3779B1
+                    ^ ChannelHash.checksum(id.array(), id.from(), id.to());
         }
         return marks;
     }

@@ -1,5 +1,6 @@
 package dev.skein.server.access;
 
+import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.client.v1.ConsumersGrpc;
 import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.proto.client.v1.PatternsGrpc;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * {@link Caller#ofCall}. Thread-safe.
  */
 public final class AccessGuard implements ServerInterceptor {
+
+    /** Set on a call that a gateway-only node has relayed. */
+    public static final Attributes.Key<Boolean> RELAYED = Attributes.Key.create("skein-relayed");
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -89,7 +93,7 @@ public final class AccessGuard implements ServerInterceptor {
         }
         String authorization = headers.get(AUTHORIZATION);
         // The server API is part of the gateway, although this port serves it. It takes API keys of the gateway.
-        boolean gateway = ServerApiGrpc.SERVICE_NAME.equals(service)
+        boolean gateway = (ServerApiGrpc.SERVICE_NAME.equals(service) || isRelayedRevocation(call))
                 && authorization != null
                 && authorization.regionMatches(true, 0, "apikey ", 0, "apikey ".length());
         AccessVerdict verdict = access.authenticate(authorization, !gateway);
@@ -132,5 +136,13 @@ public final class AccessGuard implements ServerInterceptor {
         @Nullable Metadata trailers = Status.trailersFromThrowable(status);
         call.close(status.getStatus(), trailers == null ? new Metadata() : trailers);
         return new ServerCall.Listener<>() {};
+    }
+
+    /** A gateway-only node relays the server API's {@code revoke_tokens} with the key that came with it. */
+    private static boolean isRelayedRevocation(ServerCall<?, ?> call) {
+        return call.getAttributes().get(RELAYED) != null
+                && call.getMethodDescriptor()
+                        .getFullMethodName()
+                        .equals(AdminGrpc.getRevokeTokensMethod().getFullMethodName());
     }
 }

@@ -40,6 +40,7 @@ public final class Caller {
     private Usage shared;
     private AccessState seen;
     private boolean streaming;
+    private String authorization = "";
 
     Caller(AccessControl access, Grant grant, Usage connection, TimeSource time, boolean clientPort) {
         this.clientPort = clientPort;
@@ -64,6 +65,16 @@ public final class Caller {
 
     public ChannelRights rights() {
         return rights;
+    }
+
+    /** Keeps the credential for a request that a gateway-only node may have to relay. */
+    public void keepAuthorization(String header) {
+        authorization = header;
+    }
+
+    /** Empty unless it was kept. */
+    public String authorization() {
+        return authorization;
     }
 
     Grant grant() {

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param advertised where browsers reach it; empty: where it listens
  * @param hooks the backend's endpoints that are asked about clients
  * @param hosts the host names that requests may use besides loopback; empty: any
+ * @param subscriptionsMax of one connection
  */
 public record EdgeConfig(
         String listen,
@@ -24,11 +25,14 @@ public record EdgeConfig(
         boolean proxied,
         Optional<String> advertised,
         List<HookConfig> hooks,
-        List<String> hosts) {
+        List<String> hosts,
+        int subscriptionsMax) {
+
+    public static final int SUBSCRIPTIONS_DEFAULT = 1_024;
 
     /** A port that is reached where it listens. */
     public EdgeConfig(String listen, List<String> origins, Optional<Tls> tls, boolean proxied) {
-        this(listen, origins, tls, proxied, Optional.empty(), List.of(), List.of());
+        this(listen, origins, tls, proxied, Optional.empty(), List.of(), List.of(), SUBSCRIPTIONS_DEFAULT);
     }
 
     /**
@@ -42,6 +46,11 @@ public record EdgeConfig(
     /** Whether others than processes of this machine may reach the port. */
     public boolean isReachable() {
         return proxied || !Loopback.isLoopback(Address.host(listen));
+    }
+
+    /** Whether clients may be told its address: it is advertised, or they are on this machine. */
+    public boolean isListed() {
+        return advertised.isPresent() || !isReachable();
     }
 
     /** How connections are protected. */

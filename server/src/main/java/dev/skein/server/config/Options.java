@@ -237,7 +237,12 @@ final class Options {
             .unset("{}   The gateway for browsers and phones; unset: none.");
     static final Option<String> LISTEN = EDGE.text("listen", LISTEN_ADDRESS).required().help("Where it listens.");
     static final Option<String> EDGE_ADVERTISED = EDGE.text("advertised", ADDRESS).byDefault("`listen`")
-            .help("Where browsers reach it, as reported by status and the console.");
+            .help("Where browsers reach it, as reported by status, the console and `skein.gateways`.")
+            .details("Nodes behind one load balancer give its address. Without it, clients are told only of a gateway"
+                    + " on loopback.");
+    static final Option<Long> EDGE_SUBSCRIPTIONS_MAX = EDGE
+            .number("subscriptionsMax", EdgeConfig.SUBSCRIPTIONS_DEFAULT, 1, 10_000)
+            .help("Subscriptions of one connection; more get error 106. Higher: one client can use more memory.");
     static final Option<EdgeConfig.Transport> EDGE_TRANSPORT = EDGE.word("transport", EdgeConfig.Transport.PLAINTEXT)
             .byDefault("`tls` if `node.edge.tls` is set, otherwise `plaintext`")
             .help("tls: by the port itself; proxied: by a proxy before it; plaintext: on loopback only.");

@@ -86,7 +86,8 @@ final class PortReader {
                 transport == EdgeConfig.Transport.PROXIED,
                 advertised,
                 hooks,
-                section.texts(Options.HOSTS));
+                section.texts(Options.HOSTS),
+                section.get(Options.EDGE_SUBSCRIPTIONS_MAX).intValue());
     }
 
     private static EdgeConfig.Tls edgeTls(Section section) {

@@ -5,6 +5,8 @@ import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.DrainResponse;
+import dev.skein.proto.admin.v1.RevokeTokensRequest;
+import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.RelayFrame;
 import dev.skein.replication.ReplicationException;
@@ -44,7 +46,7 @@ public final class AdminRelay extends HandlerRegistry {
     /** How long a response waits until this gateway has the control state that the call produced. */
     private static final long CATCH_UP_MILLIS_MAX = 2_000;
 
-    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
     private static final MethodDescriptor.Marshaller<ByteString> BYTES = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -94,10 +96,17 @@ public final class AdminRelay extends HandlerRegistry {
     /** Relays a drain that did not arrive as an RPC. The credential and the address are empty if unknown. */
     public CompletableFuture<DrainResponse> drain(DrainRequest request, String authorization, String address) {
         return new RelayedCredential(authorization, address)
-                .call(storageNode(), AdminGrpc.getDrainMethod(), request, DRAIN_TIMEOUT)
+                .call(storageNode(), AdminGrpc.getDrainMethod(), request, CALL_TIMEOUT)
                 .exceptionally(failure -> {
                     throw new ReplicationException(PeerErrors.ofWrite(failure));
                 });
+    }
+
+    /** Relays a revocation that did not arrive as an RPC. */
+    public CompletableFuture<?> revokeTokens(TokenRevocation revocation, String authorization) {
+        var request = RevokeTokensRequest.newBuilder().setRevocation(revocation).build();
+        return new RelayedCredential(authorization, "")
+                .call(storageNode(), AdminGrpc.getRevokeTokensMethod(), request, CALL_TIMEOUT);
     }
 
     /** The ports open only after a storage node has responded. */

@@ -5,6 +5,7 @@ import dev.skein.core.Checks;
 import dev.skein.proto.node.v1.GatewaysGrpc;
 import dev.skein.proto.node.v1.RelayFrame;
 import dev.skein.replication.Replication;
+import dev.skein.server.access.AccessGuard;
 import dev.skein.server.peer.RelayHeaders;
 import dev.skein.server.runtime.rpc.RpcPolicies;
 import io.grpc.Attributes;
@@ -153,6 +154,7 @@ public final class GatewaysService implements BindableService {
         @Override
         public Attributes getAttributes() {
             return stream.getAttributes().toBuilder()
+                    .set(AccessGuard.RELAYED, true)
                     .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, InetSocketAddress.createUnresolved(client, 0))
                     .build();
         }

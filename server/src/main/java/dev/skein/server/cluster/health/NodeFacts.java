@@ -9,6 +9,7 @@ import dev.skein.replication.CatchUpReport;
 import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicaRole;
 import dev.skein.replication.Replication;
+import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.config.NodeEntry;
 import dev.skein.server.runtime.NodeContext;
 import java.util.Locale;
@@ -21,6 +22,7 @@ public final class NodeFacts implements Supplier<MemberRecord> {
 
     private final NodeEntry self;
     private final boolean gateway;
+    private final boolean edgeListed;
     private final int sessionsMax;
     private final int takesPerSecond;
     private final Replication replication;
@@ -38,6 +40,8 @@ public final class NodeFacts implements Supplier<MemberRecord> {
     public NodeFacts(NodeContext context, Replication replication, Load load) {
         this.self = context.self();
         this.gateway = context.config().node().isGateway();
+        this.edgeListed =
+                context.config().node().edge().filter(EdgeConfig::isListed).isPresent();
         this.sessionsMax = context.config().node().sessionsMax();
         this.takesPerSecond = context.config().node().shedding().takesPerSecond();
         this.replication = replication;
@@ -113,6 +117,7 @@ public final class NodeFacts implements Supplier<MemberRecord> {
                 .setScrub(replication.scrubbed().text())
                 .setSessions(count)
                 .setEdgeAddress(edgeAddress)
+                .setEdgeListed(edgeListed)
                 .setSessionsMax(sessionsMax)
                 .setTakesPerSecond(takesPerSecond)
                 .setShedding(shedding)

@@ -13,6 +13,8 @@ import dev.skein.proto.client.v1.GroupGap;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.proto.edge.v1.ClientInfo;
+import dev.skein.wire.Authors;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +23,8 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of one request. Its messages and gaps have the fields that {@code skein consume --json} prints.
@@ -125,8 +129,25 @@ final class Batch {
         if (!body.getKey().isEmpty()) {
             json.writeStringField("key", body.getKey());
         }
+        Optional<ClientInfo> author = Authors.of(body);
+        if (author.isPresent()) {
+            writeAuthor(json, author.get());
+        }
         writeHeaders(json, body.getHeadersList());
         writeBytes(json, body.getPayload());
+    }
+
+    private static void writeAuthor(JsonGenerator json, ClientInfo author) throws IOException {
+        json.writeObjectFieldStart("author");
+        json.writeStringField("user", author.getUser());
+        json.writeStringField("client", author.getClient());
+        json.writeStringField("info", text(author.getConnInfo()));
+        json.writeStringField("channelInfo", text(author.getChanInfo()));
+        json.writeEndObject();
+    }
+
+    private static @Nullable String text(ByteString bytes) {
+        return bytes.isValidUtf8() ? bytes.toStringUtf8() : null;
     }
 
     /** An object cannot hold a repeated key or a binary value, so such headers are also written as a list. */
@@ -135,8 +156,7 @@ final class Batch {
         headers.forEach(header -> byKey.put(header.getKey(), header.getValue()));
         json.writeObjectFieldStart("headers");
         for (Map.Entry<String, ByteString> header : byKey.entrySet()) {
-            ByteString value = header.getValue();
-            json.writeStringField(header.getKey(), value.isValidUtf8() ? value.toStringUtf8() : null);
+            json.writeStringField(header.getKey(), text(header.getValue()));
         }
         json.writeEndObject();
         if (byKey.size() == headers.size() && byKey.values().stream().allMatch(ByteString::isValidUtf8)) {

@@ -1,15 +1,11 @@
 package dev.skein.server.gateway.api;
 
-import dev.skein.proto.admin.v1.DeleteMessagesRequest;
-import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
 import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
-import dev.skein.proto.edge.v1.ApiHistoryRemoveResult;
 import dev.skein.proto.edge.v1.ApiHistoryResult;
 import dev.skein.proto.edge.v1.ApiInfoRequest;
-import dev.skein.proto.edge.v1.ApiPublication;
 import dev.skein.proto.edge.v1.ApiPublishRequest;
 import dev.skein.proto.edge.v1.ApiRefreshRequest;
 import dev.skein.proto.edge.v1.ApiSubscribeRequest;
@@ -17,20 +13,13 @@ import dev.skein.proto.edge.v1.ApiUnsubscribeRequest;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.PresenceRequest;
 import dev.skein.proto.edge.v1.PresenceStatsRequest;
-import dev.skein.proto.edge.v1.Publication;
-import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
-import dev.skein.server.access.token.PrivateChannels;
-import dev.skein.server.audit.Audit;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.Histories;
 import dev.skein.server.gateway.channel.MemberReads;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Publications;
-import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
-import dev.skein.server.peer.PeerErrors;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -99,24 +88,8 @@ final class ApiMethods {
         return denied.orElseGet(() -> histories.read(request).thenApply(this::history));
     }
 
-    /** Purges a channel. Refused attempts are audited too. */
     CompletableFuture<ApiAnswer> historyRemove(Caller caller, ApiHistoryRemoveRequest request) {
-        DeleteMessagesRequest purge = DeleteMessagesRequest.newBuilder()
-                .setChannel(PrivateChannels.normalize(request.getChannel()))
-                .setAll(true)
-                .build();
-        dev.skein.proto.error.v1.Error denied = caller.may(Permission.PERMISSION_DELETE, request.getChannel());
-        return parts.audit()
-                .record(
-                        new Audit.Action(caller.holder(), "", "channel.purge", purge.getChannel(), "history_remove"),
-                        () -> denied == null
-                                ? parts.deleter().delete(purge)
-                                : CompletableFuture.failedFuture(new ReplicationException(denied)))
-                .handleAsync(
-                        (done, failure) -> failure == null
-                                ? new ApiAnswer.Result(ApiHistoryRemoveResult.getDefaultInstance())
-                                : new ApiAnswer.Refused(Refusal.of(PeerErrors.ofRead(failure))),
-                        parts.loops().here(0)::execute);
+        return new ApiDeletions(parts).purge(caller, request);
     }
 
     CompletableFuture<ApiAnswer> presence(Caller caller, PresenceRequest request) {
@@ -147,23 +120,7 @@ final class ApiMethods {
         ApiHistoryResult.Builder result = ApiHistoryResult.newBuilder()
                 .setEpoch(Publications.epoch(page.extent().epoch()))
                 .setOffset(page.extent().lastSerial());
-        page.publications().forEach(each -> result.addPublications(publication(each)));
+        page.publications().forEach(each -> result.addPublications(Publications.forApi(each, codec)));
         return new ApiAnswer.Result(result.build());
-    }
-
-    private ApiPublication publication(Publication stored) {
-        Publication carried = Publications.carried(stored, codec);
-        byte[] data = carried.getData().toByteArray();
-        ApiPublication.Builder publication = ApiPublication.newBuilder()
-                .setOffset(carried.getOffset())
-                .putAllTags(carried.getTagsMap())
-                .setTime(carried.getTime());
-        if (carried.hasInfo()) {
-            publication.setInfo(carried.getInfo());
-        }
-        return (codec.carries(data)
-                        ? publication.setData(carried.getData())
-                        : publication.setB64Data(Base64.getEncoder().encodeToString(data)))
-                .build();
     }
 }

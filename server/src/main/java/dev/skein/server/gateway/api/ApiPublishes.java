@@ -3,6 +3,7 @@ package dev.skein.server.gateway.api;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.ChannelMessages;
 import dev.skein.proto.client.v1.Header;
@@ -20,6 +21,7 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.gateway.protocol.JsonFields;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.publish.PublishCheck;
@@ -93,6 +95,7 @@ final class ApiPublishes {
                 .setIdempotencyKey(request.getIdempotencyKey())
                 .setVersion(request.getVersion())
                 .setKey(request.getKey())
+                .setTtlMs(request.getTtlMs())
                 .build();
     }
 
@@ -122,6 +125,9 @@ final class ApiPublishes {
         if (keyBytes > Limits.MESSAGE_ID_BYTES_MAX) {
             return "idempotency_key bytes: " + keyBytes + " (expected: at most " + Limits.MESSAGE_ID_BYTES_MAX + ")";
         }
+        if (request.getTtlMs() < 0) {
+            return Checks.text("ttl_ms", request.getTtlMs(), "0 or more");
+        }
         if (keyBytes > 0 && request.getSkipHistory()) {
             return "idempotency_key: set with skip_history (expected: only one of them;"
                     + " deduplication needs a stored message)";
@@ -134,7 +140,7 @@ final class ApiPublishes {
     private CompletableFuture<ApiAnswer> one(Publisher publisher, Caller caller, ApiPublishRequest request) {
         ByteString payload;
         try {
-            payload = ApiFields.bytes("b64data", request.getData(), request.getB64Data());
+            payload = JsonFields.bytes("b64data", request.getData(), request.getB64Data());
         } catch (IllegalArgumentException malformed) {
             return ApiAnswer.badRequest(String.valueOf(malformed.getMessage()));
         }
@@ -151,7 +157,10 @@ final class ApiPublishes {
     }
 
     private static SectionView section(ApiPublishRequest request, ByteString payload) {
-        MessageBody.Builder body = MessageBody.newBuilder().setPayload(payload).setKey(request.getKey());
+        MessageBody.Builder body = MessageBody.newBuilder()
+                .setPayload(payload)
+                .setKey(request.getKey())
+                .setTtlMs(request.getTtlMs());
         if (!request.getSkipHistory()) {
             // One of its own lets it be sent again while a leader changes.
             body.setMessageId(

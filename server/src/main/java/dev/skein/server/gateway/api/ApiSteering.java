@@ -24,6 +24,7 @@ import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
+import dev.skein.server.gateway.protocol.JsonFields;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
 import java.util.Map;
@@ -71,8 +72,8 @@ final class ApiSteering {
             order.setWatches(request.getOverride().getForcePushJoinLeave().getValue());
         }
         try {
-            order.setInfo(ApiFields.bytes("b64info", request.getInfo(), request.getB64Info()))
-                    .setData(ApiFields.bytes("b64data", request.getData(), request.getB64Data()))
+            order.setInfo(JsonFields.bytes("b64info", request.getInfo(), request.getB64Info()))
+                    .setData(JsonFields.bytes("b64data", request.getData(), request.getB64Data()))
                     .setExpiresMs(ApiFields.millis("expire_at", request.getExpireAt()));
         } catch (IllegalArgumentException malformed) {
             return ApiAnswer.badRequest(String.valueOf(malformed.getMessage()));

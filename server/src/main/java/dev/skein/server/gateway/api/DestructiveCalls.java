@@ -5,18 +5,18 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import dev.skein.core.Checks;
-import dev.skein.core.text.Printable;
 import dev.skein.proto.edge.v1.ApiBatchRequest;
 import dev.skein.proto.edge.v1.ApiCommand;
+import dev.skein.proto.edge.v1.ApiDeleteRequest;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
 import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
 import dev.skein.proto.edge.v1.ApiRefreshRequest;
+import dev.skein.proto.edge.v1.ApiRevokeTokensRequest;
 import dev.skein.proto.edge.v1.ApiUnsubscribeRequest;
 import dev.skein.proto.edge.v1.Disconnect;
 import dev.skein.server.gateway.protocol.JsonFields;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +29,10 @@ final class DestructiveCalls implements JsonFields.Names {
     private static final Map<String, Descriptor> REQUESTS = Map.of(
             "history_remove",
             ApiHistoryRemoveRequest.getDescriptor(),
+            "delete",
+            ApiDeleteRequest.getDescriptor(),
+            "revoke_tokens",
+            ApiRevokeTokensRequest.getDescriptor(),
             "unsubscribe",
             ApiUnsubscribeRequest.getDescriptor(),
             "disconnect",
@@ -50,7 +54,7 @@ final class DestructiveCalls implements JsonFields.Names {
         return REQUESTS.containsValue(type)
                 ? request.getUnknownFields().asMap().keySet().stream()
                         .findFirst()
-                        .map(number -> unknown("number " + number, type))
+                        .map(number -> JsonFields.unknown("number " + number, type))
                 : Optional.empty();
     }
 
@@ -68,7 +72,7 @@ final class DestructiveCalls implements JsonFields.Names {
                 REQUESTS.containsValue(type) || (type.equals(Disconnect.getDescriptor()) && !name.equals("reconnect"));
         destructive |= inCall || (inBatch && isDestructive(name));
         if ((inCall || inBatch) && field == null) {
-            strayField = unknown(name, type);
+            strayField = JsonFields.unknown(name, type);
         } else if ((inCall || inBatch) && field != null && !field.isRepeated() && into.hasField(field)) {
             strayField = Checks.text(name, "given twice", "once");
         }
@@ -76,10 +80,5 @@ final class DestructiveCalls implements JsonFields.Names {
             throw new IllegalArgumentException(strayField);
         }
         return field;
-    }
-
-    private static String unknown(String name, Descriptor type) {
-        String known = type.getFields().stream().map(FieldDescriptor::getName).collect(Collectors.joining(", "));
-        return Checks.text("field", Printable.excerpt(name), "only " + known);
     }
 }

@@ -6,11 +6,13 @@ import dev.skein.core.text.Printable;
 import dev.skein.proto.edge.v1.ApiBatchRequest;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
+import dev.skein.proto.edge.v1.ApiDeleteRequest;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
 import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
 import dev.skein.proto.edge.v1.ApiInfoRequest;
 import dev.skein.proto.edge.v1.ApiPublishRequest;
 import dev.skein.proto.edge.v1.ApiRefreshRequest;
+import dev.skein.proto.edge.v1.ApiRevokeTokensRequest;
 import dev.skein.proto.edge.v1.ApiSubscribeRequest;
 import dev.skein.proto.edge.v1.ApiUnsubscribeRequest;
 import dev.skein.proto.edge.v1.HistoryRequest;
@@ -65,7 +67,7 @@ public final class EdgeApi {
     private final ApiBatch batch;
     private final AtomicInteger unanswered = new AtomicInteger();
 
-    public EdgeApi(EdgeSessions sessions) {
+    public EdgeApi(EdgeSessions sessions, TokenRevoker revoker) {
         this.parts = sessions.parts();
         this.batch = new ApiBatch(parts.loops(), this::call);
         ApiMethods api = new ApiMethods(sessions, Codecs.JSON);
@@ -81,6 +83,11 @@ public final class EdgeApi {
         method("channels", ApiChannelsRequest.getDefaultInstance(), api::channels);
         method("info", ApiInfoRequest.getDefaultInstance(), api::info);
         method("history_remove", ApiHistoryRemoveRequest.getDefaultInstance(), api::historyRemove);
+        method("delete", ApiDeleteRequest.getDefaultInstance(), new ApiDeletions(parts)::delete);
+        method(
+                "revoke_tokens",
+                ApiRevokeTokensRequest.getDefaultInstance(),
+                new ApiRevocations(parts.loops(), revoker)::revoke);
         refused("rpc", RPCRequest.getDefaultInstance(), Refusal.METHOD_NOT_FOUND);
     }
 
@@ -159,6 +166,8 @@ public final class EdgeApi {
                             + " API requests in flight; retry, or try another node");
         }
         Caller caller = parts.access().orElseThrow().caller(((AccessVerdict.Granted) verdict).grant(), usage);
+        caller.keepAuthorization(
+                "apikey " + ApiKeyHeaders.offered(request, target).get(0));
         boolean byStatus = "transport".equalsIgnoreCase(request.headers().get("X-Centrifugo-Error-Mode"));
         // Some editors save a request file with a byte order mark.
         byte[] text = JsonText.hasByteOrderMark(body) ? Arrays.copyOfRange(body, 3, body.length) : body;

@@ -36,6 +36,8 @@ import java.util.random.RandomGenerator;
  */
 public record EdgeParts(
         String node,
+        String region,
+        int subscriptionsMax,
         PeerCalls peers,
         Neighbours neighbours,
         Optional<AccessControl> access,
@@ -53,9 +55,16 @@ public record EdgeParts(
     /** What the gateway says its version is. */
     public static final String VERSION = "skein";
 
-    public EdgeParts(MessagingServices messaging, Optional<AccessControl> access, Audit audit, Hooks hooks) {
+    public EdgeParts(
+            MessagingServices messaging,
+            Optional<AccessControl> access,
+            Audit audit,
+            Hooks hooks,
+            int subscriptionsMax) {
         this(
                 messaging.parts().self().node().value(),
+                messaging.parts().self().region(),
+                subscriptionsMax,
                 messaging.calls(),
                 messaging.parts().neighbours(),
                 access,

@@ -5,6 +5,7 @@ import dev.skein.core.ShardId;
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.Publication;
+import dev.skein.proto.edge.v1.RpcHistoryRequest;
 import dev.skein.proto.edge.v1.StreamPosition;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
@@ -21,9 +22,12 @@ import dev.skein.server.peer.locate.ShardMap;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Pages of the past, as the protocol asks for them. Thread-safe. */
 public final class Histories {
+
+    private static final int PAGE_DEFAULT = 50;
 
     private final EdgeParts parts;
 
@@ -34,8 +38,8 @@ public final class Histories {
     /** What a read came to. */
     public sealed interface Answer {
 
-        /** A page. */
-        record Page(ChannelExtent extent, List<Publication> publications) implements Answer {}
+        /** A page, and the serial at which the next one starts, or 0. */
+        record Page(ChannelExtent extent, List<Publication> publications, long nextSerial) implements Answer {}
 
         /** There is none. */
         record Refused(Error error) implements Answer {}
@@ -43,22 +47,53 @@ public final class Histories {
 
     /** Reads; whether it may be read was asked before. Never fails. */
     public CompletableFuture<Answer> read(HistoryRequest request) {
+        boolean beforeFirst =
+                request.getReverse() && request.hasSince() && request.getSince().getOffset() == 0;
+        return ofChannel(
+                request.getChannel(),
+                channel -> beforeFirst
+                        ? refused(Refusal.BAD_REQUEST.error("since.offset: 0 (expected: 1 or more, with reverse)"))
+                        : read(request, channel.name(), channel.shard()));
+    }
+
+    /** The same for a valid {@code skein.history}, newest first. */
+    public CompletableFuture<Answer> read(RpcHistoryRequest request) {
+        ChannelReads reads = parts.fanout().reads();
+        long from = request.getBefore() == 0 ? ChannelQuery.NEWEST : request.getBefore() - 1;
+        long needed = Math.max(request.getIncludes(), request.getBefore() - 1);
+        int limit = request.getLimit() == 0 ? PAGE_DEFAULT : request.getLimit();
+        return ofChannel(request.getChannel(), channel -> {
+            if (from == 0) {
+                return reads.head(channel.shard(), channel.name().full(), !request.getLocal())
+                        .thenApply(extent -> new Answer.Page(extent, List.of(), 0));
+            }
+            ChannelQuery query = new ChannelQuery(
+                    channel.name().full(), from, true, limit, EdgeLimits.ANSWER_BYTES_MAX, OptionalLong.empty());
+            return reads.page(channel.shard(), query, !request.getLocal())
+                    .thenCompose(page -> request.getLocal() && isBehind(page.extent(), needed)
+                            ? reads.page(channel.shard(), query, true)
+                            : CompletableFuture.completedFuture(page))
+                    .thenApply(Histories::answer);
+        });
+    }
+
+    /** A replica without an epoch has applied nothing yet. */
+    private static boolean isBehind(ChannelExtent extent, long serial) {
+        return extent.epoch() == 0 || extent.lastSerial() < serial;
+    }
+
+    private CompletableFuture<Answer> ofChannel(
+            String written, Function<ShardMap.Located, CompletableFuture<Answer>> read) {
         ShardMap.Located channel;
         try {
-            channel = parts.shards().locate(PrivateChannels.normalize(request.getChannel()));
+            channel = parts.shards().locate(PrivateChannels.normalize(written));
         } catch (ReplicationException unknown) {
             return refused(Refusal.of(unknown.error()));
         }
-        ChannelRules rules = ChannelRules.of(parts.shards(), request.getChannel());
-        if (!rules.hasHistory()) {
-            return refused(Refusal.NOT_AVAILABLE.error());
-        }
-        boolean beforeFirst =
-                request.getReverse() && request.hasSince() && request.getSince().getOffset() == 0;
-        return beforeFirst
-                ? refused(Refusal.BAD_REQUEST.error("since.offset: 0 (expected: 1 or more, with reverse)"))
-                : read(request, channel.name(), channel.shard())
-                        .exceptionally(failure -> new Answer.Refused(Refusal.of(PeerErrors.ofRead(failure))));
+        return ChannelRules.of(parts.shards(), written).hasHistory()
+                ? read.apply(channel)
+                        .exceptionally(failure -> new Answer.Refused(Refusal.of(PeerErrors.ofRead(failure))))
+                : refused(Refusal.NOT_AVAILABLE.error());
     }
 
     private CompletableFuture<Answer> read(HistoryRequest request, ChannelName channel, ShardId shard) {
@@ -69,7 +104,7 @@ public final class Histories {
             }
             long from = from(request, extent);
             if (request.getLimit() == 0 || from < 1 || from > extent.lastSerial()) {
-                return CompletableFuture.completedFuture(new Answer.Page(extent, List.of()));
+                return CompletableFuture.completedFuture(new Answer.Page(extent, List.of(), 0));
             }
             int limit = request.getLimit() < 0
                     ? EdgeLimits.HISTORY_MAX
@@ -81,7 +116,7 @@ public final class Histories {
                     limit,
                     EdgeLimits.ANSWER_BYTES_MAX,
                     OptionalLong.empty());
-            return reads.page(shard, query, true).thenApply(page -> new Answer.Page(page.extent(), publications(page)));
+            return reads.page(shard, query, true).thenApply(Histories::answer);
         });
     }
 
@@ -102,6 +137,10 @@ public final class Histories {
                     : extent.lastSerial();
         }
         return request.hasSince() ? Math.max(request.getSince().getOffset() + 1, 1) : Math.max(1, extent.firstSerial());
+    }
+
+    private static Answer answer(ChannelPage page) {
+        return new Answer.Page(page.extent(), publications(page), page.nextSerial());
     }
 
     private static List<Publication> publications(ChannelPage page) {

@@ -125,6 +125,11 @@ public final class ClientHooks {
                 then);
     }
 
+    /** Asks a publish hook about a message that may be ephemeral. */
+    public void publish(Hook hook, String user, HookRequest.Builder message, Consumer<HookOutcome> then) {
+        ask(hook, message.setUser(user).setChannel(spelling(message.getChannel())), then);
+    }
+
     /** Drops a call's outcome. One that is in flight counts against the client's limit until it ends. */
     public void cancel(Call call) {
         call.cancelled = true;

@@ -23,8 +23,8 @@ public final class EdgeLimits {
     /** A channel's name. Reached: error 107. */
     public static final int CHANNEL_BYTES_MAX = 255;
 
-    /** Subscriptions of a session. Reached: error 106. */
-    public static final int CHANNELS_MAX = 128;
+    /** A WebSocket message with only subscribes, as SDKs send after a reconnect. Reached: close 1009. */
+    public static final int SUBSCRIBES_BYTES_MAX = 192 << 10;
 
     /** Unanswered publishes and reads of a session. Reached: error 111. */
     public static final int COMMANDS_IN_FLIGHT_MAX = 256;

@@ -9,6 +9,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
+import dev.skein.core.Checks;
+import dev.skein.core.text.Printable;
 import dev.skein.proto.edge.v1.ApiChannel;
 import dev.skein.proto.edge.v1.ApiChannelsResult;
 import dev.skein.proto.edge.v1.ApiHistoryResult;
@@ -21,6 +23,7 @@ import dev.skein.proto.edge.v1.PresenceResult;
 import dev.skein.proto.edge.v1.PresenceStatsResult;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -239,5 +242,27 @@ public final class JsonFields {
                     default -> "an object";
                 };
         return field.isRepeated() && !field.isMapField() ? "an array in which each element is " + one : one;
+    }
+
+    /**
+     * Bytes that came as a JSON value, or in base64, which wins.
+     *
+     * @throws IllegalArgumentException when it is no base64
+     */
+    public static ByteString bytes(String name, ByteString json, String base64) {
+        if (base64.isEmpty()) {
+            return json;
+        }
+        try {
+            return ByteString.copyFrom(Base64.getDecoder().decode(base64));
+        } catch (IllegalArgumentException malformed) {
+            throw new IllegalArgumentException(name + ": malformed (expected: base64)", malformed);
+        }
+    }
+
+    /** The error text for a field that a message does not have. */
+    public static String unknown(String name, Descriptor type) {
+        String known = type.getFields().stream().map(FieldDescriptor::getName).collect(Collectors.joining(", "));
+        return Checks.text("field", Printable.excerpt(name), "only " + known);
     }
 }

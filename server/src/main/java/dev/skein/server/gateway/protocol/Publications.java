@@ -1,16 +1,17 @@
 package dev.skein.server.gateway.protocol;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.proto.edge.v1.ApiPublication;
 import dev.skein.proto.edge.v1.ClientInfo;
 import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.edge.v1.Push;
 import dev.skein.replication.TailMessage;
-import dev.skein.server.messaging.publish.PublishCheck;
+import dev.skein.wire.Authors;
+import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -18,16 +19,15 @@ import java.util.OptionalLong;
 /** Messages in the protocol's words, and the other way. */
 public final class Publications {
 
-    /** The header that says who published through an edge gateway: a serialised {@code ClientInfo}. */
-    static final String INFO_HEADER = PublishCheck.RESERVED_HEADERS + "info";
-
     private Publications() {}
 
     /** A publication; all headers but the publisher's are its tags. */
     public static Publication of(TailMessage message, long epoch) {
         StoredMessage stored = message.stored();
-        Publication.Builder publication =
-                Publication.newBuilder().setData(stored.getBody().getPayload()).setTime(message.timeMillis());
+        Publication.Builder publication = Publication.newBuilder()
+                .setData(stored.getBody().getPayload())
+                .setKey(stored.getBody().getKey())
+                .setTime(message.timeMillis());
         if (!message.ephemeral()) {
             publication.setOffset(message.serial());
         }
@@ -35,8 +35,8 @@ public final class Publications {
             publication.setEpoch(epoch(epoch));
         }
         for (Header header : stored.getBody().getHeadersList()) {
-            if (header.getKey().equals(INFO_HEADER)) {
-                publication.setInfo(info(header.getValue()));
+            if (header.getKey().equals(Authors.HEADER)) {
+                publication.setInfo(Authors.parse(header.getValue()));
             } else {
                 publication.putTags(header.getKey(), header.getValue().toStringUtf8());
             }
@@ -56,6 +56,24 @@ public final class Publications {
                 .setInfo(info.toBuilder()
                         .setConnInfo(connection ? info.getConnInfo() : ByteString.EMPTY)
                         .setChanInfo(channel ? info.getChanInfo() : ByteString.EMPTY))
+                .build();
+    }
+
+    /** As the server API returns it: a payload that the codec cannot carry is in base64. */
+    public static ApiPublication forApi(Publication stored, Codec codec) {
+        Publication carried = carried(stored, codec);
+        byte[] data = carried.getData().toByteArray();
+        ApiPublication.Builder publication = ApiPublication.newBuilder()
+                .setOffset(carried.getOffset())
+                .putAllTags(carried.getTagsMap())
+                .setKey(carried.getKey())
+                .setTime(carried.getTime());
+        if (carried.hasInfo()) {
+            publication.setInfo(carried.getInfo());
+        }
+        return (codec.carries(data)
+                        ? publication.setData(carried.getData())
+                        : publication.setB64Data(Base64.getEncoder().encodeToString(data)))
                 .build();
     }
 
@@ -82,7 +100,7 @@ public final class Publications {
         return MessageBody.newBuilder()
                 .setMessageId(messageId)
                 .setPayload(payload)
-                .addHeaders(Header.newBuilder().setKey(INFO_HEADER).setValue(publisher.toByteString()))
+                .addHeaders(Header.newBuilder().setKey(Authors.HEADER).setValue(publisher.toByteString()))
                 .build();
     }
 
@@ -116,14 +134,5 @@ public final class Publications {
     /** Why messages will never come, as clients without an SDK are told. */
     public static String word(GapCause cause) {
         return cause.name().substring("GAP_CAUSE_".length()).toLowerCase(Locale.ROOT);
-    }
-
-    /** What was stored before the header was reserved may hold anything. */
-    private static ClientInfo info(ByteString value) {
-        try {
-            return ClientInfo.parseFrom(value);
-        } catch (InvalidProtocolBufferException another) {
-            return ClientInfo.getDefaultInstance();
-        }
     }
 }

@@ -17,7 +17,9 @@ public enum Refusal {
     TOKEN_EXPIRED(109, false, "token expired"),
     EXPIRED(110, false, "expired"),
     TOO_MANY_REQUESTS(111, true, "too many requests"),
-    UNRECOVERABLE_POSITION(112, false, "unrecoverable position");
+    UNRECOVERABLE_POSITION(112, false, "unrecoverable position"),
+    OUT_OF_SEQUENCE(190, false, "out of sequence"),
+    SEQUENCE_USED(191, false, "sequence used");
 
     private final int code;
     private final boolean temporary;
@@ -61,6 +63,8 @@ public enum Refusal {
             case REASON_PRESENCE_OFF, REASON_FEATURE_LEVEL_TOO_LOW -> NOT_AVAILABLE;
             case REASON_TOO_MANY_SUBSCRIPTIONS -> LIMIT_EXCEEDED;
             case REASON_WRONG_EPOCH, REASON_FUTURE_POSITION, REASON_POSITION_LOST -> UNRECOVERABLE_POSITION;
+            case REASON_SEQUENCE_GAP, REASON_UNKNOWN_PRODUCER -> OUT_OF_SEQUENCE;
+            case REASON_SEQUENCE_REUSED, REASON_SEQUENCE_TOO_OLD -> SEQUENCE_USED;
             default -> INTERNAL;
         };
     }

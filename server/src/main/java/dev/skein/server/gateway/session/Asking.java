@@ -5,6 +5,7 @@ import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.HistoryResult;
+import dev.skein.proto.edge.v1.HookRequest;
 import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.edge.v1.PublishRequest;
 import dev.skein.proto.edge.v1.RPCRequest;
@@ -29,7 +30,10 @@ import dev.skein.server.runtime.loop.Loop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A session's commands that others answer: publishes, reads and RPCs. Owned by the session's loop. */
@@ -63,36 +67,47 @@ final class Asking {
     void publish(int commandId, PublishRequest request) {
         if (request.getType() != 0) {
             session.client().refuse(commandId, Refusal.NOT_AVAILABLE.error());
-        } else if (request.getData().isEmpty()) {
+        } else {
+            publish(ClientPublish.of(commandId, request));
+        }
+    }
+
+    void publish(ClientPublish request) {
+        int commandId = request.commandId();
+        if (request.data().isEmpty()) {
             session.client().refuse(commandId, Refusal.BAD_REQUEST.error("data: empty (expected: a payload)"));
-        } else if (begin(commandId, request.getData().size())) {
+        } else if (begin(commandId, request.data().size())) {
             Hook hook = ChannelRules.isUser(session.credential().caller())
-                    ? parts.hooks().ofChannel(Event.PUBLISH, request.getChannel())
+                    ? parts.hooks().ofChannel(Event.PUBLISH, request.channel())
                     : null;
             if (hook == null) {
-                lines.computeIfAbsent(request.getChannel(), this::line).add(commandId, request, null);
+                lines.computeIfAbsent(request.channel(), this::line).add(request, null);
             } else {
-                moderate(hook, commandId, request);
+                moderate(hook, request);
             }
         }
     }
 
     /** The hook decides on a channel's publishes in order, so they join the line in order. */
-    private void moderate(Hook hook, int commandId, PublishRequest request) {
-        String channel = request.getChannel();
-        int bytes = request.getData().size();
+    private void moderate(Hook hook, ClientPublish request) {
+        int commandId = request.commandId();
+        String channel = request.channel();
+        int bytes = request.data().size();
         dev.skein.proto.edge.v1.Error refusal = refusalBeforeHook(request);
         if (refusal != null) {
             end(bytes);
             session.client().refuse(commandId, refusal);
             return;
         }
-        session.client().hooks().inChannel(hook, session.credential().user(), channel, request.getData(), outcome -> {
+        var message = HookRequest.newBuilder()
+                .setChannel(channel)
+                .setData(request.data())
+                .setEphemeral(request.ephemeral());
+        session.client().hooks().publish(hook, session.credential().user(), message, outcome -> {
             if (outcome instanceof HookOutcome.Approved approved) {
-                ByteString data = approved.data().isEmpty() ? request.getData() : approved.data();
+                ByteString data = approved.data().isEmpty() ? request.data() : approved.data();
                 publishBytes += data.size() - bytes;
-                lines.computeIfAbsent(channel, this::line)
-                        .add(commandId, request.toBuilder().setData(data).build(), approved.result());
+                lines.computeIfAbsent(channel, this::line).add(request.withData(data), approved.result());
             } else {
                 end(bytes);
                 session.client().decline(outcome, error -> session.client().refuse(commandId, error));
@@ -101,10 +116,10 @@ final class Asking {
     }
 
     /** The backend is not asked about what the client may not publish anyway. */
-    private dev.skein.proto.edge.v1.@Nullable Error refusalBeforeHook(PublishRequest request) {
-        String channel = request.getChannel();
+    private dev.skein.proto.edge.v1.@Nullable Error refusalBeforeHook(ClientPublish request) {
+        String channel = request.channel();
         dev.skein.proto.edge.v1.Error unruly =
-                rules(channel).publish(session.credential().caller(), follows(channel), request.getData());
+                rules(channel).publish(session.credential().caller(), follows(channel), request.data());
         if (unruly != null) {
             return unruly;
         }
@@ -112,7 +127,7 @@ final class Asking {
         Error denied = caller == null ? null : caller.may(Permission.PERMISSION_PUBLISH, channel);
         denied = denied == null ? unknownNamespace(channel) : denied;
         denied = denied == null && caller != null
-                ? caller.mayCallHook(request.getData().size())
+                ? caller.mayCallHook(request.data().size())
                 : denied;
         if (denied == null) {
             return null;
@@ -166,14 +181,22 @@ final class Asking {
         return new PublishLine(parts, session, publisher, channel, this::published);
     }
 
-    private void published(PublishRequest request, Reply reply) {
-        end(request.getData().size());
+    private void published(ClientPublish request, Reply reply) {
+        end(request.data().size());
         session.client().reply(reply);
-        lines.computeIfPresent(request.getChannel(), (channel, line) -> line.isIdle() ? null : line);
+        lines.computeIfPresent(request.channel(), (channel, line) -> line.isIdle() ? null : line);
     }
 
     void history(int commandId, HistoryRequest request) {
-        String channel = request.getChannel();
+        read(commandId, request.getChannel(), () -> histories.read(request), page -> replyWith(commandId, page));
+    }
+
+    /** Reads a page, if the client may. */
+    void read(
+            int commandId,
+            String channel,
+            Supplier<CompletableFuture<Histories.Answer>> read,
+            Consumer<Histories.Answer.Page> reply) {
         dev.skein.proto.edge.v1.Error unruly =
                 rules(channel).refusal(session.credential().caller(), Permission.PERMISSION_HISTORY, follows(channel));
         Caller caller = session.credential().caller();
@@ -186,11 +209,11 @@ final class Asking {
             tooMany(commandId, "unanswered reads", reading, EdgeLimits.READS_IN_FLIGHT_MAX);
         } else if (begin(commandId)) {
             reading++;
-            histories.read(request).thenAccept(answer -> loop.execute(() -> wasRead(commandId, answer)));
+            read.get().thenAccept(answer -> loop.execute(() -> wasRead(commandId, answer, reply)));
         }
     }
 
-    private void wasRead(int commandId, Histories.Answer answer) {
+    private void wasRead(int commandId, Histories.Answer answer, Consumer<Histories.Answer.Page> reply) {
         inFlight--;
         reading--;
         if (closed) {
@@ -199,19 +222,23 @@ final class Asking {
         if (answer instanceof Histories.Answer.Refused refused) {
             session.client().refuse(commandId, refused.error());
         } else if (answer instanceof Histories.Answer.Page page) {
-            if (!isCarried(page)) {
-                session.client().close(Farewell.INAPPROPRIATE_PROTOCOL);
-                return;
-            }
-            session.client()
-                    .reply(Reply.newBuilder()
-                            .setId(commandId)
-                            .setHistory(HistoryResult.newBuilder()
-                                    .addAllPublications(carried(page))
-                                    .setEpoch(Publications.epoch(page.extent().epoch()))
-                                    .setOffset(page.extent().lastSerial()))
-                            .build());
+            reply.accept(page);
         }
+    }
+
+    private void replyWith(int commandId, Histories.Answer.Page page) {
+        if (!isCarried(page)) {
+            session.client().close(Farewell.INAPPROPRIATE_PROTOCOL);
+            return;
+        }
+        session.client()
+                .reply(Reply.newBuilder()
+                        .setId(commandId)
+                        .setHistory(HistoryResult.newBuilder()
+                                .addAllPublications(carried(page))
+                                .setEpoch(Publications.epoch(page.extent().epoch()))
+                                .setOffset(page.extent().lastSerial()))
+                        .build());
     }
 
     private boolean isCarried(Histories.Answer.Page page) {

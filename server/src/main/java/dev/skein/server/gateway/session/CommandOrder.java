@@ -31,7 +31,7 @@ final class CommandOrder {
     /** Runs the command now or holds it. Returns false if the session already has too much on hold. */
     boolean submit(Command command) {
         String channel = channelOf(command);
-        if (!held.containsKey(channel) && !isStarting(channel)) {
+        if (!held.containsKey(channel) && !mustWait(channel, command)) {
             run.accept(command);
             return true;
         }
@@ -64,7 +64,7 @@ final class CommandOrder {
 
     private void resume(String channel) {
         // A command may end the session, which clears the map.
-        while (held.containsKey(channel) && !isStarting(channel)) {
+        while (held.containsKey(channel) && !mustWait(channel, held.get(channel).element())) {
             Queue<Command> queue = held.get(channel);
             Command next = queue.remove();
             count--;
@@ -76,9 +76,12 @@ final class CommandOrder {
         }
     }
 
-    private boolean isStarting(String channel) {
+    /** After a failover, {@code skein.publish} and the subscription wait for the new leader side by side. */
+    private boolean mustWait(String channel, Command command) {
         EdgeSubscription subscription = channels.get(channel);
-        return subscription != null && subscription.isStarting();
+        return subscription != null
+                && subscription.isStarting()
+                && !(subscription.isResuming() && ReservedMethod.of(command.getRpc()) == ReservedMethod.PUBLISH);
     }
 
     /** Empty for a command that concerns the whole connection. */
@@ -91,6 +94,8 @@ final class CommandOrder {
             return command.getPublish().getChannel();
         } else if (command.hasHistory()) {
             return command.getHistory().getChannel();
+        } else if (command.hasRpc()) {
+            return ReservedMethod.channelOf(command.getRpc());
         } else if (command.hasPresence()) {
             return command.getPresence().getChannel();
         } else if (command.hasPresenceStats()) {

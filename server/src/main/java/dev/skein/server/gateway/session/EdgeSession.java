@@ -1,6 +1,7 @@
 package dev.skein.server.gateway.session;
 
 import com.google.protobuf.ByteString;
+import dev.skein.core.Checks;
 import dev.skein.proto.edge.v1.Command;
 import dev.skein.proto.edge.v1.ConnectRequest;
 import dev.skein.proto.edge.v1.ConnectResult;
@@ -49,6 +50,7 @@ public final class EdgeSession implements Live {
     private final SessionChannels channels;
     private final CommandOrder order;
     private final Asking asking;
+    private final RpcDispatcher rpcs;
     private final EdgePresence presence;
     private final ChannelTokens tokens;
     private final ServerSubscriptions served;
@@ -151,6 +153,7 @@ public final class EdgeSession implements Live {
                 this::answered);
         this.order = new CommandOrder(loop, channels, this::further);
         this.asking = new Asking(parts, loop, session);
+        this.rpcs = new RpcDispatcher(parts, session, asking);
         this.tokens = new ChannelTokens(parts, session);
         this.served = new ServerSubscriptions(session, channels, parts.shards());
         this.orders = new SessionOrders(parts, session, channels);
@@ -159,7 +162,7 @@ public final class EdgeSession implements Live {
                 : "";
         this.openedNanos = parts.time().nanoTime();
         this.readyNanos = openedNanos;
-        this.starts = new StartPace(EdgeLimits.CHANNELS_MAX, openedNanos);
+        this.starts = new StartPace(parts.subscriptionsMax(), openedNanos);
     }
 
     String secret() {
@@ -204,7 +207,7 @@ public final class EdgeSession implements Live {
         framesInTurn--;
         framesWaiting++;
         waitingBytes += frame.length;
-        if (framesWaiting > EdgeLimits.COMMANDS_IN_FLIGHT_MAX || waitingBytes > EdgeLimits.WAITING_BYTES_MAX) {
+        if (framesWaiting > waitingMax() || waitingBytes > EdgeLimits.WAITING_BYTES_MAX) {
             close(Farewell.TOO_MANY_REQUESTS);
             return;
         }
@@ -318,11 +321,16 @@ public final class EdgeSession implements Live {
 
     private void early(Command command) {
         earlyBytes += command.getSerializedSize();
-        if (early.size() < EdgeLimits.COMMANDS_IN_FLIGHT_MAX && earlyBytes <= EdgeLimits.WAITING_BYTES_MAX) {
+        if (early.size() < waitingMax() && earlyBytes <= EdgeLimits.WAITING_BYTES_MAX) {
             early.add(command);
         } else {
             close(Farewell.TOO_MANY_REQUESTS);
         }
+    }
+
+    /** Right after connecting, a client may also send a subscribe for each of its channels. */
+    private int waitingMax() {
+        return EdgeLimits.COMMANDS_IN_FLIGHT_MAX + parts.subscriptionsMax();
     }
 
     private void first(Command command) {
@@ -353,7 +361,7 @@ public final class EdgeSession implements Live {
             String channel = command.getPresenceStats().getChannel();
             named(channel, () -> presence.stats(commandId, channel));
         } else if (command.hasRpc()) {
-            asking.rpc(commandId, command.getRpc());
+            rpcs.call(commandId, command.getRpc());
         } else if (command.hasSubRefresh()) {
             SubRefreshRequest request = command.getSubRefresh();
             named(request.getChannel(), () -> tokens.refresh(commandId, request, channels.get(request.getChannel())));
@@ -491,8 +499,11 @@ public final class EdgeSession implements Live {
             client.refuse(commandId, Refusal.ALREADY_SUBSCRIBED.error());
         } else if (!EdgeSubscription.isKnown(command.getSubscribe().getDelta())) {
             close(Farewell.BAD_REQUEST);
-        } else if (channels.count() >= EdgeLimits.CHANNELS_MAX) {
-            client.refuse(commandId, Refusal.LIMIT_EXCEEDED.error());
+        } else if (channels.count() >= parts.subscriptionsMax()) {
+            client.refuse(
+                    commandId,
+                    Refusal.LIMIT_EXCEEDED.error(
+                            Checks.text("subscriptions", channels.count() + 1, "at most " + parts.subscriptionsMax())));
         } else if (!starts.take(parts.time().nanoTime())) {
             client.refuse(commandId, Refusal.TOO_MANY_REQUESTS.error());
         } else {

@@ -6,6 +6,7 @@ import dev.skein.proto.node.v1.EdgeChannel;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.audit.Audit;
+import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.hook.Hooks;
@@ -43,11 +44,16 @@ public final class EdgeSessions implements GatewayCalls {
 
     /** @param access who may come in; empty: everybody */
     public EdgeSessions(MessagingServices messaging, Optional<AccessControl> access, Audit audit) {
-        this(messaging, access, audit, Hooks.NONE);
+        this(messaging, access, audit, Hooks.NONE, EdgeConfig.SUBSCRIPTIONS_DEFAULT);
     }
 
-    public EdgeSessions(MessagingServices messaging, Optional<AccessControl> access, Audit audit, Hooks hooks) {
-        parts = new EdgeParts(messaging, access, audit, hooks);
+    public EdgeSessions(
+            MessagingServices messaging,
+            Optional<AccessControl> access,
+            Audit audit,
+            Hooks hooks,
+            int subscriptionsMax) {
+        parts = new EdgeParts(messaging, access, audit, hooks, subscriptionsMax);
         shared = new EdgeSession.Shared(parts, audience, new PushCaches(), this::ended);
         registry = messaging.sessions();
         open = registry.newGroup(SWEEP_MILLIS);

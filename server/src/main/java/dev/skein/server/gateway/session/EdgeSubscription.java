@@ -66,6 +66,7 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
     private final Asker asker;
     private final long createdNanos;
     private Terms terms;
+    private @Nullable String fullName;
 
     /** Null unless the subscribe hook was asked. */
     private @Nullable SubscriptionHooks hooks;
@@ -113,7 +114,7 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
 
         void forget(EdgeSubscription subscription);
 
-        /** The subscribe command has its response, so later commands for the channel may run. */
+        /** The subscribe command is answered or resuming, so later commands for the channel may run. */
         void answered(String channel);
 
         EdgePresence presence();
@@ -137,12 +138,15 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
 
     /** With its namespace. */
     private String fullName() {
-        return ChannelName.parse(PrivateChannels.normalize(channel())).full();
+        if (fullName == null) {
+            fullName = ChannelName.parse(PrivateChannels.normalize(channel())).full();
+        }
+        return fullName;
     }
 
-    /** Whether it has begun, and is of that channel. */
-    boolean isLive(String fullName) {
-        return phase == Phase.LIVE && fullName().equals(fullName);
+    /** Whether the client counts as a subscriber of that channel. */
+    boolean admitsTo(String fullName) {
+        return (phase == Phase.LIVE || isResuming()) && fullName().equals(fullName);
     }
 
     /** Whether its token is valid now and grants the permission. */
@@ -227,6 +231,9 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
     private void begin(ChannelRules rules) {
         granted = rules.grant(request, terms.claims());
         recovering = granted.recovers();
+        if (recovering) {
+            channels.answered(channel());
+        }
         OptionalLong epoch = Publications.epoch(request.getEpoch());
         if (!request.getRecover()) {
             start(Start.newBuilder().setLatest(true));
@@ -446,6 +453,11 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
     /** Whether the subscribe has not been answered yet. */
     boolean isStarting() {
         return phase == Phase.STARTING || phase == Phase.PROVING;
+    }
+
+    /** Whether it is approved and has a position, so that it cannot miss what is published before its answer. */
+    boolean isResuming() {
+        return isStarting() && recovering;
     }
 
     /** Fails a subscribe that is still unanswered shortly before the SDKs' timeout. They retry this error. */

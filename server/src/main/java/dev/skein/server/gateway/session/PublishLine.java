@@ -4,10 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.ChannelMessages;
 import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.edge.v1.HookResult;
-import dev.skein.proto.edge.v1.PublishRequest;
-import dev.skein.proto.edge.v1.PublishResult;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
@@ -24,10 +23,12 @@ import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,24 +56,22 @@ final class PublishLine {
     private int oneByOne;
 
     /** @param approval the publish hook's result; null if no hook was asked */
-    private record Waiting(
-            int commandId, PublishRequest request, @Nullable HookResult approval, String messageId, long sinceNanos) {
+    private record Waiting(ClientPublish request, @Nullable HookResult approval, String messageId, long sinceNanos) {
 
         boolean isEphemeral() {
-            return approval != null && approval.getSkipHistory();
+            return request.ephemeral() || (approval != null && approval.getSkipHistory());
         }
 
         /** A section is ephemeral as a whole, and ids that the backend chose may repeat. */
         boolean goesAlone() {
-            return approval != null
-                    && (approval.getSkipHistory()
-                            || !approval.getIdempotencyKey().isEmpty());
+            return isEphemeral()
+                    || (approval != null && !approval.getIdempotencyKey().isEmpty());
         }
     }
 
     /** Hears of each publish's end, in order. */
     interface Answered {
-        void answered(PublishRequest request, Reply reply);
+        void answered(ClientPublish request, Reply reply);
     }
 
     PublishLine(EdgeParts parts, SessionParts session, Publisher publisher, String channel, Answered answered) {
@@ -84,11 +83,12 @@ final class PublishLine {
     }
 
     /** @param approval the publish hook's result; null if no hook was asked */
-    void add(int commandId, PublishRequest request, @Nullable HookResult approval) {
+    void add(ClientPublish request, @Nullable HookResult approval) {
         String key = approval == null ? "" : approval.getIdempotencyKey();
-        String messageId = key.isEmpty() ? UUID.randomUUID().toString() : key;
+        Numbering numbering = request.numbering();
+        String ownId = numbering == null ? UUID.randomUUID().toString() : numbering.messageId();
         waiting.add(new Waiting(
-                commandId, request, approval, messageId, parts.time().nanoTime()));
+                request, approval, key.isEmpty() ? ownId : key, parts.time().nanoTime()));
         next();
     }
 
@@ -128,10 +128,12 @@ final class PublishLine {
 
     private int batchSize() {
         int count = 0;
+        ClientPublish previous = null;
         for (Waiting each : waiting) {
-            if (each.goesAlone()) {
+            if (each.goesAlone() || (previous != null && !each.request.follows(previous))) {
                 break;
             }
+            previous = each.request;
             count++;
         }
         return Math.max(1, count);
@@ -182,7 +184,7 @@ final class PublishLine {
                     session.credential().caller(),
                     () -> each.approval != null
                             || session.client().subscriptions().follows(channel),
-                    each.request.getData());
+                    each.request.data());
             if (unruly != null) {
                 return unruly;
             }
@@ -193,9 +195,9 @@ final class PublishLine {
     private SectionView section(List<Waiting> together) {
         ChannelMessages.Builder messages = ChannelMessages.newBuilder().setChannel(PrivateChannels.normalize(channel));
         for (Waiting each : together) {
-            String messageId = each.isEphemeral() ? "" : each.messageId;
+            String messageId = each.isEphemeral() && each.request.numbering() == null ? "" : each.messageId;
             MessageBody body =
-                    Publications.body(each.request.getData(), session.client().info(channel), messageId);
+                    Publications.body(each.request.data(), session.client().info(channel), messageId);
             messages.addMessages(
                     each.approval == null
                             ? body
@@ -205,12 +207,15 @@ final class PublishLine {
                                             .build(),
                                     each.approval.getTagsMap()));
         }
-        Section section = Section.newBuilder()
+        Section.Builder section = Section.newBuilder()
                 .addChannels(messages)
-                .setEphemeral(together.get(0).isEphemeral())
-                .build();
+                .setEphemeral(together.get(0).isEphemeral());
+        Numbering numbering = together.get(0).request.numbering();
+        if (numbering != null) {
+            numbering.applyTo(section);
+        }
         try {
-            return SectionView.of(section.toByteString());
+            return SectionView.of(section.build().toByteString());
         } catch (InvalidProtocolBufferException impossible) {
             throw new IllegalStateException(impossible);
         }
@@ -220,7 +225,9 @@ final class PublishLine {
         if (outcome instanceof PublishOutcome.Refused refused) {
             refuse(count, refused.error());
         } else {
-            answer(count, Reply.newBuilder().setPublish(PublishResult.getDefaultInstance()));
+            Iterator<Receipt> receipts =
+                    ((PublishOutcome.Accepted) outcome).receipts().iterator();
+            answer(count, request -> request.reply(receipts.next()));
         }
     }
 
@@ -234,15 +241,18 @@ final class PublishLine {
         if (definite && count > 1) {
             oneByOne = count;
         } else {
-            answer(count, Reply.newBuilder().setError(error));
+            answer(count, request -> Reply.newBuilder()
+                    .setId(request.commandId())
+                    .setError(error)
+                    .build());
         }
     }
 
-    private void answer(int count, Reply.Builder reply) {
+    private void answer(int count, Function<ClientPublish, Reply> reply) {
         for (int i = 0; i < count && !closed; i++) {
             oneByOne = Math.max(0, oneByOne - 1);
             Waiting one = waiting.remove();
-            answered.answered(one.request, reply.setId(one.commandId).build());
+            answered.answered(one.request, reply.apply(one.request));
         }
     }
 }

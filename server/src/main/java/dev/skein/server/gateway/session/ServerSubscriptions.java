@@ -8,7 +8,6 @@ import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.ChannelClaims;
 import dev.skein.server.access.token.ConnectionClaims;
 import dev.skein.server.gateway.channel.ChannelRules;
-import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.peer.locate.ShardMap;
@@ -61,7 +60,7 @@ final class ServerSubscriptions {
         ofToken = claims.channels().keySet();
         opening = wanting;
         List<String> asked = session.client().codec().isOneWay() ? asked(connect) : List.of();
-        if (ofToken.size() + asked.size() > EdgeLimits.CHANNELS_MAX) {
+        if (ofToken.size() + asked.size() > channels.countMax()) {
             session.client().close(Farewell.CHANNEL_LIMIT);
         } else if (!connect.getSubsMap().values().stream()
                 .allMatch(each -> EdgeSubscription.isKnown(each.getDelta()))) {

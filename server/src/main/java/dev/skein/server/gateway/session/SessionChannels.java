@@ -48,6 +48,10 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
         return channels.size();
     }
 
+    int countMax() {
+        return parts.subscriptionsMax();
+    }
+
     @Nullable
     EdgeSubscription get(String channel) {
         return channels.get(channel);
@@ -62,12 +66,12 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
         } catch (IllegalArgumentException malformed) {
             return false;
         }
-        return channels.values().stream().anyMatch(each -> each.isLive(full));
+        return channels.values().stream().anyMatch(each -> each.admitsTo(full));
     }
 
     @Override
     public boolean grants(Permission permission, String channel) {
-        return channels.values().stream().anyMatch(each -> each.grants(permission) && each.isLive(channel));
+        return channels.values().stream().anyMatch(each -> each.grants(permission) && each.admitsTo(channel));
     }
 
     /** A subscription, not open yet, of a channel that has none. */

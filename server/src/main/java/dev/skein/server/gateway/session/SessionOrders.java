@@ -14,7 +14,6 @@ import dev.skein.proto.node.v1.SubscribeOrder;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.ChannelClaims;
 import dev.skein.server.gateway.channel.EdgeParts;
-import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +53,7 @@ final class SessionOrders {
         if (channels.get(order.getChannel()) != null) {
             return;
         }
-        if (channels.count() >= EdgeLimits.CHANNELS_MAX) {
+        if (channels.count() >= parts.subscriptionsMax()) {
             log.debug(
                     "session {} has reached its subscription limit",
                     session.client().id());

@@ -76,7 +76,7 @@ public final class EdgeUpgrade {
                         "ws://" + request.headers().get(HttpHeaderNames.HOST, "localhost") + target.path(),
                         protocols,
                         WebSocketDecoderConfig.newBuilder()
-                                .maxFramePayloadLength(EdgeLimits.FRAME_BYTES_MAX)
+                                .maxFramePayloadLength(EdgeLimits.SUBSCRIBES_BYTES_MAX)
                                 .allowExtensions(false)
                                 .withUTF8Validator(false)
                                 .build())
@@ -117,7 +117,7 @@ public final class EdgeUpgrade {
             ClientRequest opening,
             Optional<byte[]> first) {
         context.pipeline()
-                .addLast("frames", new WebSocketFrameAggregator(EdgeLimits.FRAME_BYTES_MAX))
+                .addLast("frames", new WebSocketFrameAggregator(EdgeLimits.SUBSCRIBES_BYTES_MAX))
                 .addLast("session", transport);
         context.pipeline().remove(RequestDeadline.class);
         context.pipeline().remove(context.handler());

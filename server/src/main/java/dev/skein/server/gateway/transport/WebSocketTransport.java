@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.transport;
 
+import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
@@ -61,7 +62,12 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
         if (frame instanceof TextWebSocketFrame && !ByteBufUtil.isText(frame.content(), StandardCharsets.UTF_8)) {
             close(WebSocketCloseStatus.INVALID_PAYLOAD_DATA.code(), "text frame is not UTF-8");
         } else if (frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame) {
-            received(ByteBufUtil.getBytes(frame.content()));
+            byte[] bytes = ByteBufUtil.getBytes(frame.content());
+            if (bytes.length <= EdgeLimits.FRAME_BYTES_MAX || onlySubscribes(bytes)) {
+                received(bytes);
+            } else {
+                closeTooBig();
+            }
         } else if (frame instanceof PongWebSocketFrame && codec.isOneWay() && session != null) {
             session.ponged();
         } else if (frame instanceof PingWebSocketFrame) {
@@ -120,9 +126,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
         if (failure instanceof TooLongFrameException) {
-            close(
-                    WebSocketCloseStatus.MESSAGE_TOO_BIG.code(),
-                    "message size limit: " + EdgeLimits.FRAME_BYTES_MAX + " bytes");
+            closeTooBig();
         } else if (!(failure instanceof CorruptedWebSocketFrameException)) {
             // Of a corrupt frame the decoder has told the client itself.
             log.debug("a WebSocket failed: {}", failure.toString());
@@ -213,5 +217,21 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     /** Whether or not the client takes the last word. */
     private void closeLater() {
         connection.eventLoop().schedule(() -> connection.close(), EdgeLimits.CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private boolean onlySubscribes(byte[] frame) {
+        try {
+            return codec.decode(frame).stream()
+                    .allMatch(command ->
+                            command.hasSubscribe() && command.getSerializedSize() <= EdgeLimits.FRAME_BYTES_MAX);
+        } catch (BadFrameException malformed) {
+            return false;
+        }
+    }
+
+    private void closeTooBig() {
+        close(
+                WebSocketCloseStatus.MESSAGE_TOO_BIG.code(),
+                "message size limit: " + EdgeLimits.FRAME_BYTES_MAX + " bytes");
     }
 }

@@ -2,6 +2,8 @@ package dev.skein.server.peer.locate;
 
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.proto.client.v1.RegionRoute;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,5 +27,15 @@ public interface Neighbours {
     /** The peer address of a gateway-only node. */
     default Optional<String> gatewayAddress(NodeId node) {
         return Optional.ofNullable(gateways().get(node));
+    }
+
+    /** Every region with its health and its nodes, in the order in which a client should try them. */
+    default List<RegionRoute> routes(String client) {
+        return List.of();
+    }
+
+    /** Where browsers reach a node, if they may be told. */
+    default Optional<String> edgeAddress(String node) {
+        return Optional.empty();
     }
 }

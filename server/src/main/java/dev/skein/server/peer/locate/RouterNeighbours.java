@@ -3,6 +3,8 @@ package dev.skein.server.peer.locate;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.client.v1.RegionRoute;
+import dev.skein.proto.client.v1.ResolveRequest;
 import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.router.RouterNode;
 import dev.skein.router.RouterNode.MemberState;
@@ -21,7 +23,7 @@ public final class RouterNeighbours implements Neighbours {
     private final RouterNode router;
     private final String ownRegion;
     private final TimeSource time;
-    private volatile Doubts doubts = new Doubts(Set.of(), Map.of(), 0, true);
+    private volatile Doubts doubts = new Doubts(Set.of(), Map.of(), Map.of(), 0, true);
 
     public RouterNeighbours(RouterNode router, String ownRegion, TimeSource time) {
         this.router = router;
@@ -51,6 +53,20 @@ public final class RouterNeighbours implements Neighbours {
         return snapshot().gateways;
     }
 
+    @Override
+    public List<RegionRoute> routes(String client) {
+        return router.resolve(ResolveRequest.newBuilder()
+                        .setClientId(client)
+                        .setClientRegion(ownRegion)
+                        .build())
+                .getRegionsList();
+    }
+
+    @Override
+    public Optional<String> edgeAddress(String node) {
+        return Optional.ofNullable(snapshot().edges.get(node));
+    }
+
     /** Looked up at most once per interval: this is asked for every read. */
     private Doubts snapshot() {
         Doubts present = doubts;
@@ -68,11 +84,17 @@ public final class RouterNeighbours implements Neighbours {
                             || member.record().getFallsBehind())
                     .map(member -> member.record().getNode())
                     .collect(Collectors.toSet());
-            present = new Doubts(nodes, gateways, now, false);
+            Map<String, String> edges = members.stream()
+                    .map(RouterNode.MemberView::record)
+                    .filter(record ->
+                            record.getEdgeListed() && !record.getEdgeAddress().isEmpty())
+                    .collect(Collectors.toUnmodifiableMap(MemberRecord::getNode, MemberRecord::getEdgeAddress));
+            present = new Doubts(nodes, gateways, edges, now, false);
             doubts = present;
         }
         return present;
     }
 
-    private record Doubts(Set<String> nodes, Map<NodeId, String> gateways, long atNanos, boolean none) {}
+    private record Doubts(
+            Set<String> nodes, Map<NodeId, String> gateways, Map<String, String> edges, long atNanos, boolean none) {}
 }

@@ -11,6 +11,7 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.keys.AccessFileException;
 import dev.skein.server.audit.Audit;
+import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Farewell;
@@ -166,7 +167,8 @@ class HookRefreshTest {
                 return work.get();
             }
         };
-        session = new EdgeSessions(messaging, Optional.of(access), audit, backend.hooks)
+        session = new EdgeSessions(
+                        messaging, Optional.of(access), audit, backend.hooks, EdgeConfig.SUBSCRIPTIONS_DEFAULT)
                 .open(client, ClientRequest.NONE)
                 .orElseThrow();
         say("{'id':1,'connect':{}}");

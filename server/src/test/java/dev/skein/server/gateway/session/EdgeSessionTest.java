@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.skein.core.NodeId;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.audit.Audit;
+import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Codecs;
@@ -142,7 +143,7 @@ class EdgeSessionTest {
     @Test
     void framesThatWaitForTheirTurnAreLimited() {
         client.open();
-        for (int i = 0; i < EdgeLimits.COMMANDS_IN_FLIGHT_MAX; i++) {
+        for (int i = 0; i < EdgeLimits.COMMANDS_IN_FLIGHT_MAX + EdgeConfig.SUBSCRIPTIONS_DEFAULT; i++) {
             client.session.received(utf8(CONNECT));
         }
         assertEquals(0, client.code);

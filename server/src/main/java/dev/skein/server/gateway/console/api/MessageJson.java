@@ -8,6 +8,7 @@ import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.replication.TailMessage;
+import dev.skein.wire.Authors;
 import java.util.HexFormat;
 import java.util.Locale;
 
@@ -50,6 +51,10 @@ final class MessageJson {
                 .put("id", body.getMessageId())
                 .put("key", body.getKey())
                 .put("ttlMs", body.getTtlMs());
+        Authors.of(body).ifPresent(author -> row.putObject("author")
+                .put("user", author.getUser())
+                .put("client", author.getClient())
+                .set("info", bytes(author.getConnInfo(), bytesMax / HEADER_SHARE)));
         ArrayNode headers = row.putArray("headers");
         for (Header header : body.getHeadersList()) {
             headers.add(bytes(header.getValue(), bytesMax / HEADER_SHARE).put("name", header.getKey()));

@@ -1,0 +1,50 @@
+package dev.skein.server.gateway.api;
+
+import com.google.protobuf.Empty;
+import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.TokenRevocation;
+import dev.skein.proto.edge.v1.ApiRevokeTokensRequest;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.replication.control.RevocationRules;
+import dev.skein.server.access.Caller;
+import dev.skein.server.gateway.protocol.Refusal;
+import dev.skein.server.peer.PeerErrors;
+import dev.skein.server.runtime.loop.Loops;
+import java.util.concurrent.CompletableFuture;
+
+/** The server API's {@code revoke_tokens}. Called on event loops. */
+record ApiRevocations(Loops loops, TokenRevoker revoker) {
+
+    CompletableFuture<ApiAnswer> revoke(Caller caller, ApiRevokeTokensRequest request) {
+        Error denied = caller.mayOperate();
+        if (denied != null) {
+            return ApiAnswer.refused(denied);
+        }
+        try {
+            return revoker.revoke(revocation(request), caller)
+                    .handleAsync(
+                            (done, failure) -> failure == null
+                                    ? new ApiAnswer.Result(Empty.getDefaultInstance())
+                                    : new ApiAnswer.Refused(Refusal.of(PeerErrors.ofWrite(failure))),
+                            loops.here(0)::execute);
+        } catch (IllegalArgumentException invalid) {
+            return ApiAnswer.badRequest(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private static TokenRevocation revocation(ApiRevokeTokensRequest request) {
+        boolean byId = !request.getId().isEmpty();
+        Checks.check(byId == request.getUser().isEmpty(), "id and user", byId ? "both" : "neither", "one of them");
+        Checks.check(byId || request.getExpireAt() == 0, "expire_at", request.getExpireAt(), "none with user");
+        TokenRevocation revocation = TokenRevocation.newBuilder()
+                .setTokenId(request.getId())
+                .setSubject(request.getUser())
+                .setExpiresMs(ApiFields.millis("expire_at", request.getExpireAt()))
+                .build();
+        String problem = RevocationRules.problem(revocation);
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
+        return revocation;
+    }
+}

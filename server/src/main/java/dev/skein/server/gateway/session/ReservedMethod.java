@@ -1,0 +1,73 @@
+package dev.skein.server.gateway.session;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import dev.skein.proto.edge.v1.RPCRequest;
+import dev.skein.proto.edge.v1.RPCResult;
+import dev.skein.proto.edge.v1.Reply;
+import dev.skein.proto.edge.v1.RpcHistoryRequest;
+import dev.skein.server.gateway.protocol.BadFrameException;
+import dev.skein.server.gateway.protocol.Codecs;
+import dev.skein.server.gateway.protocol.JsonFields;
+import org.jspecify.annotations.Nullable;
+
+/** The RPC methods that the gateway answers itself, and their JSON. See {@code rpc.proto}. */
+enum ReservedMethod {
+    PUBLISH("skein.publish"),
+    HISTORY("skein.history"),
+    GATEWAYS("skein.gateways"),
+    PING("skein.ping");
+
+    private final String method;
+
+    ReservedMethod(String method) {
+        this.method = method;
+    }
+
+    /** Null for a method that a hook answers. */
+    static @Nullable ReservedMethod of(RPCRequest request) {
+        for (ReservedMethod each : values()) {
+            if (each.method.equals(request.getMethod())) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /** The channel that an RPC concerns; empty if it has none, or is malformed. */
+    static String channelOf(RPCRequest request) {
+        ReservedMethod method = of(request);
+        if (method != PUBLISH && method != HISTORY) {
+            return "";
+        }
+        RpcHistoryRequest.Builder onlyChannel = RpcHistoryRequest.newBuilder();
+        try {
+            Codecs.JSON.read(request.getData().toByteArray(), onlyChannel);
+            return onlyChannel.getChannel();
+        } catch (BadFrameException refusedWhenItRuns) {
+            return "";
+        }
+    }
+
+    /** Reads a request. An unknown field is refused: a misspelt one would silently drop a guarantee. */
+    static <B extends Message.Builder> B read(RPCRequest request, B into) throws BadFrameException {
+        Codecs.JSON.read(request.getData().toByteArray(), into, (message, name, isNull) -> {
+            Descriptor type = message.getDescriptorForType();
+            FieldDescriptor field = type.findFieldByName(name);
+            if (field == null) {
+                throw new IllegalArgumentException(JsonFields.unknown(name, type));
+            }
+            return field;
+        });
+        return into;
+    }
+
+    static Reply reply(int commandId, Message result) {
+        return Reply.newBuilder()
+                .setId(commandId)
+                .setRpc(RPCResult.newBuilder().setData(ByteString.copyFrom(Codecs.JSON.write(result))))
+                .build();
+    }
+}

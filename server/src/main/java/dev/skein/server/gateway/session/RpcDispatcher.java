@@ -1,0 +1,93 @@
+package dev.skein.server.gateway.session;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
+import dev.skein.proto.edge.v1.RPCRequest;
+import dev.skein.proto.edge.v1.RpcHistoryRequest;
+import dev.skein.proto.edge.v1.RpcHistoryResult;
+import dev.skein.proto.edge.v1.RpcPublishRequest;
+import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.channel.Histories;
+import dev.skein.server.gateway.protocol.BadFrameException;
+import dev.skein.server.gateway.protocol.Codecs;
+import dev.skein.server.gateway.protocol.EdgeLimits;
+import dev.skein.server.gateway.protocol.Publications;
+import dev.skein.server.gateway.protocol.Refusal;
+
+/** Checks and runs the {@link ReservedMethod}s, and passes other RPCs on to the hook. Used on the session's loop. */
+record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
+
+    void call(int commandId, RPCRequest request) {
+        ReservedMethod method = ReservedMethod.of(request);
+        if (method == null) {
+            asking.rpc(commandId, request);
+            return;
+        }
+        try {
+            switch (method) {
+                case PUBLISH ->
+                    publish(
+                            commandId,
+                            ReservedMethod.read(request, RpcPublishRequest.newBuilder())
+                                    .build());
+                case HISTORY ->
+                    history(
+                            commandId,
+                            ReservedMethod.read(request, RpcHistoryRequest.newBuilder())
+                                    .build());
+                case GATEWAYS ->
+                    reply(commandId, GatewayList.of(parts, session.client().id()));
+                case PING -> reply(commandId, Empty.getDefaultInstance());
+            }
+        } catch (BadFrameException | IllegalArgumentException invalid) {
+            session.client().refuse(commandId, Refusal.BAD_REQUEST.error(String.valueOf(invalid.getMessage())));
+        }
+    }
+
+    private void publish(int commandId, RpcPublishRequest request) {
+        requireChannel(request.getChannel());
+        ClientPublish publish =
+                ClientPublish.of(commandId, request, session.credential().user());
+        int level = parts.shards().featureLevel();
+        if (publish.numbering() != null && level < FeatureLevel.COMBINED) {
+            String text = Checks.text("feature level of the cluster", level, FeatureLevel.COMBINED + " for a producer");
+            session.client().refuse(commandId, Refusal.NOT_AVAILABLE.error(text));
+        } else {
+            asking.publish(publish);
+        }
+    }
+
+    private void history(int commandId, RpcHistoryRequest request) {
+        requireChannel(request.getChannel());
+        int limit = request.getLimit();
+        Checks.check(limit >= 0 && limit <= EdgeLimits.HISTORY_MAX, "limit", limit, "1 to " + EdgeLimits.HISTORY_MAX);
+        Checks.check(request.getBefore() >= 0, "before", request.getBefore(), "an offset");
+        Checks.check(request.getIncludes() >= 0, "includes", request.getIncludes(), "an offset");
+        asking.read(
+                commandId,
+                request.getChannel(),
+                () -> new Histories(parts).read(request),
+                page -> reply(commandId, result(page)));
+    }
+
+    private static RpcHistoryResult result(Histories.Answer.Page page) {
+        RpcHistoryResult.Builder result = RpcHistoryResult.newBuilder()
+                .setEpoch(Publications.epoch(page.extent().epoch()))
+                .setOffset(page.extent().lastSerial())
+                .setBefore(page.nextSerial() == 0 ? 0 : page.nextSerial() + 1);
+        Lists.reverse(page.publications())
+                .forEach(each -> result.addPublications(Publications.forApi(each, Codecs.JSON)));
+        return result.build();
+    }
+
+    private static void requireChannel(String channel) {
+        Checks.check(!channel.isEmpty(), "channel", "missing", "a channel");
+    }
+
+    private void reply(int commandId, Message result) {
+        session.client().reply(ReservedMethod.reply(commandId, result));
+    }
+}
