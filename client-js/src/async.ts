@@ -1,0 +1,74 @@
+const TOKEN_TIMEOUT_MS = 10_000;
+
+/** A promise that is settled from outside. It is no error if nobody awaits it. */
+export class Deferred<T> {
+  resolve!: (value: T) => void;
+  reject!: (error: Error) => void;
+  readonly promise = new Promise<T>((resolve, reject) => {
+    this.resolve = resolve;
+    this.reject = reject;
+  });
+
+  constructor() {
+    this.promise.catch(() => undefined);
+  }
+}
+
+/** One pending action; setting another replaces it. */
+export class Timer {
+  #handle?: ReturnType<typeof setTimeout>;
+
+  set(delayMs: number, action: () => void): void {
+    this.clear();
+    this.#handle = setTimeout(action, Math.max(0, delayMs));
+  }
+
+  clear(): void {
+    clearTimeout(this.#handle);
+  }
+}
+
+/** Runs a limited number of tasks at a time, in order. */
+export class Semaphore {
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(private free: number) {}
+
+  async run<T>(task: () => Promise<T>): Promise<T> {
+    if (this.free-- <= 0) {
+      await new Promise<void>((start) => this.#waiting.push(start));
+    }
+    try {
+      return await task();
+    } finally {
+      this.free++;
+      this.#waiting.shift()?.();
+    }
+  }
+}
+
+/** Exponential backoff with jitter, from about 40 ms. */
+export function backoffMs(failures: number, maxMs: number): number {
+  return Math.min(maxMs, 50 * 2 ** failures) * (0.5 + Math.random() / 2);
+}
+
+/** The application's backend may be in a region that has gone silent. */
+export async function fetchToken(source: () => Promise<string>): Promise<string> {
+  const timeout = new Deferred<string>();
+  const timer = new Timer();
+  timer.set(TOKEN_TIMEOUT_MS, () => timeout.reject(new Error(`no token within ${TOKEN_TIMEOUT_MS} ms`)));
+  try {
+    return await Promise.race([source(), timeout.promise]);
+  } finally {
+    timer.clear();
+  }
+}
+
+export function sleep(ms: number): Promise<void> {
+  return new Promise((wake) => setTimeout(wake, ms));
+}
+
+/** 128 random bits. Unlike `randomUUID`, this also works on a page without HTTPS. */
+export function randomId(): string {
+  return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
+}

@@ -1,0 +1,188 @@
+import { backoffMs, Deferred, randomId, Timer } from './async.js';
+import { ErrorCode, SkeinError, toError } from './errors.js';
+import { type Receipt, sizeOf, toReceipt, type WireReceipt } from './messages.js';
+
+/** Messages of one channel that are in flight together. */
+const WINDOW = 64;
+const WINDOW_BYTES = 64 * 1024;
+const RETRY_MS_MAX = 2_000;
+
+/** A message as it is stored until its outcome is known. */
+export interface StoredMessage {
+  channel: string;
+  data: unknown;
+  producer: string;
+  sequence: number;
+  deadlineMs: number;
+}
+
+export interface Entry {
+  readonly message: StoredMessage;
+  readonly receipt: Deferred<Receipt>;
+  /** An attempt may have taken effect, so the message must keep its producer and sequence. */
+  inDoubt: boolean;
+  /** It is from an earlier page. This one may not have the subscription yet that permits it. */
+  readonly restored?: boolean;
+}
+
+export type Send = (request: object) => Promise<WireReceipt>;
+
+export interface LaneOwner {
+  /** Undefined while nothing can be sent to the channel. */
+  sender(channel: string): Send | undefined;
+  isSubscribed(channel: string): boolean;
+  /** Stores the entries. Called before a change has any effect outside. */
+  save(): void;
+  /** Whether another page may send them too: a duplicated tab, or the next page while this one is suspended. */
+  readonly shared: boolean;
+}
+
+/**
+ * One channel's unanswered messages, in order. The shard takes each sequence once, and only after the one before it,
+ * so a resend can neither duplicate nor overtake. A message that fails leaves a gap in the sequences, and those behind
+ * it continue under a new producer.
+ */
+export class Lane {
+  readonly entries: Entry[] = [];
+  /** Of the last receipt. */
+  lastSerial = 0;
+  readonly #timer = new Timer();
+  #producer = randomId();
+  #sequence = 0;
+  #inFlight = 0;
+  #failures = 0;
+  #lastError = 'not connected';
+
+  constructor(
+    private readonly channel: string,
+    private readonly owner: LaneOwner,
+  ) {}
+
+  add(data: unknown, deadlineMs: number): Promise<Receipt> {
+    const receipt = new Deferred<Receipt>();
+    const message = { channel: this.channel, data, deadlineMs, ...this.#nextNumber() };
+    this.entries.push({ message, receipt, inDoubt: false });
+    this.owner.save();
+    if (this.entries.length === 1) {
+      this.resume();
+    }
+    return receipt.promise;
+  }
+
+  /** Takes a message of an earlier page. New ones never share its producer, because a duplicated tab has it too. */
+  restore(message: StoredMessage): void {
+    this.entries.push({ message, receipt: new Deferred(), inDoubt: true, restored: true });
+    this.#timer.set(0, () => this.resume());
+  }
+
+  /** Sends what can be sent now. */
+  resume(): void {
+    if (this.#inFlight > 0) {
+      return;
+    }
+    this.#timer.clear();
+    while (this.entries[0] && this.entries[0].message.deadlineMs <= Date.now()) {
+      this.doubtIfShared();
+      this.#failFirst(new SkeinError(ErrorCode.timeout, `publish timed out: ${this.#lastError}`));
+    }
+    const first = this.entries[0]?.message;
+    const send = this.owner.sender(this.channel);
+    if (first && send) {
+      void this.#sendWindow(first, send);
+    } else if (first) {
+      this.#timer.set(first.deadlineMs - Date.now(), () => this.resume());
+    }
+  }
+
+  doubtIfShared(): void {
+    this.entries.forEach((entry) => (entry.inDoubt ||= this.owner.shared));
+  }
+
+  close(error: SkeinError): void {
+    this.#timer.clear();
+    this.doubtIfShared();
+    this.entries.splice(0).forEach((entry, index) => fail(entry, error, index < this.#inFlight));
+  }
+
+  async #sendWindow(first: StoredMessage, send: Send): Promise<void> {
+    // After a failure, one message finds out whether it is over.
+    let bytes = 0;
+    const window = this.entries
+      .slice(0, this.#failures > 1 ? 1 : WINDOW)
+      .filter(({ message }) => message.producer === first.producer)
+      .filter(({ message }) => (bytes += sizeOf(message.data)) <= WINDOW_BYTES || message === first);
+    this.#inFlight = window.length;
+    const attempts = window.map(async (entry) => {
+      const { channel, data, producer, sequence } = entry.message;
+      const outcome = await send({ channel, data, producer, sequence, confirmed: first.sequence - 1 })
+        .then(toReceipt, toError);
+      entry.inDoubt ||= !(outcome instanceof SkeinError) || outcome.outcomeUnknown;
+      return outcome;
+    });
+    const outcomes = await Promise.all(attempts);
+    this.#inFlight = 0;
+    if (this.entries.length > 0) {
+      this.#settle(outcomes);
+    }
+  }
+
+  #settle(outcomes: (Receipt | SkeinError)[]): void {
+    for (const outcome of outcomes) {
+      if (outcome instanceof SkeinError) {
+        this.#refused(outcome);
+        return;
+      }
+      this.entries.shift()?.receipt.resolve(outcome);
+      this.lastSerial = outcome.serial || this.lastSerial;
+      this.#failures = 0;
+    }
+    this.owner.save();
+    this.resume();
+  }
+
+  #refused(error: SkeinError): void {
+    if (error.code === ErrorCode.outOfSequence && !this.entries[0]?.inDoubt) {
+      // The shard has forgotten an idle producer.
+      this.#renumber(0);
+    } else if (!error.temporary && !this.#awaitsSubscription(error)) {
+      this.#failFirst(error);
+      this.resume();
+      return;
+    }
+    this.owner.save();
+    this.#lastError = error.message;
+    this.#timer.set(backoffMs(this.#failures++, RETRY_MS_MAX), () => this.resume());
+  }
+
+  #awaitsSubscription({ code }: SkeinError): boolean {
+    const restored = this.entries[0]?.restored === true;
+    return code === ErrorCode.permissionDenied && restored && !this.owner.isSubscribed(this.channel);
+  }
+
+  #failFirst(error: SkeinError): void {
+    const first = this.entries.shift();
+    if (first) {
+      // If its sequence was certainly never used, neither were those behind it.
+      this.#renumber(first.inDoubt ? this.entries.map(({ inDoubt }) => inDoubt).lastIndexOf(true) + 1 : 0);
+      this.owner.save();
+      fail(first, error, false);
+    }
+  }
+
+  #renumber(from: number): void {
+    this.#producer = randomId();
+    this.#sequence = 0;
+    for (const entry of this.entries.slice(from)) {
+      Object.assign(entry.message, this.#nextNumber());
+      entry.inDoubt = false;
+    }
+  }
+
+  #nextNumber(): Pick<StoredMessage, 'producer' | 'sequence'> {
+    return { producer: this.#producer, sequence: ++this.#sequence };
+  }
+}
+
+function fail(entry: Entry, { code, message }: SkeinError, inFlight: boolean): void {
+  entry.receipt.reject(new SkeinError(code, message, { outcomeUnknown: entry.inDoubt || inFlight }));
+}

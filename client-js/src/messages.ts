@@ -1,0 +1,121 @@
+import { check } from './errors.js';
+
+/** A place in a channel: everything up to and including the serial. */
+export interface Position {
+  epoch: string;
+  serial: number;
+}
+
+/** Who published a message, or is in a channel. The gateway sets it, so a client cannot forge it. */
+export interface Author {
+  /** Empty for a guest. */
+  user: string;
+  /** The id of the connection. */
+  client: string;
+  /** From the connection's token or the connect hook. */
+  info?: unknown;
+  /** From the subscription's token or the subscribe hook. */
+  channelInfo?: unknown;
+}
+
+export interface Message<T = unknown> {
+  /** 0 for an ephemeral message. */
+  serial: number;
+  ephemeral: boolean;
+  time: Date;
+  data: T;
+  /** In a page, in place of `data` that is not JSON. */
+  base64?: string;
+  /** Absent if a backend published it. */
+  author?: Author;
+  key?: string;
+  tags: Record<string, string>;
+}
+
+/** Proof that a quorum has stored a message. */
+export interface Receipt extends Position {
+  time: Date;
+  /** An earlier attempt had stored it. */
+  duplicate: boolean;
+}
+
+export interface Page<T = unknown> {
+  /** Oldest first. */
+  messages: Message<T>[];
+  /** The end of the channel when the page was read. Subscribe after it. */
+  position: Position;
+  /** Asks for the next older page; absent at the beginning of the channel. */
+  before?: number;
+}
+
+/** The gateway's JSON, in which zero and empty fields are left out. */
+export interface WirePosition {
+  offset?: number;
+  epoch?: string;
+}
+
+export interface WireMessage extends WirePosition {
+  time?: number;
+  data?: unknown;
+  b64data?: string;
+  info?: { user: string; client: string; conn_info?: unknown; chan_info?: unknown };
+  key?: string;
+  tags?: Record<string, string>;
+}
+
+export interface WireReceipt extends WirePosition {
+  time: number;
+  duplicate?: boolean;
+}
+
+export interface WirePage extends WirePosition {
+  publications?: WireMessage[];
+  before?: number;
+}
+
+/** The gateway closes a connection for good after a frame of more than 64 KiB. */
+const DATA_BYTES_MAX = 60 * 1024;
+const CHANNEL_LENGTH_MAX = 255;
+
+export function checkChannel(channel: string): void {
+  const valid = typeof channel === 'string' && channel !== '' && channel.length <= CHANNEL_LENGTH_MAX;
+  check(valid, 'channel', channel === '' ? 'empty' : channel, `a name of 1 to ${CHANNEL_LENGTH_MAX} characters`);
+}
+
+export function sizeOf(data: unknown): number {
+  return new TextEncoder().encode(JSON.stringify(data)).length;
+}
+
+/** A checked copy, so that every attempt sends the same bytes. */
+export function copyData(data: unknown): unknown {
+  const json = JSON.stringify(data) as string | undefined;
+  check(json !== undefined, 'data', typeof data, 'a JSON value');
+  const bytes = sizeOf(data);
+  check(bytes <= DATA_BYTES_MAX, 'data', `${bytes} bytes`, `at most ${DATA_BYTES_MAX}`);
+  return JSON.parse(json);
+}
+
+export function toPosition(wire: WirePosition): Position {
+  return { epoch: wire.epoch ?? '', serial: wire.offset ?? 0 };
+}
+
+export function toReceipt(wire: WireReceipt): Receipt {
+  return { ...toPosition(wire), time: new Date(wire.time), duplicate: wire.duplicate ?? false };
+}
+
+export function toMessage<T>({ offset, time, data, b64data, info, key, tags }: WireMessage): Message<T> {
+  return {
+    serial: offset ?? 0,
+    ephemeral: !offset,
+    time: new Date(time ?? 0),
+    data: data as T,
+    base64: b64data,
+    author: info && { user: info.user, client: info.client, info: info.conn_info, channelInfo: info.chan_info },
+    key,
+    tags: tags ?? {},
+  };
+}
+
+export function toPage<T>(wire: WirePage): Page<T> {
+  return { messages: (wire.publications ?? []).map(toMessage<T>), position: toPosition(wire), before: wire.before };
+}

@@ -1,0 +1,132 @@
+import { check, ErrorCode, SkeinError } from './errors.js';
+import { type Entry, Lane, type LaneOwner, type StoredMessage } from './lane.js';
+import type { Receipt } from './messages.js';
+
+const PENDING_MAX = 10_000;
+/** Idle lanes are kept because each new producer costs its shard some rows for a week. */
+const LANES_KEPT = 2_048;
+/** Well within the seven days for which a shard remembers a producer. */
+const TIMEOUT_MS_MAX = 86_400_000;
+
+export interface OutboxOptions {
+  /**
+   * Keeps unanswered messages across a page reload. Pass `sessionStorage`, which no other tab writes, and the name of
+   * the signed-in user, so that the next one does not send them.
+   */
+  outbox?: { storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>; user: string };
+  /** For how long a message is sent again; 300,000, and at most a day. */
+  publishTimeoutMs?: number;
+}
+
+/** A message whose outcome is not known yet. */
+export interface PendingMessage {
+  channel: string;
+  data: unknown;
+  receipt: Promise<Receipt>;
+}
+
+/** The unanswered messages of all channels, and their stored copy. */
+export class Outbox implements LaneOwner {
+  readonly #lanes = new Map<string, Lane>();
+  readonly #timeoutMs: number;
+  readonly #storage;
+  readonly #key: string;
+  readonly #page: Partial<EventTarget> = globalThis;
+  readonly #hidden = () => this.#lanes.forEach((lane) => lane.doubtIfShared());
+
+  constructor(
+    { outbox, publishTimeoutMs = 300_000 }: OutboxOptions,
+    readonly sender: LaneOwner['sender'],
+    readonly isSubscribed: LaneOwner['isSubscribed'],
+  ) {
+    const inRange = publishTimeoutMs > 0 && publishTimeoutMs <= TIMEOUT_MS_MAX;
+    check(inRange, 'publishTimeoutMs', publishTimeoutMs, `1 to ${TIMEOUT_MS_MAX}`);
+    check(!outbox || typeof outbox.user === 'string', 'outbox.user', outbox?.user, 'the name of the signed-in user');
+    this.#timeoutMs = publishTimeoutMs;
+    this.#storage = outbox?.storage;
+    this.#key = `skein.outbox.1:${outbox?.user ?? ''}`;
+  }
+
+  get shared(): boolean {
+    return this.#storage !== undefined;
+  }
+
+  /** Takes over what an earlier page has left. */
+  restore(): void {
+    this.#page.addEventListener?.('pagehide', this.#hidden);
+    parse(this.#storage?.getItem(this.#key) ?? '[]').forEach((message) => this.#lane(message.channel).restore(message));
+  }
+
+  add(channel: string, data: unknown): Promise<Receipt> {
+    const count = [...this.#lanes.values()].reduce((sum, lane) => sum + lane.entries.length, 1);
+    if (count > PENDING_MAX) {
+      throw new SkeinError(ErrorCode.limitExceeded, `unanswered messages: ${count} (expected: at most ${PENDING_MAX})`);
+    }
+    return this.#lane(channel).add(data, Date.now() + this.#timeoutMs);
+  }
+
+  pending(): PendingMessage[] {
+    return this.#entries().map(({ message: { channel, data }, receipt }) => ({
+      channel,
+      data: structuredClone(data),
+      receipt: receipt.promise,
+    }));
+  }
+
+  /** The serial of this client's last message in a channel; 0 if there is none. */
+  lastSerial(channel: string): number {
+    return this.#lanes.get(channel)?.lastSerial ?? 0;
+  }
+
+  resume(channel: string): void {
+    this.#lanes.get(channel)?.resume();
+  }
+
+  resumeAll(): void {
+    this.#lanes.forEach((lane) => lane.resume());
+  }
+
+  save(): void {
+    try {
+      this.#storage?.setItem(this.#key, JSON.stringify(this.#entries().map(({ message }) => message)));
+    } catch {
+      // The storage is full. An outdated copy could send a message again that was reported as failed.
+      this.#storage?.removeItem(this.#key);
+    }
+  }
+
+  close(error: SkeinError): void {
+    this.#lanes.forEach((lane) => lane.close(error));
+    this.#page.removeEventListener?.('pagehide', this.#hidden);
+    this.#storage?.removeItem(this.#key);
+  }
+
+  #entries(): Entry[] {
+    return [...this.#lanes.values()].flatMap((lane) => lane.entries);
+  }
+
+  #lane(channel: string): Lane {
+    const lane = this.#lanes.get(channel) ?? new Lane(channel, this);
+    this.#lanes.delete(channel);
+    for (const [oldest, { entries }] of this.#lanes) {
+      if (this.#lanes.size < LANES_KEPT) {
+        break;
+      }
+      if (entries.length === 0) {
+        this.#lanes.delete(oldest);
+      }
+    }
+    this.#lanes.set(channel, lane);
+    return lane;
+  }
+}
+
+function parse(json: string): StoredMessage[] {
+  try {
+    return (JSON.parse(json) as StoredMessage[]).filter(
+      ({ channel, deadlineMs }) => typeof channel === 'string' && typeof deadlineMs === 'number',
+    );
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,132 @@
+import { backoffMs, randomId, sleep } from '../async.js';
+import { check, ErrorCode, SkeinError, toError } from '../errors.js';
+import { type Page, type Position, toPage, toPosition, type WirePage, type WirePosition } from '../messages.js';
+
+/** A gateway gives up on a publish after 4.5 s. */
+const ATTEMPT_TIMEOUT_MS = 6_000;
+
+export interface ApiOptions {
+  /** Base URLs, nearest first. The next one is tried when one fails. */
+  gateways: string | readonly string[];
+  apiKey: string;
+  /** For how long a call is retried; 20,000. Keep it well below the namespaces' deduplication window. */
+  timeoutMs?: number;
+}
+
+export interface PublishOptions {
+  /** Deduplicates calls; random by default, which covers this call's own retries. */
+  id?: string;
+  key?: string;
+  tags?: Record<string, string>;
+  ttlMs?: number;
+}
+
+/** The gateway's HTTP API, for backends. */
+export class SkeinApi {
+  readonly #urls: string[];
+  readonly #headers: Record<string, string>;
+  readonly #timeoutMs: number;
+
+  constructor({ gateways, apiKey, timeoutMs = 20_000 }: ApiOptions) {
+    this.#urls = [gateways].flat().map((url) => {
+      check(/^https?:\/\/\S+$/.test(url), 'gateways', url, 'base URLs such as https://eu.chat.example.com');
+      return url.replace(/\/+$/, '');
+    });
+    check(this.#urls.length > 0, 'gateways', 'none', 'at least one');
+    check(typeof apiKey === 'string' && /^[ -~]+$/.test(apiKey.trim()), 'apiKey', 'invalid', 'a key in ASCII');
+    this.#headers = { 'content-type': 'application/json', 'x-api-key': apiKey.trim() };
+    this.#timeoutMs = timeoutMs;
+  }
+
+  async publish(channel: string, data: unknown, { id, key, tags, ttlMs }: PublishOptions = {}): Promise<Position> {
+    const request = { channel, data, idempotency_key: id ?? randomId(), key, tags, ttl_ms: ttlMs };
+    return toPosition(await this.#retried<WirePosition>('publish', request));
+  }
+
+  /** The newest messages, or those below a serial. An empty page is the last. */
+  async history<T = unknown>(channel: string, options: { limit?: number; before?: number } = {}): Promise<Page<T>> {
+    const since = options.before === undefined ? undefined : { offset: options.before };
+    const request = { channel, since, limit: options.limit ?? 50, reverse: true };
+    const page = toPage<T>(await this.#retried<WirePage>('history', request));
+    page.messages.reverse();
+    return { ...page, before: page.messages[0]?.serial };
+  }
+
+  /** Deletes a message, and publishes the notice in the same step. Resolves to false if it was gone already. */
+  async delete(channel: string, serial: number, options: { notice?: unknown; epoch?: string } = {}): Promise<boolean> {
+    const request = { ...options, channel, offset: serial, idempotency_key: randomId() };
+    return (await this.#retried<{ deleted?: boolean }>('delete', request)).deleted ?? false;
+  }
+
+  /** Ends the connections of one token. With its expiry, the cluster can forget the revocation sooner. */
+  async revokeToken(id: string, expires?: Date): Promise<void> {
+    await this.#retried('revoke_tokens', { id, expire_at: expires && Math.ceil(expires.getTime() / 1_000) });
+  }
+
+  /** Revokes every token that a user has so far. */
+  async revokeUser(user: string): Promise<void> {
+    await this.#retried('revoke_tokens', { user });
+  }
+
+  /** Calls any method once, such as `presence` or `disconnect`. */
+  async call<T = unknown>(method: string, request: object): Promise<T> {
+    const url = this.#urls[0] ?? '';
+    const body = JSON.stringify(request);
+    try {
+      return await this.#post(`${url}/api/${encodeURIComponent(method)}`, body) as T;
+    } catch (failure) {
+      const error = toError(failure);
+      if (error.temporary && this.#urls[0] === url) {
+        this.#urls.push(...this.#urls.splice(0, 1));
+      }
+      throw error;
+    }
+  }
+
+  async #post(url: string, body: string): Promise<unknown> {
+    const signal = AbortSignal.timeout(ATTEMPT_TIMEOUT_MS);
+    // A redirect would take the key elsewhere.
+    const response = await fetch(url, { method: 'POST', headers: this.#headers, body, signal, redirect: 'manual' });
+    if (!response.ok) {
+      const message = `HTTP ${response.status}: ${(await response.text()).slice(0, 300)}`;
+      throw toError({ code: codeOf(response.status), message });
+    }
+    const { result, error } = (await response.json()) as { result?: unknown; error?: unknown };
+    if (error) {
+      throw toError(error);
+    }
+    return result;
+  }
+
+  async #retried<T>(method: string, request: object): Promise<T> {
+    const deadlineMs = Date.now() + this.#timeoutMs;
+    let outcomeUnknown = false;
+    for (let failures = 0; ; failures++) {
+      try {
+        return await this.call<T>(method, request);
+      } catch (failure) {
+        if (!(failure instanceof SkeinError)) {
+          throw failure;
+        }
+        outcomeUnknown ||= failure.outcomeUnknown;
+        await sleep(failure.temporary ? backoffMs(failures, 1_000) : 0);
+        if (!failure.temporary || Date.now() >= deadlineMs) {
+          throw new SkeinError(failure.code, failure.message, { temporary: failure.temporary, outcomeUnknown });
+        }
+      }
+    }
+  }
+}
+
+function codeOf(status: number): number {
+  switch (status) {
+    case 401:
+      return ErrorCode.unauthorized;
+    case 403:
+      return ErrorCode.permissionDenied;
+    case 429:
+      return ErrorCode.tooManyRequests;
+    default:
+      return status >= 500 ? ErrorCode.internal : ErrorCode.badRequest;
+  }
+}

@@ -1,0 +1,54 @@
+import { Webhook, WebhookVerificationError } from 'standardwebhooks';
+import { check, ErrorCode, SkeinError } from '../errors.js';
+
+interface WebhookItem {
+  /** The same on every attempt. Deduplicate by it. */
+  id: string;
+  channel: string;
+  epochString: string;
+}
+
+export interface WebhookMessage extends WebhookItem {
+  type: 'message';
+  serial: number;
+  time: string;
+  /** The payload; null if it is not UTF-8. */
+  text: string | null;
+  base64?: string;
+  key?: string;
+  headers: Record<string, string | null>;
+  author?: { user: string; client: string; info: string | null; channelInfo: string | null };
+}
+
+export interface WebhookGap extends WebhookItem {
+  type: 'gap';
+  firstSerial: number;
+  lastSerial: number;
+  cause: string;
+}
+
+export interface WebhookBatch {
+  group: string;
+  messages: (WebhookMessage | WebhookGap)[];
+}
+
+const SIGNED_HEADERS = ['webhook-id', 'webhook-timestamp', 'webhook-signature'];
+
+/** Returns the content of a request. Throws unless its signature is valid and at most five minutes old. */
+export function verifyWebhook(
+  secret: string,
+  headers: Headers | Record<string, string | string[] | undefined>,
+  body: string | Uint8Array,
+): WebhookBatch {
+  check(typeof body === 'string' || body instanceof Uint8Array, 'body', typeof body, 'the bytes as they were received');
+  const value = (name: string) => String((headers instanceof Headers ? headers.get(name) : headers[name]) ?? '');
+  const text = typeof body === 'string' ? body : new TextDecoder().decode(body);
+  try {
+    const signed = Object.fromEntries(SIGNED_HEADERS.map((name) => [name, value(name)]));
+    return (new Webhook(secret.trim()).verify(text, signed) as { data: WebhookBatch }).data;
+  } catch (failure) {
+    throw failure instanceof WebhookVerificationError
+      ? new SkeinError(ErrorCode.unauthorized, `webhook: ${failure.message}`)
+      : failure;
+  }
+}
