@@ -72,6 +72,9 @@ const actions = {
   async click(number, { selector }) {
     await pages.get(number).page.click(selector);
   },
+  async reload(number) {
+    await pages.get(number).page.reload();
+  },
   async closeAll() {
     pages.clear();
     await Promise.all(browser.contexts().map((context) => context.close()));

@@ -20,6 +20,10 @@ public final class Identity {
     /** The id in a payload, -1 when there is none. */
     public static long idIn(Payload payload) {
         ByteBuffer bytes = payload.asReadOnlyBuffer();
+        // JavaScript clients send the text as a JSON string.
+        if (bytes.hasRemaining() && bytes.get(bytes.position()) == '"') {
+            bytes.get();
+        }
         if (!bytes.hasRemaining() || bytes.get() != '#') {
             return -1;
         }

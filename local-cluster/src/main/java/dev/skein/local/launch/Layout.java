@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** From a plan to addresses and files. */
 public final class Layout {
@@ -179,7 +181,9 @@ public final class Layout {
     }
 
     static Place place(NodeRecord node) {
-        List<String> addresses = List.of(node.peer(), node.client());
+        List<String> addresses = Stream.of(node.peer(), node.client(), node.edge())
+                .filter(Objects::nonNull)
+                .toList();
         return new Place(node.id(), PlaceKind.NODE, node.region(), node.zone(), addresses, node.proxyPort());
     }
 }

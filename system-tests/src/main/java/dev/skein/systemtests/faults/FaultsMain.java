@@ -7,16 +7,17 @@ import dev.skein.local.process.Progress;
 import dev.skein.local.run.ReleasedBuild;
 import dev.skein.local.run.RunOptions;
 import dev.skein.local.run.Runs;
+import dev.skein.systemtests.faults.browsers.BrowserRun;
 import dev.skein.systemtests.faults.plan.ChangeScenarios;
 import dev.skein.systemtests.faults.plan.FaultPlan;
 import dev.skein.systemtests.faults.plan.MachineScenarios;
 import dev.skein.systemtests.faults.plan.Scenario;
-import dev.skein.systemtests.faults.recovery.RecoveryReport;
 import dev.skein.systemtests.faults.recovery.RecoveryRun;
 import dev.skein.systemtests.faults.result.FaultPicture;
 import dev.skein.systemtests.faults.result.FaultReport;
 import dev.skein.systemtests.faults.result.FaultRun;
 import dev.skein.systemtests.faults.result.FaultTable;
+import dev.skein.systemtests.faults.result.RunReport;
 import dev.skein.systemtests.faults.result.SurvivedLedger;
 import dev.skein.systemtests.rig.Need;
 import java.io.IOException;
@@ -68,7 +69,7 @@ public final class FaultsMain implements Callable<Integer> {
     @Option(
             names = "--wan",
             paramLabel = "PROFILE",
-            description = "none, close, atlantic or global (close; global for follow).")
+            description = "none, close, atlantic or global (close; global for follow and browsers).")
     private @Nullable String wan;
 
     @Option(
@@ -86,7 +87,7 @@ public final class FaultsMain implements Callable<Integer> {
     @Option(
             names = "--input",
             paramLabel = "FILE",
-            description = "Recorded chat for the scenario consume, .tsv or .tsv.gz (default: generated).")
+            description = "Recorded chat for the scenarios consume and browsers, .tsv or .tsv.gz (default: generated).")
     private @Nullable Path input;
 
     @Option(names = "--disks", description = "Each node has a disk of its own, as for power cuts; needs root.")
@@ -170,6 +171,14 @@ public final class FaultsMain implements Callable<Integer> {
         if (plan.isRecovery()) {
             return finish(new RecoveryRun(plan, progress).run());
         }
+        if (possible.contains(Scenario.BROWSERS)) {
+            Checks.check(
+                    ledger == null && !disks && plan.mutation().isEmpty(),
+                    "scenario",
+                    "browsers",
+                    "another for --ledger, --disks and --mutation");
+            return finish(new BrowserRun(plan, progress).run());
+        }
         FaultRun run = new Conductor(plan, progress).run();
         progress.say("checking");
         FaultReport report = FaultReport.of(run);
@@ -197,7 +206,7 @@ public final class FaultsMain implements Callable<Integer> {
         return 0;
     }
 
-    private int finish(RecoveryReport report) throws IOException {
+    private int finish(RunReport report) throws IOException {
         Path data = report.plan().data();
         Path file = json == null ? data.resolve("report.json") : json;
         report.writeJson(file);
@@ -221,6 +230,7 @@ public final class FaultsMain implements Callable<Integer> {
                         scenario.zones() > 1 ? " (" + scenario.zones() + " zones)" : "")));
         text.append(String.format("%n%-16s %s%n", Scenario.UPGRADE.name(), Scenario.UPGRADE.line()));
         text.append(String.format("%-16s %s%n", Scenario.RECOVERY.name(), Scenario.RECOVERY.line()));
+        text.append(String.format("%-16s %s%n", Scenario.BROWSERS.name(), Scenario.BROWSERS.line()));
         text.append(String.format(
                 "%nchanges under load, alone or in this order; NAME%s also kills nodes and cuts links (not new-addresses):%n",
                 ChangeScenarios.WITH_FAULTS));
@@ -276,7 +286,10 @@ public final class FaultsMain implements Callable<Integer> {
                 Duration.ofMillis((long) (minutes * 60_000)),
                 rounds,
                 Objects.requireNonNullElse(
-                        wan, possible.stream().anyMatch(Scenario::movesPublishers) ? "global" : "close"),
+                        wan,
+                        possible.stream().anyMatch(Scenario::movesPublishers) || possible.contains(Scenario.BROWSERS)
+                                ? "global"
+                                : "close"),
                 options.regions(),
                 zones == 0 ? possible.stream().mapToInt(Scenario::zones).max().orElse(1) : zones,
                 shards,

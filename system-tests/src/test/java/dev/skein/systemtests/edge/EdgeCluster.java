@@ -11,6 +11,7 @@ import dev.skein.local.launch.LocalCluster;
 import dev.skein.local.launch.NamespacePlan;
 import dev.skein.local.launch.NodeLaunch;
 import dev.skein.local.launch.PlaceName;
+import dev.skein.local.process.Ports;
 import dev.skein.local.process.Progress;
 import dev.skein.systemtests.access.Issuer;
 import java.io.IOException;
@@ -27,10 +28,13 @@ final class EdgeCluster implements AutoCloseable {
 
     private static final List<String> REGIONS = List.of(HOME, "eu", "ap");
     private static final int SHARDS = 3;
-    private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
+    static final String ROOT = "root.0123456789abcdef0123456789abcdef";
 
     private final Issuer issuer = new Issuer("a secret of 32 bytes, shared....");
     private final LocalCluster processes;
+
+    /** Where its webhooks may send. */
+    final int webhookPort = Ports.free(1).get(0);
 
     private EdgeCluster(Path data) throws IOException {
         Path rootKey = Files.writeString(data.resolve("root.key"), ROOT);
@@ -41,7 +45,12 @@ final class EdgeCluster implements AutoCloseable {
         Map<String, Object> members = Map.of("presence", Map.of("joinLeave", "asked"));
         ClusterPlan plan = ClusterPlan.of(REGIONS, 1, "close", SHARDS)
                 .withNamespaces(List.of(new NamespacePlan("default", SHARDS, "REGION", HOME, members)))
-                .withLaunch(NodeLaunch.small().withNodeSettings(Map.of("access", access)));
+                .withLaunch(NodeLaunch.small()
+                        .withNodeSettings(Map.of(
+                                "access",
+                                access,
+                                "webhooks",
+                                Map.of("allow", List.of("http://127.0.0.1:" + webhookPort)))));
         processes = LocalCluster.start(plan, data.resolve("cluster"), Progress.silent());
     }
 
@@ -93,5 +102,10 @@ final class EdgeCluster implements AutoCloseable {
                 assertEquals(SHARDS, status.namespaces().get(0).shardsLed());
             });
         }
+    }
+
+    /** Cuts a region off from the others. Browsers still reach it. */
+    void cutOff(String region) throws IOException {
+        processes.partition(PlaceName.region(region));
     }
 }

@@ -94,4 +94,9 @@ final class Page {
     static Path pictures() {
         return Path.of("target", "console").toAbsolutePath();
     }
+
+    Page reload() {
+        ask("reload", Map.of());
+        return this;
+    }
 }

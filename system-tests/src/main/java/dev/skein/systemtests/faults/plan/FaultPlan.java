@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * @param messages held before a blackout
  * @param released the build that the cluster starts on; present exactly for scenarios that upgrade
  * @param slack multiplies the time limits of changes
- * @param input recorded chat for the consumers; empty: generated chat
+ * @param input recorded chat for consumers and browsers; empty: generated chat
  */
 public record FaultPlan(
         List<Scenario> scenarios,
@@ -71,14 +71,19 @@ public record FaultPlan(
                 "scenario",
                 scenarios.stream().map(Scenario::name).toList(),
                 "recovery alone");
+        Checks.check(
+                scenarios.size() == 1 || !scenarios.contains(Scenario.BROWSERS),
+                "scenario",
+                scenarios.stream().map(Scenario::name).toList(),
+                "browsers alone");
         if (scenarios.stream().anyMatch(Scenario::isChange)) {
             ChangeScenarios.checkOrder(scenarios);
         }
         Checks.check(
-                input.isEmpty() || scenarios.contains(Scenario.CONSUME),
+                input.isEmpty() || scenarios.contains(Scenario.CONSUME) || scenarios.contains(Scenario.BROWSERS),
                 "input",
                 input.map(Path::toString).orElse(""),
-                "only with --scenario consume");
+                "only with --scenario consume or browsers");
         input.ifPresent(file -> Checks.check(Files.isReadable(file), "input", file, "a readable file"));
         Checks.check(slack >= 1 && slack <= 100, "slack", slack, "1 to 100");
         Checks.check(rounds >= 0 && rounds <= 10_000, "rounds", rounds, "0 to 10000");

@@ -231,6 +231,13 @@ public record Scenario(
             CUT_REGION,
             KILL_REGION);
 
+    /** It has a run of its own, and needs Node.js and npm. */
+    public static final Scenario BROWSERS = scenario(
+            "browsers",
+            "chat through client-js while regions are killed and cut off; runs alone, needs Node.js",
+            KILL_REGION,
+            CUT_REGION);
+
     private static Scenario scenario(String name, String line, FaultKind... kinds) {
         return new Scenario(name, line, List.of(kinds), LIGHT, false, Set.of());
     }
@@ -268,7 +275,7 @@ public record Scenario(
     }
 
     private static Stream<Scenario> known() {
-        return Stream.of(ALL, List.of(UPGRADE, RECOVERY), ChangeScenarios.all(), MachineScenarios.ALL)
+        return Stream.of(ALL, List.of(UPGRADE, RECOVERY, BROWSERS), ChangeScenarios.all(), MachineScenarios.ALL)
                 .flatMap(List::stream);
     }
 

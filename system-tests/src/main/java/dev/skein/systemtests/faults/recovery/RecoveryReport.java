@@ -5,6 +5,7 @@ import dev.skein.local.check.RecoveryHolds;
 import dev.skein.local.check.Verdict;
 import dev.skein.local.report.Lines;
 import dev.skein.systemtests.faults.plan.FaultPlan;
+import dev.skein.systemtests.faults.result.RunReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,8 @@ import java.util.Map;
  * @param lost acknowledged messages that the recovery gave up, as it may
  * @param recovery how long the dry run and the real run took together
  */
-public record RecoveryReport(FaultPlan plan, List<Verdict> verdicts, int acknowledged, int lost, Duration recovery) {
+public record RecoveryReport(FaultPlan plan, List<Verdict> verdicts, int acknowledged, int lost, Duration recovery)
+        implements RunReport {
 
     static RecoveryReport of(FaultPlan plan, RecoveryHolds.Evidence evidence, Duration recovery) {
         return new RecoveryReport(
@@ -30,6 +32,7 @@ public record RecoveryReport(FaultPlan plan, List<Verdict> verdicts, int acknowl
                 recovery);
     }
 
+    @Override
     public boolean isClean() {
         return problems().isEmpty() && verdicts.stream().allMatch(Verdict::isKept);
     }
@@ -42,6 +45,7 @@ public record RecoveryReport(FaultPlan plan, List<Verdict> verdicts, int acknowl
     }
 
     /** The report for people. */
+    @Override
     public String table() {
         Lines lines = new Lines();
         lines.verdicts(verdicts, problems(), Map.of());
@@ -54,6 +58,7 @@ public record RecoveryReport(FaultPlan plan, List<Verdict> verdicts, int acknowl
         return lines.toString();
     }
 
+    @Override
     public void writeJson(Path file) throws IOException {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("kept", isClean());

@@ -77,6 +77,7 @@ public final class Readers implements AutoCloseable {
         compare("/events" + where, http::events, expected);
         compare("/poll" + where, http::poll, expected);
         compare("WebSocket recovery" + where, () -> new WebSocketRead(http).read(through), expected);
+        compare("skein.history" + where, () -> new WebSocketRead(http).pages(), expected);
         compare("history" + where, () -> GrpcReads.history(node, HistoryQuery.oldestFirst(channel)), expected);
         compare("backward history" + where, () -> GrpcReads.history(node, HistoryQuery.newestFirst(channel)), expected);
         compare("server API history" + where, http::serverApi, expected);

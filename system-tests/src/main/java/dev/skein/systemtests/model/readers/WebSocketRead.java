@@ -38,8 +38,7 @@ final class WebSocketRead implements WebSocket.Listener {
 
     /** @param through the last readable serial, because nothing else tells that a recovery is complete */
     List<Seen> read(long through) throws IOException, InterruptedException {
-        URI uri = URI.create("ws://" + target.node().gateway() + "/connection/websocket");
-        WebSocket socket = await(HttpReads.HTTP.newWebSocketBuilder().buildAsync(uri, this));
+        WebSocket socket = open();
         try {
             call(socket, "connect", Map.of("token", target.token()));
             while (offset < target.extent().lastSerial()) {
@@ -133,5 +132,37 @@ final class WebSocketRead implements WebSocket.Listener {
     @Override
     public void onError(WebSocket socket, Throwable failure) {
         replies.add(failure.toString());
+    }
+
+    /** Scrolls back through {@code skein.history}, a few messages at a time. */
+    List<Seen> pages() throws IOException, InterruptedException {
+        WebSocket socket = open();
+        try {
+            call(socket, "connect", Map.of("token", target.token()));
+            long before = 0;
+            do {
+                var request = Map.of("channel", target.channel(), "limit", 5, "before", before);
+                JsonNode page = call(socket, "rpc", Map.of("method", "skein.history", "data", request))
+                        .path("data");
+                messages.addAll(
+                        0,
+                        page.path("publications")
+                                .valueStream()
+                                .map(each -> new Seen(
+                                        target.channel(),
+                                        each.path("offset").asLong(),
+                                        each.path("data").toString()))
+                                .toList());
+                before = page.path("before").asLong();
+            } while (before != 0);
+            return messages;
+        } finally {
+            socket.abort();
+        }
+    }
+
+    private WebSocket open() {
+        URI uri = URI.create("ws://" + target.node().gateway() + "/connection/websocket");
+        return await(HttpReads.HTTP.newWebSocketBuilder().buildAsync(uri, this));
     }
 }

@@ -1,0 +1,147 @@
+// Tests the installed package against the cluster of ClientJsSystemTest.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { buffer } from 'node:stream/consumers';
+import { test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
+import { Skein, UnauthorizedError } from '@skein/client';
+import { SkeinApi, TokenSigner, verifyWebhook } from '@skein/client/server';
+import websocket from 'ws';
+
+const { gateways, deadGateway, apiKey, jwks, audience, webhookPort, webhookSecret } = JSON.parse(process.argv[2]);
+const [key] = JSON.parse(jwks).keys;
+const signer = new TokenSigner({ key: Buffer.from(key.k, 'base64url').toString(), keyId: key.kid, audience });
+const api = new SkeinApi({ gateways: [deadGateway, ...gateways], apiKey });
+const allow = { 'default:*': ['subscribe', 'publish', 'history', 'presence'] };
+
+function connect(t, user, options = {}) {
+  const token = () => signer.connectionToken({ user, info: { name: user.toUpperCase() }, allow });
+  const client = new Skein({ gateways: [deadGateway, ...gateways], token, websocket, ...options });
+  t.after(() => client.close());
+  return client;
+}
+
+async function follow(client, channel, options = {}) {
+  const messages = [];
+  await client.subscribe(channel, { onMessage: (message) => messages.push(message), ...options }).started;
+  return messages;
+}
+
+async function eventually(condition) {
+  for (const end = Date.now() + 60_000; !(await condition()); await setTimeout(10)) {
+    assert.ok(Date.now() < end, String(condition));
+  }
+}
+
+async function settled(t, user, region) {
+  const client = connect(t, user, { region });
+  await eventually(() => client.status.region === region);
+  return client;
+}
+
+test('a message has its author, time and key, and typing is not stored', async (t) => {
+  const [ann, bob] = await Promise.all([settled(t, 'ann', 'us'), settled(t, 'bob', 'eu')]);
+  const seen = await follow(bob, 'hall');
+  assert.ok(await ann.publishEphemeral('hall', 'typing'));
+  const receipt = await ann.publish('hall', { text: 'grüße\n🎈' });
+  await api.publish('hall', null, { key: 'topic', tags: { by: 'api' } });
+  await eventually(() => seen.length === 3);
+
+  assert.deepEqual(seen.map(({ serial, ephemeral }) => [serial, ephemeral]), [[0, true], [1, false], [2, false]]);
+  assert.deepEqual([seen[1].author.user, seen[1].author.info, seen[1].time], ['ann', { name: 'ANN' }, receipt.time]);
+  assert.deepEqual([seen[2].key, seen[2].tags, seen[2].author], ['topic', { by: 'api' }, undefined]);
+  assert.deepEqual((await bob.history('hall')).messages, seen.slice(1));
+  assert.deepEqual((await api.history('hall')).messages, seen.slice(1));
+  await eventually(async () => (await ann.presence('hall')).some(({ user }) => user === 'bob'));
+});
+
+test('a local page has the own writes, and leads to the older pages', async (t) => {
+  const ann = await settled(t, 'ann', 'ap');
+  for (let i = 1; i <= 5; i++) {
+    await ann.publish('pages', i);
+    assert.equal((await ann.history('pages', { limit: 1 })).messages[0].data, i);
+  }
+  const newer = await ann.history('pages', { limit: 3 });
+  const older = await ann.history('pages', { limit: 3, before: newer.before });
+
+  assert.deepEqual([...older.messages, ...newer.messages].map(({ data }) => data), [1, 2, 3, 4, 5]);
+  assert.equal(older.before, undefined);
+});
+
+test('a thousand rooms resume after a disconnect', async (t) => {
+  const cat = await settled(t, 'cat', 'us');
+  const channels = Array.from({ length: 1_000 }, (_, i) => `room.${i}`);
+  const rooms = await Promise.all(channels.map((channel) => follow(cat, channel)));
+  const receipts = channels.map((channel) => cat.publish(channel, channel));
+  await api.call('disconnect', { user: 'cat', disconnect: { code: 3011, reason: 'test' } });
+  await Promise.all(receipts);
+  await eventually(() => rooms.every((messages) => messages.length > 0));
+
+  assert.deepEqual(rooms.flat().map(({ data }) => data), channels);
+});
+
+test('a private channel needs its token, and requests wait for it', async (t) => {
+  const [ann, bob] = [connect(t, 'ann'), await settled(t, 'bob', 'us')];
+  const token = () => signer.subscriptionToken({ user: 'ann', channel: '$club' });
+  const [, receipt] = await Promise.all([follow(ann, '$club', { token }), ann.publish('$club', 1)]);
+
+  assert.equal(receipt.serial, 1);
+  await assert.rejects(follow(bob, '$club'), { code: 103 });
+  await assert.rejects(bob.publish('$club', 2), { code: 103 });
+});
+
+test('a subscription says when it cannot resume', async (t) => {
+  const resets = [];
+  const end = await api.publish('reset', 1);
+  await follow(connect(t, 'ann'), 'reset', { after: { epoch: 'other', serial: 1 }, onReset: (at) => resets.push(at) });
+
+  assert.deepEqual(resets, [end]);
+});
+
+test('the backend deletes a message, and lets another expire', async () => {
+  const { serial, epoch } = await api.publish('deleted', 'secret');
+  await api.publish('deleted', 'brief', { ttlMs: 1 });
+
+  assert.equal(await api.delete('deleted', serial, { epoch, notice: { deleted: serial } }), true);
+  assert.equal(await api.delete('deleted', serial), false);
+  assert.deepEqual((await api.history('deleted')).messages.map(({ data }) => data), [{ deleted: 1 }]);
+  await assert.rejects(api.delete('deleted', 9), /serial: 9 \(expected: at most 3/);
+});
+
+test('an expired token is replaced, and a revoked one closes the client', async (t) => {
+  const past = Date.now() - 7_200_000;
+  const clock = t.mock.method(Date, 'now', () => past);
+  const tokens = [signer.connectionToken({ user: 'eve', allow })];
+  clock.mock.restore();
+  const token = () => tokens.pop() ?? signer.connectionToken({ user: 'eve', id: 't1', allow });
+  const eve = connect(t, 'eve', { token });
+  await eve.publish('eve', 1);
+  await api.revokeToken('t1');
+
+  await eventually(() => eve.status.state === 'closed');
+  await assert.rejects(eve.publish('eve', 2), { name: 'SkeinError', outcomeUnknown: false });
+});
+
+test('bad input is refused clearly', async (t) => {
+  const ann = connect(t, 'ann');
+  await assert.rejects(ann.publish('hall', undefined), /data: undefined \(expected: a JSON value\)/);
+  await assert.rejects(ann.publish('hall', 'x'.repeat(70_000)), /data: 70002 bytes/);
+  await assert.rejects(ann.history('hall', { limit: 301 }), /limit: 301/);
+  await assert.rejects(connect(t, 'ann', { token: 'wrong' }).publish('hall', 1), { code: 3_500 });
+  const loggedOut = () => Promise.reject(new UnauthorizedError('logged out'));
+  await assert.rejects(connect(t, 'ann', { token: loggedOut }).publish('hall', 1), { code: 101 });
+  await assert.rejects(new SkeinApi({ gateways, apiKey: 'wrong' }).publish('hall', 1), { code: 101 });
+});
+
+test('a webhook is verified and names the author', async (t) => {
+  const server = createServer().listen(webhookPort, '127.0.0.1');
+  t.after(() => server.close().closeAllConnections());
+  const [[request, response]] = await Promise.all([once(server, 'request'), connect(t, 'ann').publish('hooked', 'é')]);
+  const body = await buffer(request);
+  response.end();
+
+  const [{ text, author }] = verifyWebhook(webhookSecret, request.headers, body).messages;
+  assert.deepEqual([text, author.user, author.info], ['"é"', 'ann', '{"name":"ANN"}']);
+  assert.throws(() => verifyWebhook(webhookSecret, request.headers, `${body} `), { code: 101 });
+});
