@@ -25,6 +25,12 @@ export interface Entry {
   readonly restored?: boolean;
 }
 
+interface Attempt {
+  readonly entry: Entry;
+  readonly bytes: number;
+  outcome?: Receipt | SkeinError;
+}
+
 export type Send = (request: object) => Promise<WireReceipt>;
 
 export interface LaneOwner {
@@ -49,7 +55,10 @@ export class Lane {
   readonly #timer = new Timer();
   #producer = randomId();
   #sequence = 0;
-  #inFlight = 0;
+  /** Of the first entries. */
+  #attempts: Attempt[] = [];
+  #backingOff = false;
+  #window = WINDOW;
   #failures = 0;
   #lastError = 'not connected';
 
@@ -63,7 +72,7 @@ export class Lane {
     const message = { channel: this.channel, data, deadlineMs, ...this.#nextNumber() };
     this.entries.push({ message, receipt, inDoubt: false });
     this.owner.save();
-    if (this.entries.length === 1) {
+    if (!this.#backingOff) {
       this.resume();
     }
     return receipt.promise;
@@ -77,19 +86,17 @@ export class Lane {
 
   /** Sends what can be sent now. */
   resume(): void {
-    if (this.#inFlight > 0) {
-      return;
-    }
+    this.#backingOff = false;
     this.#timer.clear();
-    while (this.entries[0] && this.entries[0].message.deadlineMs <= Date.now()) {
+    while (this.#attempts.length === 0 && this.entries[0] && this.entries[0].message.deadlineMs <= Date.now()) {
       this.doubtIfShared();
       this.#failFirst(new SkeinError(ErrorCode.timeout, `publish timed out: ${this.#lastError}`));
     }
     const first = this.entries[0]?.message;
     const send = this.owner.sender(this.channel);
     if (first && send) {
-      void this.#sendWindow(first, send);
-    } else if (first) {
+      this.#fillWindow(first, send);
+    } else if (first && this.#attempts.length === 0) {
       this.#timer.set(first.deadlineMs - Date.now(), () => this.resume());
     }
   }
@@ -101,46 +108,56 @@ export class Lane {
   close(error: SkeinError): void {
     this.#timer.clear();
     this.doubtIfShared();
-    this.entries.splice(0).forEach((entry, index) => fail(entry, error, index < this.#inFlight));
+    this.#abandonAttempts();
+    this.entries.splice(0).forEach((entry) => fail(entry, error));
   }
 
-  async #sendWindow(first: StoredMessage, send: Send): Promise<void> {
-    // After a failure, one message finds out whether it is over.
-    let bytes = 0;
-    const window = this.entries
-      .slice(0, this.#failures > 1 ? 1 : WINDOW)
-      .filter(({ message }) => message.producer === first.producer)
-      .filter(({ message }) => (bytes += sizeOf(message.data)) <= WINDOW_BYTES || message === first);
-    this.#inFlight = window.length;
-    const attempts = window.map(async (entry) => {
+  #fillWindow(first: StoredMessage, send: Send): void {
+    let bytes = this.#attempts.reduce((sum, attempt) => sum + attempt.bytes, 0);
+    for (const entry of this.entries.slice(this.#attempts.length, this.#window)) {
       const { channel, data, producer, sequence } = entry.message;
-      const outcome = await send({ channel, data, producer, sequence, confirmed: first.sequence - 1 })
-        .then(toReceipt, toError);
-      entry.inDoubt ||= !(outcome instanceof SkeinError) || outcome.outcomeUnknown;
-      return outcome;
-    });
-    const outcomes = await Promise.all(attempts);
-    this.#inFlight = 0;
-    if (this.entries.length > 0) {
-      this.#settle(outcomes);
+      if (producer !== first.producer || bytes >= WINDOW_BYTES) {
+        return;
+      }
+      const attempt: Attempt = { entry, bytes: sizeOf(data) };
+      bytes += attempt.bytes;
+      this.#attempts.push(attempt);
+      void send({ channel, data, producer, sequence, confirmed: first.sequence - 1 })
+        .then(toReceipt, toError)
+        .then((outcome) => this.#answered(attempt, outcome));
     }
   }
 
-  #settle(outcomes: (Receipt | SkeinError)[]): void {
-    for (const outcome of outcomes) {
+  /** Outcomes take effect in the order of their messages. */
+  #answered(attempt: Attempt, result: Receipt | SkeinError): void {
+    attempt.outcome = result;
+    if (attempt !== this.#attempts[0]) {
+      return;
+    }
+    for (let outcome: Attempt['outcome'] = result; outcome; outcome = this.#attempts.at(0)?.outcome) {
       if (outcome instanceof SkeinError) {
         this.#refused(outcome);
         return;
       }
+      this.#attempts.shift();
       this.entries.shift()?.receipt.resolve(outcome);
       this.lastSerial = outcome.serial || this.lastSerial;
+      this.#window = Math.min(WINDOW, this.#window + 1);
       this.#failures = 0;
     }
     this.owner.save();
     this.resume();
   }
 
+  #abandonAttempts(): void {
+    for (const { entry, outcome } of this.#attempts.splice(0)) {
+      entry.inDoubt ||= !(outcome instanceof SkeinError) || outcome.outcomeUnknown;
+    }
+  }
+
   #refused(error: SkeinError): void {
+    this.#abandonAttempts();
+    this.#window = error.code === ErrorCode.tooManyRequests ? 1 : this.#window;
     if (error.code === ErrorCode.outOfSequence && !this.entries[0]?.inDoubt) {
       // The shard has forgotten an idle producer.
       this.#renumber(0);
@@ -151,6 +168,7 @@ export class Lane {
     }
     this.owner.save();
     this.#lastError = error.message;
+    this.#backingOff = true;
     this.#timer.set(backoffMs(this.#failures++, RETRY_MS_MAX), () => this.resume());
   }
 
@@ -165,7 +183,7 @@ export class Lane {
       // If its sequence was certainly never used, neither were those behind it.
       this.#renumber(first.inDoubt ? this.entries.map(({ inDoubt }) => inDoubt).lastIndexOf(true) + 1 : 0);
       this.owner.save();
-      fail(first, error, false);
+      fail(first, error);
     }
   }
 
@@ -183,6 +201,6 @@ export class Lane {
   }
 }
 
-function fail(entry: Entry, { code, message }: SkeinError, inFlight: boolean): void {
-  entry.receipt.reject(new SkeinError(code, message, { outcomeUnknown: entry.inDoubt || inFlight }));
+function fail(entry: Entry, { code, message }: SkeinError): void {
+  entry.receipt.reject(new SkeinError(code, message, { outcomeUnknown: entry.inDoubt }));
 }

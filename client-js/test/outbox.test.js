@@ -57,6 +57,9 @@ async function simulate(timers, seed, refusals) {
       throw refusals > 0 && chance(0.5) ? { code: 1_000 } : { code: 111 };
     }
     const receipt = shard.take(request);
+    if (chance(0.3)) {
+      await turn();
+    }
     return chance(0.1) ? Promise.reject({ code: 11 }) : receipt;
   };
   let storage = storageOf();

@@ -81,7 +81,7 @@ final class Asking {
                     ? parts.hooks().ofChannel(Event.PUBLISH, request.channel())
                     : null;
             if (hook == null) {
-                lines.computeIfAbsent(request.channel(), this::line).add(request, null);
+                lineOf(request).add(request, null);
             } else {
                 moderate(hook, request);
             }
@@ -107,7 +107,7 @@ final class Asking {
             if (outcome instanceof HookOutcome.Approved approved) {
                 ByteString data = approved.data().isEmpty() ? request.data() : approved.data();
                 publishBytes += data.size() - bytes;
-                lines.computeIfAbsent(channel, this::line).add(request.withData(data), approved.result());
+                lineOf(request).add(request.withData(data), approved.result());
             } else {
                 end(bytes);
                 session.client().decline(outcome, error -> session.client().refuse(commandId, error));
@@ -175,6 +175,13 @@ final class Asking {
                             .setRpc(RPCResult.newBuilder().setData(approved.data()))
                             .build());
         }
+    }
+
+    /** Sequences keep numbered messages in order, so each has a line of its own and waits for no other. */
+    private PublishLine lineOf(ClientPublish request) {
+        return request.numbering() == null
+                ? lines.computeIfAbsent(request.channel(), this::line)
+                : line(request.channel());
     }
 
     private PublishLine line(String channel) {

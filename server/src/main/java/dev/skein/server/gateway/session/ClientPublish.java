@@ -46,13 +46,6 @@ record ClientPublish(
         return new ClientPublish(commandId, byRpc, channel, rewritten, ephemeral, numbering);
     }
 
-    /** Whether it may come right after another in one section. */
-    boolean follows(ClientPublish earlier) {
-        return numbering == null
-                ? earlier.numbering == null
-                : earlier.numbering != null && numbering.follows(earlier.numbering);
-    }
-
     Reply reply(Receipt receipt) {
         if (!byRpc) {
             return Reply.newBuilder()

@@ -59,11 +59,7 @@ record Numbering(ByteString producer, long sequence, long confirmed, String mess
                 HexFormat.of().formatHex(id, 0, ID_BYTES));
     }
 
-    boolean follows(Numbering earlier) {
-        return producer.equals(earlier.producer) && sequence == earlier.sequence + 1;
-    }
-
-    /** Numbers a section that begins with this message. */
+    /** Numbers the section of this message. */
     void applyTo(Section.Builder section) {
         section.setProducer(producer)
                 .setFirstSequence(sequence)

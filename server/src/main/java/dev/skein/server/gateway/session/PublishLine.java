@@ -128,12 +128,10 @@ final class PublishLine {
 
     private int batchSize() {
         int count = 0;
-        ClientPublish previous = null;
         for (Waiting each : waiting) {
-            if (each.goesAlone() || (previous != null && !each.request.follows(previous))) {
+            if (each.goesAlone()) {
                 break;
             }
-            previous = each.request;
             count++;
         }
         return Math.max(1, count);
