@@ -156,12 +156,14 @@ export class Router implements ConnectionListener {
     this.listener.changed();
   }
 
-  async #survey(connection: Connection): Promise<void> {
+  /** Surveys become rarer only gradually, because a busy moment can make a near region look far. */
+  async #survey(connection: Connection, pausedMs = SURVEY_AWAY_MS / 2): Promise<void> {
     const isCurrent = () => connection === this.connection;
     let delayMs = SURVEY_AWAY_MS;
     this.#nextSurvey.clear();
     try {
-      const list = await connection.call<GatewayList>('skein.gateways', {});
+      // It must not wait behind a backlog of publishes.
+      const list = (await connection.sdk.rpc('skein.gateways', {})).data as GatewayList;
       this.#regions.update(list);
       if (isCurrent() && this.region !== list.region) {
         this.region = list.region;
@@ -172,12 +174,12 @@ export class Router implements ConnectionListener {
       if (better && better.url !== connection.url && isCurrent()) {
         await this.#connect([better], isCurrent);
       }
-      delayMs = this.#regions.isAway(list.region) ? SURVEY_AWAY_MS : SURVEY_HOME_MS;
+      delayMs = this.#regions.isAway(list.region) ? SURVEY_AWAY_MS : Math.min(SURVEY_HOME_MS, 2 * pausedMs);
     } catch {
       // The client stays where it is until the next survey.
     }
     if (isCurrent()) {
-      this.#nextSurvey.set(delayMs * (0.5 + Math.random()), () => void this.#survey(connection));
+      this.#nextSurvey.set(delayMs * (0.5 + Math.random()), () => void this.#survey(connection, delayMs));
     }
   }
 }

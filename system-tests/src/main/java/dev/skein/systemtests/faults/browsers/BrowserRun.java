@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 
 /**
  * Replays chat through client-js from every region, while one region after the other is killed or cut off. Java and
- * JavaScript clients send the same probes to every shard, so that their pauses can be compared.
+ * JavaScript clients send the same probes to a shard of each region, so that their pauses can be compared.
  */
 public final class BrowserRun {
 
@@ -42,6 +42,7 @@ public final class BrowserRun {
     private static final long OUTAGE_MILLIS = 10_000;
     private static final long CALM_MILLIS = 6_000;
     private static final long TICK_MILLIS = 100;
+    private static final long UNANSWERED_PROBES_MAX = 100;
 
     private final FaultPlan plan;
     private final Progress progress;
@@ -67,8 +68,14 @@ public final class BrowserRun {
         this.plan = plan;
         this.progress = progress;
         this.homes = new Homes(plan.regions(), plan.shards());
-        this.javaProbes = homes.everyShard("java.probe");
-        this.jsProbes = homes.everyShard("js.probe");
+        this.javaProbes = oneInEachHome("java.probe");
+        this.jsProbes = oneInEachHome("js.probe");
+    }
+
+    private List<String> oneInEachHome(String name) {
+        return homes.namespaces().stream()
+                .map(namespace -> namespace.name() + ":" + name)
+                .toList();
     }
 
     public RunReport run() throws IOException, InterruptedException {
@@ -117,9 +124,9 @@ public final class BrowserRun {
         List<BrowserReport.Outage> outages = new ArrayList<>();
         ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor();
         try (Probes probes = new Probes(fleet, plan.regions(), javaProbes)) {
+            awaitHome(cluster, clients);
             probes.start();
             pacer.scheduleAtFixedRate(() -> tick(clients, chat), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
-            awaitHome(cluster, clients);
             long end = System.nanoTime() + plan.duration().toNanos();
             do {
                 outages.add(loseRegion(cluster, fleet, outages.size()));
@@ -149,6 +156,7 @@ public final class BrowserRun {
         boolean killed = round % 2 == 0;
         String what = region + (killed ? " killed" : " cut off");
         fleet.sendHome(region, plan.patience());
+        await("no backlog is left", () -> tally.unanswered() < plan.rate() + UNANSWERED_PROBES_MAX);
         Thread.sleep(CALM_MILLIS);
         progress.say("round " + (round + 1) + ": " + what + "; " + tally);
         long start = System.nanoTime();
