@@ -1,6 +1,7 @@
 package dev.skein.replication.group;
 
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.ShardId;
 import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.shard.ChannelBacklog;
@@ -37,11 +38,18 @@ final class CleanupDuty {
     /** A round has one more entry for each such time that work is overdue. */
     private static final long OVERDUE_MILLIS_PER_ENTRY = 2_000;
 
+    /** All shards tick together. Beside publishes, their rounds are spread over most of a tick, or they would queue. */
+    private static final long STAGGER_MILLIS = 170;
+
+    /** About the golden section of that, which spreads any number of shards evenly. */
+    private static final long STAGGER_STEP_MILLIS = 107;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private final ShardMachine machine;
     private final Proposer proposer;
     private final ChannelBacklog backlog;
+    private final long staggerMillis;
 
     /** Log time of the last check for expiry. */
     private long checkedMillis;
@@ -51,7 +59,8 @@ final class CleanupDuty {
     private long shardSerial;
     private long backlogSinceMillis;
 
-    CleanupDuty(ShardMachine machine, Proposer proposer) {
+    CleanupDuty(ShardId shard, ShardMachine machine, Proposer proposer) {
+        this.staggerMillis = shard.number() * STAGGER_STEP_MILLIS % STAGGER_MILLIS;
         this.machine = machine;
         this.proposer = proposer;
         this.shardSerial = machine.applied().shardSerial();
@@ -87,7 +96,11 @@ final class CleanupDuty {
             }
             round.add(entry.build());
         }
-        proposer.proposeCleanup(round);
+        if (entries == 1 && due.isEmpty() && allowance != Long.MAX_VALUE && staggerMillis > 0) {
+            proposer.proposeCleanup(round, staggerMillis);
+        } else {
+            proposer.proposeCleanup(round);
+        }
     }
 
     /** Whether nothing is due within {@link Activity#REST_MILLIS}. */

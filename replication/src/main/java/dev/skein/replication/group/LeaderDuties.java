@@ -44,7 +44,7 @@ final class LeaderDuties {
         this.proposer = proposer;
         this.presence = presence;
         this.time = time;
-        this.cleanup = new CleanupDuty(machine, proposer);
+        this.cleanup = new CleanupDuty(shard, machine, proposer);
         this.lastTransferNanos = time.nanoTime();
     }
 
@@ -91,7 +91,7 @@ final class LeaderDuties {
     private void cleanUp(long term) {
         if (term != cleanupTerm) {
             cleanupTerm = term;
-            cleanup = new CleanupDuty(machine, proposer);
+            cleanup = new CleanupDuty(shard, machine, proposer);
         }
         cleanup.tick();
     }

@@ -87,6 +87,7 @@ final class Proposer {
     private int bareInFlight;
 
     private boolean lingering;
+    private List<ShardEntry> delayedCleanup = List.of();
     /** Publishes are queued although the proposer is closed. */
     private boolean awaitsElection;
 
@@ -117,6 +118,7 @@ final class Proposer {
             clock.start(logTimeMillis.getAsLong());
             term = newTerm;
             opening++;
+            delayedCleanup = List.of();
             inFlight = 0;
             presenceInFlight = 0;
             commandsInFlight = 0;
@@ -209,6 +211,7 @@ final class Proposer {
 
     /** Proposes a new policy ahead of everything queued, whether or not the proposer is open. */
     synchronized void proposePolicy(ShardPolicy policy, long inTerm) {
+        delayedCleanup = List.of();
         if (term == 0) {
             clock.start(logTimeMillis.getAsLong());
         }
@@ -225,7 +228,9 @@ final class Proposer {
 
     /** The log time for a round of cleanup; empty while the proposer is closed or an earlier round is under way. */
     synchronized OptionalLong cleanupTime() {
-        return term == 0 || bareInFlight > 0 ? OptionalLong.empty() : OptionalLong.of(clock.stamp());
+        return term == 0 || bareInFlight > 0 || !delayedCleanup.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(clock.stamp());
     }
 
     /** Proposes entries without publishes, ahead of everything queued. */
@@ -233,6 +238,18 @@ final class Proposer {
         for (int i = 0; i < round.size() && term != 0; i++) {
             propose(round.get(i).toByteString().asReadOnlyByteBuffer(), List.of(), term);
         }
+    }
+
+    /** The same after a delay, unless the term or the policy changes first. */
+    synchronized void proposeCleanup(List<ShardEntry> round, long delayMillis) {
+        delayedCleanup = round;
+        timer.schedule(this::proposeDelayedCleanup, delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    private synchronized void proposeDelayedCleanup() {
+        List<ShardEntry> round = delayedCleanup;
+        delayedCleanup = List.of();
+        proposeCleanup(round);
     }
 
     /** Proposes an entry that only tells the time, unless there are others. */

@@ -12,6 +12,8 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
+import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.wire.SectionView;
 import java.nio.ByteBuffer;
@@ -49,6 +51,23 @@ final class ProposerTest {
     }
 
     /** It would be told on the thread that applies. */
+    @Test
+    void aNewPolicyCancelsADelayedCleanup() throws Exception {
+        List<ShardEntry> round =
+                List.of(ShardEntry.newBuilder().setTrimBeforeMs(1).build());
+        proposer.open(1);
+        timer.submit(() -> {
+                    proposer.proposeCleanup(round, 0);
+                    assertTrue(proposer.cleanupTime().isEmpty(), "one round at a time");
+                    proposer.proposePolicy(ShardPolicy.getDefaultInstance(), 1);
+                })
+                .get();
+        assertEquals(1, timer.submit(proposed::size).get(), "only the policy");
+
+        proposer.proposeCleanup(round, 0);
+        assertEquals(2, timer.submit(proposed::size).get());
+    }
+
     @Test
     void whoThrowsWhenToldKeepsNobodyElseFromHearing() throws Exception {
         List<PublishOutcome> heard = new ArrayList<>();
