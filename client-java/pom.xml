@@ -114,6 +114,8 @@
                     <include>dev/skein/proto/admin/**</include>
                     <include>dev/skein/proto/backup/**</include>
                     <include>dev/skein/proto/client/**</include>
+                    <include>dev/skein/proto/edge/v1/ClientInfo*</include>
+                    <include>dev/skein/proto/edge/v1/Edge.class</include>
                     <include>dev/skein/proto/error/**</include>
                     <include>dev/skein/proto/replication/**</include>
                     <include>dev/skein/wire/**</include>

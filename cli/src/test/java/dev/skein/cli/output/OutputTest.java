@@ -60,6 +60,18 @@ class OutputTest {
     }
 
     @Test
+    void jsonNamesTheAuthor() {
+        // A serialised ClientInfo.
+        print(
+                StandardOutput.Kind.PIPE,
+                true,
+                message(BINARY, Header.of("skein-edge-info", "\012\003ann\022\001c\032\002{}")));
+
+        String json = printed.toString(UTF_8);
+        assertTrue(json.contains("\"author\":{\"user\":\"ann\",\"client\":\"c\",\"info\":\"{}\""), json);
+    }
+
+    @Test
     void aCellCannotAddARow() {
         assertEquals(
                 List.of("LABEL", "a\\nb"), new Output.Table("LABEL").row("a\nb").lines());
