@@ -29,6 +29,7 @@ final class CopyPace implements SnapshotThrottle {
     private int pieceBytes = PIECE_BYTES_MIN;
     private long askedAt;
     private boolean asked;
+    private boolean shortPiece;
     private long quickestNanos = Long.MAX_VALUE;
 
     CopyPace(LongSupplier nanoTime) {
@@ -51,6 +52,11 @@ final class CopyPace implements SnapshotThrottle {
         return Math.min(bytesMax, pieceBytes);
     }
 
+    /** The last piece of a file may be short, so its speed says nothing about the bandwidth. */
+    synchronized void received(int bytes) {
+        shortPiece = bytes < pieceBytes;
+    }
+
     private void adapt(long tookNanos) {
         if (quickestNanos == Long.MAX_VALUE) {
             // JRaft's description of the snapshot comes first and is small: how long the way is, not how wide.
@@ -59,7 +65,7 @@ final class CopyPace implements SnapshotThrottle {
         }
         quickestNanos = Math.min(quickestNanos, tookNanos);
         long laterNanos = tookNanos - quickestNanos;
-        if (laterNanos < HARDLY_LATER_NANOS) {
+        if (laterNanos < HARDLY_LATER_NANOS && !shortPiece) {
             pieceBytes = Math.min(PIECE_BYTES_MAX, pieceBytes * 2);
         } else if (laterNanos > MUCH_LATER_NANOS) {
             pieceBytes = Math.max(PIECE_BYTES_MIN, pieceBytes / 2);

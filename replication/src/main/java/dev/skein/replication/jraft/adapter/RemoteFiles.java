@@ -72,6 +72,7 @@ final class RemoteFiles {
         GetFileResponse piece;
         do {
             piece = request(name, offset);
+            pace.received(piece.getData().size());
             piece.getData().writeTo(out);
             offset += piece.getData().size();
             long pause = rate.applyAsLong(piece.getData().size());

@@ -47,6 +47,17 @@ class CopyPaceTest {
     }
 
     @Test
+    void smallFilesDoNotMakeASlowLinkLookFast() {
+        CopyPace pace = new CopyPace(() -> nanos);
+        Way slow = new Way(Duration.ofMillis(2), 250_000);
+        for (int file = 0; file < 5; file++) {
+            slow.copy(pace, DESCRIPTION_BYTES);
+        }
+
+        assertEquals(CopyPace.PIECE_BYTES_MIN, slow.copy(pace, 2_000_000).largest());
+    }
+
+    @Test
     void neverAsksForMoreThanJRaftWould() {
         CopyPace pace = new CopyPace(() -> nanos);
 
@@ -82,6 +93,7 @@ class CopyPaceTest {
                 largest = Math.max(largest, piece);
                 pieces++;
                 carry(Math.min(left, piece));
+                pace.received((int) Math.min(left, piece));
             }
             return new Copy(pieces, largest, piece);
         }
