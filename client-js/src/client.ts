@@ -1,9 +1,15 @@
 import { backoffMs, Semaphore, sleep } from './async.js';
+import {
+  type Change, copyChange, type FoldedPage, toFoldedPage, toUnread, type Unread, type WireFoldedPage, type WireUnread,
+} from './changes.js';
 import type { Connection } from './connection.js';
 import { check, ErrorCode, notify, SkeinError, toError } from './errors.js';
 import type { Send } from './lane.js';
-import { type Author, checkChannel, copyData, type Page, type Receipt, toPage, type WirePage } from './messages.js';
+import {
+  type Author, checkChannel, copyData, DATA_BYTES_MAX, type Page, type Receipt, sizeOf, toPage, type WirePage,
+} from './messages.js';
 import { Outbox, type OutboxOptions, type PendingMessage } from './outbox.js';
+import { Room, type RoomOptions } from './room.js';
 import { Router, type RouterOptions } from './router.js';
 import { ResumingSubscription, type SubscribeOptions, type Subscription, toMember } from './subscription.js';
 
@@ -11,6 +17,7 @@ const REQUEST_TIMEOUT_MS = 30_000;
 const CONNECTION_POLL_MS = 20;
 /** The gateway's limit for one connection. */
 const READS_MAX = 8;
+const UNREAD_CHANNELS_MAX = 1_000;
 
 export interface Status {
   state: 'connecting' | 'connected' | 'closed';
@@ -64,6 +71,18 @@ export class Skein {
     return this.#outbox.add(channel, copyData(data));
   }
 
+  /** The same for a change of an earlier message. Only an edit or an append has data. */
+  async change(channel: string, change: Change, data?: unknown): Promise<Receipt> {
+    this.#checkOpen();
+    checkChannel(channel);
+    return this.#outbox.add(channel, data === undefined ? undefined : copyData(data), copyChange(change));
+  }
+
+  /** Reads a channel's newest messages with their changes applied, and keeps them up to date. */
+  openRoom<T = unknown>(channel: string, options: RoomOptions<T>): Promise<Room<T>> {
+    return Room.open(this, channel, options);
+  }
+
   /** Tells the present subscribers, for example that the user is typing. Resolves to false if it may be lost. */
   async publishEphemeral(channel: string, data: unknown): Promise<boolean> {
     this.#checkOpen();
@@ -105,23 +124,42 @@ export class Skein {
   }
 
   /** The newest messages, from the nearest replica. The page includes this client's own messages. */
-  async history<T = unknown>(channel: string, { limit, before, consistent }: HistoryOptions = {}): Promise<Page<T>> {
-    const received = this.#subscriptions.get(channel)?.position?.serial ?? 0;
-    const includes = Math.max(received, this.#outbox.lastSerial(channel));
-    const request = { channel, limit, before, includes, local: !consistent };
-    return toPage(await this.#read(channel, (connection) => connection.call<WirePage>('skein.history', request)));
+  async history<T = unknown>(channel: string, options: HistoryOptions = {}): Promise<Page<T>> {
+    return toPage(await this.#page<WirePage>('skein.history', channel, options));
+  }
+
+  /** The same with changes applied: each message once, in its original place and present state. */
+  async foldedHistory<T = unknown>(channel: string, options: HistoryOptions = {}): Promise<FoldedPage<T>> {
+    return toFoldedPage(await this.#page<WireFoldedPage>('skein.folded_history', channel, options));
+  }
+
+  /** The user's unread counts, in the order of the channels. They include this client's own read markers. */
+  async unread(channels: readonly string[], { consistent = false } = {}): Promise<Unread[]> {
+    channels.forEach(checkChannel);
+    if (channels.length > UNREAD_CHANNELS_MAX || sizeOf(channels) > DATA_BYTES_MAX) {
+      const halves = [channels.slice(0, channels.length >> 1), channels.slice(channels.length >> 1)];
+      return (await Promise.all(halves.map((half) => this.unread(half, { consistent })))).flat();
+    }
+    if (channels.length === 0) {
+      return [];
+    }
+    const known = channels.map((channel) => this.#knownSerial(channel));
+    const request = { channels, local: !consistent };
+    const counts = toUnread(await this.#read(channels, (open) => open.call<WireUnread>('skein.unread', request)));
+    const isBehind = counts.some(({ position }, i) => position.serial < (known[i] ?? 0));
+    return isBehind && !consistent ? this.unread(channels, { consistent: true }) : counts;
   }
 
   /** Who is in a channel, one element for each connection. */
   async presence(channel: string): Promise<Author[]> {
-    const { clients } = await this.#read(channel, (connection) => connection.request((sdk) => sdk.presence(channel)));
+    const { clients } = await this.#read([channel], (open) => open.request((sdk) => sdk.presence(channel)));
     return Object.values(clients).map(toMember);
   }
 
   /** Calls the backend's RPC hook. It is never retried. */
   async rpc<T = unknown>(method: string, data: unknown = {}): Promise<T> {
     const copy = copyData(data);
-    return (await this.#awaitConnection('', Date.now() + REQUEST_TIMEOUT_MS)).call(method, copy);
+    return (await this.#awaitConnection([], Date.now() + REQUEST_TIMEOUT_MS)).call(method, copy);
   }
 
   /** Disconnects, and rejects and forgets the pending messages. Do not call it when the page unloads. */
@@ -150,11 +188,11 @@ export class Skein {
     });
   }
 
-  async #awaitConnection(channel: string, deadlineMs: number): Promise<Connection> {
+  async #awaitConnection(channels: readonly string[], deadlineMs: number): Promise<Connection> {
     while (Date.now() < deadlineMs) {
       this.#checkOpen();
-      const connection = this.#connectionFor(channel);
-      if (connection) {
+      const { connection } = this.#router;
+      if (connection && channels.every((channel) => this.#connectionFor(channel))) {
         return connection;
       }
       await sleep(CONNECTION_POLL_MS);
@@ -162,11 +200,21 @@ export class Skein {
     throw new SkeinError(ErrorCode.timeout, `no response within ${REQUEST_TIMEOUT_MS} ms`, { temporary: true });
   }
 
-  async #read<T>(channel: string, read: (connection: Connection) => Promise<T>): Promise<T> {
-    checkChannel(channel);
+  /** The highest serial that this client has received or written. */
+  #knownSerial(channel: string): number {
+    return Math.max(this.#subscriptions.get(channel)?.position?.serial ?? 0, this.#outbox.lastSerial(channel));
+  }
+
+  #page<T>(method: string, channel: string, { limit, before, consistent }: HistoryOptions): Promise<T> {
+    const request = { channel, limit, before, includes: this.#knownSerial(channel), local: !consistent };
+    return this.#read([channel], (connection) => connection.call<T>(method, request));
+  }
+
+  async #read<T>(channels: readonly string[], read: (connection: Connection) => Promise<T>): Promise<T> {
+    channels.forEach(checkChannel);
     const deadlineMs = Date.now() + REQUEST_TIMEOUT_MS;
     for (let failures = 0; ; failures++) {
-      const connection = await this.#awaitConnection(channel, deadlineMs);
+      const connection = await this.#awaitConnection(channels, deadlineMs);
       try {
         return await this.#reads.run(() => read(connection));
       } catch (failure) {

@@ -12,6 +12,10 @@ export const ErrorCode = {
   tokenExpired: 109,
   tooManyRequests: 111,
   outOfSequence: 190,
+  targetNotFound: 192,
+  notAuthor: 193,
+  versionConflict: 194,
+  tooManyChanges: 195,
 } as const;
 
 /** A refusal by the gateway or a hook, or a failure in the client. */

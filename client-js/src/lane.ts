@@ -1,4 +1,5 @@
 import { backoffMs, Deferred, randomId, Timer } from './async.js';
+import { type Change, toWireChange } from './changes.js';
 import { ErrorCode, SkeinError, toError } from './errors.js';
 import { type Receipt, sizeOf, toReceipt, type WireReceipt } from './messages.js';
 
@@ -11,6 +12,7 @@ const RETRY_MS_MAX = 2_000;
 export interface StoredMessage {
   channel: string;
   data: unknown;
+  change?: Change;
   producer: string;
   sequence: number;
   deadlineMs: number;
@@ -67,9 +69,9 @@ export class Lane {
     private readonly owner: LaneOwner,
   ) {}
 
-  add(data: unknown, deadlineMs: number): Promise<Receipt> {
+  add(data: unknown, deadlineMs: number, change?: Change): Promise<Receipt> {
     const receipt = new Deferred<Receipt>();
-    const message = { channel: this.channel, data, deadlineMs, ...this.#nextNumber() };
+    const message = { channel: this.channel, data, change, deadlineMs, ...this.#nextNumber() };
     this.entries.push({ message, receipt, inDoubt: false });
     this.owner.save();
     if (!this.#backingOff) {
@@ -119,10 +121,11 @@ export class Lane {
       if (producer !== first.producer || bytes >= WINDOW_BYTES) {
         return;
       }
+      const change = entry.message.change && toWireChange(entry.message.change);
       const attempt: Attempt = { entry, bytes: sizeOf(data) };
       bytes += attempt.bytes;
       this.#attempts.push(attempt);
-      void send({ channel, data, producer, sequence, confirmed: first.sequence - 1 })
+      void send({ channel, data, change, producer, sequence, confirmed: first.sequence - 1 })
         .then(toReceipt, toError)
         .then((outcome) => this.#answered(attempt, outcome));
     }
@@ -135,13 +138,16 @@ export class Lane {
       return;
     }
     for (let outcome: Attempt['outcome'] = result; outcome; outcome = this.#attempts.at(0)?.outcome) {
-      if (outcome instanceof SkeinError) {
+      if (!(outcome instanceof SkeinError)) {
+        this.entries.shift()?.receipt.resolve(outcome);
+        this.lastSerial = Math.max(outcome.serial, outcome.duplicate || !outcome.serial ? this.lastSerial : 0);
+      } else if (usesSequence(outcome)) {
+        this.entries.shift()?.receipt.reject(outcome);
+      } else {
         this.#refused(outcome);
         return;
       }
       this.#attempts.shift();
-      this.entries.shift()?.receipt.resolve(outcome);
-      this.lastSerial = outcome.serial || this.lastSerial;
       this.#window = Math.min(WINDOW, this.#window + 1);
       this.#failures = 0;
     }
@@ -151,7 +157,7 @@ export class Lane {
 
   #abandonAttempts(): void {
     for (const { entry, outcome } of this.#attempts.splice(0)) {
-      entry.inDoubt ||= !(outcome instanceof SkeinError) || outcome.outcomeUnknown;
+      entry.inDoubt ||= !(outcome instanceof SkeinError) || outcome.outcomeUnknown || usesSequence(outcome);
     }
   }
 
@@ -199,6 +205,11 @@ export class Lane {
   #nextNumber(): Pick<StoredMessage, 'producer' | 'sequence'> {
     return { producer: this.#producer, sequence: ++this.#sequence };
   }
+}
+
+/** The shard itself has refused a change, and remembers that like a receipt. */
+function usesSequence({ code }: SkeinError): boolean {
+  return code >= ErrorCode.targetNotFound && code <= ErrorCode.tooManyChanges;
 }
 
 function fail(entry: Entry, { code, message }: SkeinError): void {

@@ -18,6 +18,8 @@ export interface Author {
   channelInfo?: unknown;
 }
 
+export type ChangeKind = 'edit' | 'append' | 'delete' | 'react' | 'unreact' | 'read';
+
 export interface Message<T = unknown> {
   /** 0 for an ephemeral message. */
   serial: number;
@@ -26,8 +28,10 @@ export interface Message<T = unknown> {
   data: T;
   /** In a page, in place of `data` that is not JSON. */
   base64?: string;
-  /** Absent if a backend published it. */
+  /** Absent if a backend published it without naming a user. */
   author?: Author;
+  /** Set if it changes an earlier message. Only an edit or an append has meaningful `data`. */
+  change?: { kind: ChangeKind; target: number; reaction?: string };
   key?: string;
   tags: Record<string, string>;
 }
@@ -74,7 +78,7 @@ export interface WirePage extends WirePosition {
 }
 
 /** The gateway closes a connection for good after a frame of more than 64 KiB. */
-const DATA_BYTES_MAX = 60 * 1024;
+export const DATA_BYTES_MAX = 60 * 1024;
 const CHANNEL_LENGTH_MAX = 255;
 
 export function checkChannel(channel: string): void {
@@ -103,7 +107,8 @@ export function toReceipt(wire: WireReceipt): Receipt {
   return { ...toPosition(wire), time: new Date(wire.time), duplicate: wire.duplicate ?? false };
 }
 
-export function toMessage<T>({ offset, time, data, b64data, info, key, tags }: WireMessage): Message<T> {
+export function toMessage<T>({ offset, time, data, b64data, info, key, tags = {} }: WireMessage): Message<T> {
+  const { 'skein-edge-change': kind, 'skein-edge-target': target, 'skein-edge-reaction': reaction, ...own } = tags;
   return {
     serial: offset ?? 0,
     ephemeral: !offset,
@@ -112,7 +117,8 @@ export function toMessage<T>({ offset, time, data, b64data, info, key, tags }: W
     base64: b64data,
     author: info && { user: info.user, client: info.client, info: info.conn_info, channelInfo: info.chan_info },
     key,
-    tags: tags ?? {},
+    change: kind ? { kind: kind as ChangeKind, target: Number(target), reaction } : undefined,
+    tags: own,
   };
 }
 

@@ -1,3 +1,4 @@
+import type { Change } from './changes.js';
 import { check, ErrorCode, SkeinError } from './errors.js';
 import { type Entry, Lane, type LaneOwner, type StoredMessage } from './lane.js';
 import type { Receipt } from './messages.js';
@@ -22,6 +23,7 @@ export interface OutboxOptions {
 export interface PendingMessage {
   channel: string;
   data: unknown;
+  change?: Change;
   receipt: Promise<Receipt>;
 }
 
@@ -57,18 +59,19 @@ export class Outbox implements LaneOwner {
     parse(this.#storage?.getItem(this.#key) ?? '[]').forEach((message) => this.#lane(message.channel).restore(message));
   }
 
-  add(channel: string, data: unknown): Promise<Receipt> {
+  add(channel: string, data: unknown, change?: Change): Promise<Receipt> {
     const count = [...this.#lanes.values()].reduce((sum, lane) => sum + lane.entries.length, 1);
     if (count > PENDING_MAX) {
       throw new SkeinError(ErrorCode.limitExceeded, `unanswered messages: ${count} (expected: at most ${PENDING_MAX})`);
     }
-    return this.#lane(channel).add(data, Date.now() + this.#timeoutMs);
+    return this.#lane(channel).add(data, Date.now() + this.#timeoutMs, change);
   }
 
   pending(): PendingMessage[] {
-    return this.#entries().map(({ message: { channel, data }, receipt }) => ({
+    return this.#entries().map(({ message: { channel, data, change }, receipt }) => ({
       channel,
       data: structuredClone(data),
+      change: structuredClone(change),
       receipt: receipt.promise,
     }));
   }

@@ -1,4 +1,8 @@
 import { backoffMs, randomId, sleep } from '../async.js';
+import {
+  type Change, copyChange, type FoldedPage, toFoldedPage, toUnread, toWireChange, type Unread, type WireFoldedPage,
+  type WireUnread,
+} from '../changes.js';
 import { check, ErrorCode, SkeinError, toError } from '../errors.js';
 import { type Page, type Position, toPage, toPosition, type WirePage, type WirePosition } from '../messages.js';
 
@@ -19,7 +23,24 @@ export interface PublishOptions {
   key?: string;
   tags?: Record<string, string>;
   ttlMs?: number;
+  /** The author, in a namespace with changes. */
+  user?: string;
 }
+
+/** How far the erasure of a user is. */
+export interface UserErasure {
+  /** Resumes it from here; absent when it is complete. */
+  cursor?: string;
+  deleted: number;
+  shardsDone: number;
+  shards: number;
+  /** After the search: the nodes that may still have the bytes. */
+  pending: { node: string; shard?: string; reason: string }[];
+  /** When it is complete: where the user's data may remain. */
+  notReached: string[];
+}
+
+type WireErasure = Partial<UserErasure & { wait_ms: number; shards_done: number; not_reached: string[] }>;
 
 /** The gateway's HTTP API, for backends. */
 export class SkeinApi {
@@ -38,9 +59,48 @@ export class SkeinApi {
     this.#timeoutMs = timeoutMs;
   }
 
-  async publish(channel: string, data: unknown, { id, key, tags, ttlMs }: PublishOptions = {}): Promise<Position> {
-    const request = { channel, data, idempotency_key: id ?? randomId(), key, tags, ttl_ms: ttlMs };
+  async publish(channel: string, data: unknown, options: PublishOptions = {}): Promise<Position> {
+    const { id, key, tags, ttlMs, user } = options;
+    const request = { channel, data, idempotency_key: id ?? randomId(), key, tags, ttl_ms: ttlMs, user };
     return toPosition(await this.#retried<WirePosition>('publish', request));
+  }
+
+  /** Changes an earlier message, in a user's name or the service's own. Await each append before the next. */
+  async change(
+    channel: string,
+    change: Change,
+    { data, id = randomId(), user }: { data?: unknown } & Pick<PublishOptions, 'id' | 'user'> = {},
+  ): Promise<Position> {
+    const request = { channel, change: toWireChange(copyChange(change)), data, idempotency_key: id, user };
+    return toPosition(await this.#retried<WirePosition>('publish', request));
+  }
+
+  /** Messages with their changes applied, and a user's own reactions and read marker. */
+  async foldedHistory<T = unknown>(
+    channel: string,
+    options: { limit?: number; before?: number; user?: string } = {},
+  ): Promise<FoldedPage<T>> {
+    return toFoldedPage(await this.#retried<WireFoldedPage>('folded_history', { ...options, channel }));
+  }
+
+  /** A user's unread counts in up to 1,000 channels. */
+  async unread(user: string, channels: readonly string[]): Promise<Unread[]> {
+    return channels.length === 0 ? [] : toUnread(await this.#retried<WireUnread>('unread', { user, channels }));
+  }
+
+  /**
+   * Revokes a user's tokens and erases their data from every node. Each step yields its progress. It waits for a node
+   * that is down until the loop is left; pass the last cursor to resume.
+   */
+  async* eraseUser(user: string, resume?: string): AsyncGenerator<UserErasure, void> {
+    let cursor = resume;
+    do {
+      const step = await this.#retried<WireErasure>('erase_user', { user, cursor });
+      const { deleted = 0, shards = 0, pending = [] } = step;
+      cursor = step.cursor;
+      yield { cursor, deleted, shards, pending, shardsDone: step.shards_done ?? 0, notReached: step.not_reached ?? [] };
+      await sleep(step.wait_ms ?? 0);
+    } while (cursor);
   }
 
   /** The newest messages, or those below a serial. An empty page is the last. */

@@ -1,5 +1,6 @@
+export type { Change, FoldedMessage, FoldedPage, Reaction, Unread } from '../changes.js';
 export { ErrorCode, SkeinError } from '../errors.js';
 export type { Author, Message, Page, Position } from '../messages.js';
-export { SkeinApi, type ApiOptions, type PublishOptions } from './api.js';
+export { SkeinApi, type ApiOptions, type PublishOptions, type UserErasure } from './api.js';
 export { TokenSigner, type Permission, type SignerOptions } from './tokens.js';
 export { verifyWebhook, type WebhookBatch, type WebhookGap, type WebhookMessage } from './webhooks.js';

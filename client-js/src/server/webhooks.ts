@@ -1,5 +1,6 @@
 import { Webhook, WebhookVerificationError } from 'standardwebhooks';
 import { check, ErrorCode, SkeinError } from '../errors.js';
+import type { ChangeKind } from '../messages.js';
 
 interface WebhookItem {
   /** The same on every attempt. Deduplicate by it. */
@@ -16,6 +17,7 @@ export interface WebhookMessage extends WebhookItem {
   text: string | null;
   base64?: string;
   key?: string;
+  change?: { kind: ChangeKind; target: number; reaction: string | null; moderator: boolean };
   headers: Record<string, string | null>;
   author?: { user: string; client: string; info: string | null; channelInfo: string | null };
 }

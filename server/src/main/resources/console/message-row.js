@@ -30,8 +30,9 @@ function shown({ text, hex, truncated }) {
   return `${text ?? `0x${hex}`}${truncated ? '…' : ''}`;
 }
 
-function fields({ id, key, ttlMs, author, headers }) {
+function fields({ id, key, ttlMs, author, change, headers }) {
   return el('dl', {}, ...[
+    change && field(change.kind, `${change.target} ${change.reaction}`.trim()),
     author && field('user', author.user || '(guest)'),
     author?.client && field('client', author.client),
     author?.info.bytes && field('info', shown(author.info)),

@@ -2,6 +2,7 @@ package dev.skein.cli;
 
 import dev.skein.cli.backup.BackupCommand;
 import dev.skein.cli.balancer.BalancerCommand;
+import dev.skein.cli.erasure.EraseUserCommand;
 import dev.skein.cli.groups.GroupsCommand;
 import dev.skein.cli.messages.ChannelsCommand;
 import dev.skein.cli.messages.ConsumeCommand;
@@ -119,6 +120,7 @@ public final class SkeinCli implements Runnable {
                         ChannelsCommand.class,
                         DeleteCommand.class,
                         PurgeCommand.class,
+                        EraseUserCommand.class,
                         NamespacesCommand.class,
                         GroupsCommand.class,
                         BackupCommand.class,

@@ -1,7 +1,8 @@
 package dev.skein.client;
 
 /**
- * Who published a message, as the gateway recorded it. A publisher cannot forge it.
+ * Who published a message, as the server recorded it. A user cannot forge it. In a namespace with changes, a service
+ * may name any user.
  *
  * @param user the subject of the credential; empty for a guest
  * @param client the id of the connection; empty at the gRPC port

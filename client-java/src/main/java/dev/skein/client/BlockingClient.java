@@ -81,4 +81,14 @@ public final class BlockingClient {
             throw unexpected;
         }
     }
+
+    /** See {@link SkeinClient#foldedHistory}. */
+    public FoldedPage foldedHistory(FoldedQuery query) {
+        return await(client.foldedHistory(query));
+    }
+
+    /** See {@link SkeinClient#unread}. */
+    public List<Unread> unread(String user, List<String> channels) {
+        return await(client.unread(user, channels));
+    }
 }

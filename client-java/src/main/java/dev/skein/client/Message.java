@@ -1,7 +1,5 @@
 package dev.skein.client;
 
-import com.google.protobuf.ByteString;
-import dev.skein.wire.Authors;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +18,8 @@ import java.util.Optional;
  * @param headers application headers
  * @param payload application bytes
  * @param key the publisher's key, if it gave one
+ * @param change what it does to an earlier message, if it is a change
+ * @param author the user who published it, or for whom a service did
  */
 public record Message(
         String channel,
@@ -32,11 +32,42 @@ public record Message(
         long producerSequence,
         List<Header> headers,
         Payload payload,
-        Optional<String> key)
+        Optional<String> key,
+        Optional<Change> change,
+        Optional<Author> author)
         implements SubscriptionEvent {
 
     public Message {
         headers = List.copyOf(headers);
+    }
+
+    /** A message without a change or an author. */
+    public Message(
+            String channel,
+            Position position,
+            long shardSerial,
+            Instant time,
+            boolean ephemeral,
+            Optional<String> messageId,
+            Optional<Payload> producer,
+            long producerSequence,
+            List<Header> headers,
+            Payload payload,
+            Optional<String> key) {
+        this(
+                channel,
+                position,
+                shardSerial,
+                time,
+                ephemeral,
+                messageId,
+                producer,
+                producerSequence,
+                headers,
+                payload,
+                key,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** A message without a key. */
@@ -73,18 +104,5 @@ public record Message(
     /** The payload read as UTF-8. */
     public String text() {
         return payload.utf8();
-    }
-
-    /** Who published it through the gateway or a publish hook; empty for other messages. */
-    public Optional<Author> author() {
-        return headers.stream()
-                .filter(header -> header.key().equals(Authors.HEADER))
-                .findFirst()
-                .map(header -> Authors.parse(ByteString.copyFrom(header.value().asReadOnlyBuffer())))
-                .map(info -> new Author(
-                        info.getUser(),
-                        info.getClient(),
-                        Payload.of(info.getConnInfo().toByteArray()),
-                        Payload.of(info.getChanInfo().toByteArray())));
     }
 }

@@ -17,13 +17,17 @@ import java.util.Optional;
  * @param timeToLive how long the message may be read after its time; empty: as long as retention holds
  * @param key what the message is about, at most 256 bytes of UTF-8. A namespace may keep only the latest message per
  *     key and channel
+ * @param change what it does to an earlier message. Needs a namespace with changes
+ * @param user the author, for a service that publishes for its users. Needs a namespace with changes
  */
 public record OutgoingMessage(
         Payload payload,
         List<Header> headers,
         Optional<String> messageId,
         Optional<Duration> timeToLive,
-        Optional<String> key) {
+        Optional<String> key,
+        Optional<Change> change,
+        Optional<String> user) {
 
     public OutgoingMessage {
         headers = List.copyOf(headers);
@@ -32,6 +36,16 @@ public record OutgoingMessage(
         timeToLive.ifPresent(
                 ttl -> Checks.check(ttl.compareTo(Duration.ofMillis(1)) >= 0, "timeToLive", ttl, "at least 1 ms"));
         key.ifPresent(OutgoingMessage::checkKey);
+    }
+
+    /** A message without a change or a user. */
+    public OutgoingMessage(
+            Payload payload,
+            List<Header> headers,
+            Optional<String> messageId,
+            Optional<Duration> timeToLive,
+            Optional<String> key) {
+        this(payload, headers, messageId, timeToLive, key, Optional.empty(), Optional.empty());
     }
 
     /** A message without a key. */
@@ -64,22 +78,43 @@ public record OutgoingMessage(
     public OutgoingMessage withHeader(Header header) {
         List<Header> more = new ArrayList<>(headers);
         more.add(header);
-        return new OutgoingMessage(payload, more, messageId, timeToLive, key);
+        return new OutgoingMessage(payload, more, messageId, timeToLive, key, change, user);
     }
 
     /** With this message id. */
     public OutgoingMessage withMessageId(String id) {
-        return new OutgoingMessage(payload, headers, Optional.of(id), timeToLive, key);
+        return new OutgoingMessage(payload, headers, Optional.of(id), timeToLive, key, change, user);
     }
 
     /** With this time to live. */
     public OutgoingMessage withTimeToLive(Duration ttl) {
-        return new OutgoingMessage(payload, headers, messageId, Optional.of(ttl), key);
+        return new OutgoingMessage(payload, headers, messageId, Optional.of(ttl), key, change, user);
     }
 
     /** With this key. */
     public OutgoingMessage withKey(String messageKey) {
-        return new OutgoingMessage(payload, headers, messageId, timeToLive, Optional.of(messageKey));
+        return new OutgoingMessage(payload, headers, messageId, timeToLive, Optional.of(messageKey), change, user);
+    }
+
+    /** A deletion, a reaction or a read marker, which have no payload. */
+    public static OutgoingMessage ofChange(Change change) {
+        return of("").withChange(change);
+    }
+
+    /** As an edit or an append with this payload. A change must be published alone, not in a list. */
+    public OutgoingMessage withChange(Change what) {
+        return new OutgoingMessage(payload, headers, messageId, timeToLive, key, Optional.of(what), user);
+    }
+
+    /** In this user's name. A user's own token needs none. */
+    public OutgoingMessage withUser(String author) {
+        int bytes = Args.utf8Length(author);
+        Checks.check(
+                bytes >= 1 && bytes <= Limits.AUTHOR_BYTES_MAX,
+                "user",
+                bytes + " bytes",
+                "1 to " + Limits.AUTHOR_BYTES_MAX);
+        return new OutgoingMessage(payload, headers, messageId, timeToLive, key, change, Optional.of(author));
     }
 
     private static void checkKey(String key) {

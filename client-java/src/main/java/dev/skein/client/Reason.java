@@ -110,5 +110,15 @@ public enum Reason {
     /** A change of nodes or regions would endanger a quorum, a survival goal or data residency. */
     UNSAFE_CHANGE,
     /** A worker's lease on a message has ended, or its group was reset. Another worker may have the message. */
-    LEASE_EXPIRED
+    LEASE_EXPIRED,
+    /** The change refers to a message or reaction that does not exist, or no longer does. */
+    TARGET_NOT_FOUND,
+    /** The message to edit, append to or delete has another author. */
+    NOT_AUTHOR,
+    /** The message was changed since the expected version. Metadata {@code version} holds the present one. */
+    VERSION_CONFLICT,
+    /** The message has reached its limit of edits and appends, appended bytes, or different reactions. */
+    TOO_MANY_CHANGES,
+    /** Changes are not enabled in the namespace. */
+    CHANGES_OFF
 }

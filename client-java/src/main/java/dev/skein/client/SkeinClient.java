@@ -109,6 +109,21 @@ public interface SkeinClient extends AutoCloseable {
     /** Reads a page of a channel's history. */
     CompletableFuture<HistoryPage> history(HistoryQuery query);
 
+    /** Reads messages with their {@link Change}s applied, each once and in its original place. */
+    default CompletableFuture<FoldedPage> foldedHistory(FoldedQuery query) {
+        throw new UnsupportedOperationException("foldedHistory");
+    }
+
+    /**
+     * Counts a user's unread messages in up to 1,000 channels of namespaces with changes.
+     *
+     * @param user empty: the token's user. Only a service may name another
+     * @return in the order of the channels
+     */
+    default CompletableFuture<List<Unread>> unread(String user, List<String> channels) {
+        throw new UnsupportedOperationException("unread");
+    }
+
     /** A channel's present extent. */
     CompletableFuture<ChannelExtent> describeChannel(String channel);
 

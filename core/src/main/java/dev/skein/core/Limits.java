@@ -45,6 +45,30 @@ public final class Limits {
     /** Message key, in bytes. Reached: INVALID_ARGUMENT. */
     public static final int MESSAGE_KEY_BYTES_MAX = 256;
 
+    /** A message's author, in bytes. Reached: INVALID_ARGUMENT. */
+    public static final int AUTHOR_BYTES_MAX = 256;
+
+    /** A reaction, in bytes: enough for any emoji. Reached: INVALID_ARGUMENT. */
+    public static final int REACTION_BYTES_MAX = 64;
+
+    /** Different reactions to one message; any number of users may add each. Reached: TOO_MANY_CHANGES. */
+    public static final int REACTION_KINDS_MAX = 64;
+
+    /** Edits and appends of one message: a deletion removes them in one step. Reached: TOO_MANY_CHANGES. */
+    public static final int REVISIONS_MAX = 8_192;
+
+    /** Payload bytes appended to a message since its last edit: a page holds them all. Reached: TOO_MANY_CHANGES. */
+    public static final int APPENDED_BYTES_MAX = 256 << 10;
+
+    /** Serials of one deletion in a namespace with changes; a purge has no limit. Reached: INVALID_ARGUMENT. */
+    public static final int DELETED_RANGE_MAX = 4_096;
+
+    /** Channels of one request for unread counts. Reached: INVALID_ARGUMENT. */
+    public static final int UNREAD_CHANNELS_MAX = 1_000;
+
+    /** An unread count; a tenth of it in a request for more than 100 channels. Reached: the count says "more". */
+    public static final int UNREAD_MAX = 1_000;
+
     /** Headers of one message. Reached: INVALID_ARGUMENT. */
     public static final int HEADERS_MAX = 32;
 

@@ -3,8 +3,12 @@ package dev.skein.replication;
 import com.google.protobuf.ByteString;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.proto.client.v1.FoldedHistoryResponse;
 import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.LetterCommand;
 import dev.skein.proto.replication.v1.Removal;
@@ -13,6 +17,7 @@ import dev.skein.replication.consumer.ShardGroups;
 import dev.skein.replication.consumer.ShardLetters;
 import dev.skein.replication.presence.ShardPresence;
 import dev.skein.wire.SectionView;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -135,6 +140,16 @@ public interface ShardReplica {
      * @throws ReplicationException NO_REPLICA while older messages are still being fetched here; another replica has them
      */
     ChannelPage read(ChannelQuery query);
+
+    /** A page of messages with their changes applied. Fails like {@link #read}. */
+    default FoldedHistoryResponse readFolded(ReadFoldedRequest request) {
+        throw unsupported("folded history");
+    }
+
+    /** A user's unread counts in channels of this shard. May wait for the disk. */
+    default List<UnreadCount> countUnread(ReadUnreadRequest request) {
+        throw unsupported("unread counts");
+    }
 
     /**
      * Follows a channel's tail from now on.

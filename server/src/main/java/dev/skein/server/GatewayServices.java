@@ -4,7 +4,7 @@ import dev.skein.router.RouterNode;
 import dev.skein.server.admin.stateless.AdminRelay;
 import dev.skein.server.admin.stateless.ControlFollower;
 import dev.skein.server.admin.stateless.GatewayAdmin;
-import dev.skein.server.gateway.api.TokenRevoker;
+import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.console.ConsoleDrain;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
@@ -56,8 +56,10 @@ final class GatewayServices implements RoleServices {
     }
 
     @Override
-    public TokenRevoker tokenRevoker() {
-        return (revocation, caller) -> relay.revokeTokens(revocation, caller.authorization());
+    public UserAdmin userAdmin() {
+        return new UserAdmin(
+                (revocation, caller) -> relay.revokeTokens(revocation, caller.authorization()),
+                (request, caller) -> relay.eraseUser(request, caller.authorization()));
     }
 
     @Override

@@ -7,9 +7,9 @@ import dev.skein.server.cluster.health.Draining;
 import dev.skein.server.cluster.health.NodeFacts;
 import dev.skein.server.cluster.status.ClusterView;
 import dev.skein.server.consumer.ConsumerGroups;
-import dev.skein.server.gateway.api.TokenRevoker;
+import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.console.ConsoleDrain;
-import dev.skein.server.messaging.publish.PublisherCounts;
+import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.runtime.House;
@@ -35,7 +35,7 @@ interface RoleServices {
             ClusterView view,
             NodeFacts facts,
             ConsumerGroups groups,
-            PublisherCounts publisherCounts) {
+            MessagingServices messaging) {
 
         /** For the client port. */
         AuditInterceptor auditInterceptor() {
@@ -52,7 +52,7 @@ interface RoleServices {
     /** How the console drains a node. */
     ConsoleDrain consoleDrain();
 
-    TokenRevoker tokenRevoker();
+    UserAdmin userAdmin();
 
     /** Adds what the client port needs beside the services. */
     default void configure(NettyServerBuilder clientPort) {}

@@ -13,12 +13,13 @@ import dev.skein.server.consumer.dispatch.DeadLetterPublisher;
 import dev.skein.server.consumer.letters.LetterRelay;
 import dev.skein.server.gateway.EdgePort;
 import dev.skein.server.gateway.api.ServerApiCalls;
-import dev.skein.server.gateway.api.TokenRevoker;
+import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.channel.ClientPortHooks;
 import dev.skein.server.gateway.console.Console;
 import dev.skein.server.gateway.console.api.ConsoleApi;
 import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.grpc.ChangeCalls;
 import dev.skein.server.grpc.ConsumerCalls;
 import dev.skein.server.grpc.DeletionCalls;
 import dev.skein.server.grpc.MessagingCalls;
@@ -26,7 +27,6 @@ import dev.skein.server.grpc.PresenceCalls;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.NodeIdentity;
 import dev.skein.server.messaging.fanout.FanoutLimits;
-import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.session.SessionRegistry;
 import dev.skein.server.peer.locate.Locations;
@@ -98,6 +98,7 @@ final class RunningMessaging implements AutoCloseable {
         clientServices = List.of(
                 grpc,
                 grpc.patterns(),
+                new ChangeCalls(grpc, services.folded()),
                 new PresenceCalls(services),
                 new ConsumerCalls(grpc, groups),
                 new DeletionCalls(services.deleter()),
@@ -121,7 +122,7 @@ final class RunningMessaging implements AutoCloseable {
      * @return where it listens, with the real port
      * @throws StartException when the port is taken
      */
-    String openEdge(EdgeConfig config, Console console, Readiness readiness, TokenRevoker revoker) {
+    String openEdge(EdgeConfig config, Console console, Readiness readiness, UserAdmin userAdmin) {
         EdgeSessions sessions = gateway.orElseThrow();
         boolean showsConsole = sessions.parts().access().isPresent() || !config.isReachable();
         try {
@@ -134,7 +135,7 @@ final class RunningMessaging implements AutoCloseable {
                     showsConsole ? Optional.of(console) : Optional.empty(),
                     readiness,
                     sessions,
-                    revoker,
+                    userAdmin,
                     context.loops().edgeAcceptor(),
                     context.loops().edge());
             cleanup.add(opened);
@@ -151,6 +152,10 @@ final class RunningMessaging implements AutoCloseable {
         return new ConsoleApi(services, groups, audit, blocking);
     }
 
+    MessagingServices services() {
+        return services;
+    }
+
     DeadLetters deadLetters() {
         return deadLetters;
     }
@@ -161,10 +166,6 @@ final class RunningMessaging implements AutoCloseable {
 
     ConsumerGroups groups() {
         return groups;
-    }
-
-    PublisherCounts publisherCounts() {
-        return services.publisherCounts();
     }
 
     SessionRegistry sessions() {

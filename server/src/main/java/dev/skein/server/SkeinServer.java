@@ -181,7 +181,7 @@ public final class SkeinServer implements AutoCloseable {
                     view,
                     facts,
                     messaging.groups(),
-                    messaging.publisherCounts());
+                    messaging.services());
             role = replication instanceof ControlFollower follower
                     ? new GatewayServices(shared, follower)
                     : new StorageServices(shared, (ReplicationNode) replication);
@@ -316,7 +316,7 @@ public final class SkeinServer implements AutoCloseable {
         Console console =
                 new Console(() -> view.status(true), router::members, role.consoleDrain(), api, metrics, time);
         house.every(Console.LOOK_MILLIS, console::look);
-        return messaging.openEdge(edge, console, readiness, role.tokenRevoker());
+        return messaging.openEdge(edge, console, readiness, role.userAdmin());
     }
 
     private IsolationWatch isolationWatch(TimeSource time) {

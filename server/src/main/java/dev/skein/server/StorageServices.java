@@ -25,7 +25,7 @@ import dev.skein.server.cluster.home.HomeLoop;
 import dev.skein.server.cluster.home.SurveyService;
 import dev.skein.server.consumer.letters.LetterSurvey;
 import dev.skein.server.consumer.letters.ResidencyGuard;
-import dev.skein.server.gateway.api.TokenRevoker;
+import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.console.ConsoleDrain;
 import dev.skein.server.peer.Forwarded;
 import dev.skein.server.runtime.NodeContext;
@@ -50,6 +50,7 @@ final class StorageServices implements RoleServices {
     private final ControlFeed feed;
     private final RemoteDrain drain;
     private final SurveyService survey;
+    private final ErasureService erasure;
     private final List<ServerServiceDefinition> forClients;
     private final List<ServerServiceDefinition> forPeers = new ArrayList<>();
 
@@ -62,7 +63,7 @@ final class StorageServices implements RoleServices {
                 .every(
                         RevocationHold.CHECK_MILLIS,
                         new RevocationHold(node, shared.control(), feed::hasUnlimitedTokens));
-        survey = StandardParts.survey(context, shared.publisherCounts());
+        survey = StandardParts.survey(context, shared.messaging().publisherCounts());
         drain = new RemoteDrain(context.id(), shared.draining(), shared.view(), shared.peers());
         ServerServiceDefinition admin = adminService();
 
@@ -81,7 +82,8 @@ final class StorageServices implements RoleServices {
         clientServices.add(
                 new GroupsService(shared.groups(), shared.control(), webhookAllow, context.time()).bindService());
         clientServices.add(new RecoveryService(node).bindService());
-        clientServices.add(new ErasureService(node, shared.peers()).bindService());
+        erasure = new ErasureService(node, shared.peers(), shared.messaging(), shared.control(), shared.audit());
+        clientServices.add(erasure.bindService());
         clientServices.add(shared.audit().clientService().bindService());
         clientServices.add(backup.forClients().bindService());
         LevelGuard level = new LevelGuard(node::control);
@@ -114,8 +116,8 @@ final class StorageServices implements RoleServices {
     }
 
     @Override
-    public TokenRevoker tokenRevoker() {
-        return TokenRevoker.local(shared.control(), shared.audit());
+    public UserAdmin userAdmin() {
+        return UserAdmin.local(shared.control(), shared.audit(), erasure.users()::step);
     }
 
     @Override

@@ -34,12 +34,12 @@ final class AccessCluster implements AutoCloseable {
 
     private static final String NAMESPACES =
             """
-            [{name: chat, shards: 1, presence: {enabled: true}, edge: {userLimited: true}},
-             {name: closed, shards: 1, presence: {enabled: true},
+            [{name: chat, shards: 1, changes: true, presence: {enabled: true}, edge: {userLimited: true}},
+             {name: closed, shards: 1, changes: true, presence: {enabled: true},
               edge: {subscribe: NOBODY, publish: NOBODY, history: NOBODY, presence: NOBODY}},
              {name: members, shards: 1, presence: {enabled: true},
               edge: {publish: SUBSCRIBERS, history: SUBSCRIBERS, recovery: NEVER, payload: JSON}},
-             {name: hooked, shards: 1, presence: {enabled: true}},
+             {name: hooked, shards: 1, changes: true, presence: {enabled: true}},
              {name: other, shards: 1, presence: {enabled: true, joinLeave: all}}]""";
     private static final String OPTIONS =
             """

@@ -108,7 +108,13 @@ class AccessMatrixIT {
                         default -> null;
                     };
             if (required == null) {
-                return need.equals("login") || Stream.of(need.split("/")).anyMatch(word -> lists(permissions, word));
+                return switch (need) {
+                    case "login" -> true;
+                    case "named" -> !credential.isEmpty();
+                    case "service" -> credential.startsWith("apikey") || name.startsWith("service");
+                    case "everywhere" -> lists(permissions, "delete") && lists(permissions, "*");
+                    default -> Stream.of(need.split("/")).anyMatch(word -> lists(permissions, word));
+                };
             }
             boolean named = credential.startsWith("Bearer") || credential.startsWith("user=");
             Target seen = target == Target.LISTS_USER && !named ? Target.LISTS_OTHERS : target;
@@ -117,10 +123,12 @@ class AccessMatrixIT {
                     && (at(port) == 'c' || lists(seen.forUsers, need));
         }
 
-        /** One channel is enough where the kind of channel cannot matter. */
+        /** One channel is enough where its kind cannot matter. The other namespace has no changes. */
         List<Target> targets(AccessRow row) {
             return row.concernsChannel() && may(row, Target.PUBLIC) && !name.startsWith("only-")
-                    ? List.of(Target.values())
+                    ? Stream.of(Target.values())
+                            .filter(target -> target != Target.OTHER_NAMESPACE || !row.isChange())
+                            .toList()
                     : List.of(Target.PUBLIC);
         }
 
@@ -263,7 +271,8 @@ class AccessMatrixIT {
 
     private static AccessProbe open(AccessRow row, AccessCluster.Node node, Holder holder, Target target) {
         String epoch = epochs.get(target.channel.substring(0, target.channel.indexOf(':')));
-        return row.start(node, holder.credential(), target.channel.replace("USER", holder.name()), epoch);
+        return row.as(holder.name())
+                .start(node, holder.credential(), target.channel.replace("USER", holder.name()), epoch);
     }
 
     @Test

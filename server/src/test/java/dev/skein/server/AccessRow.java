@@ -34,6 +34,14 @@ record AccessRow(String target, List<String> needs, String success, String reque
         }
     }
 
+    AccessRow as(String user) {
+        return new AccessRow(target, needs, success, request.replace("USER", user));
+    }
+
+    boolean isChange() {
+        return request.matches(".*\\bchange\\b.*");
+    }
+
     String route() {
         return target.replaceFirst("\\?.*", "");
     }

@@ -8,6 +8,7 @@ import dev.skein.client.erasure.ErasureReport;
 import dev.skein.core.text.Durations;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,9 +51,7 @@ public final class ErasureWait {
                 "erased",
                 report.erased(),
                 "pending",
-                report.pending().stream()
-                        .map(each -> Json.of("node", each.node(), "shard", each.shard(), "reason", each.reason()))
-                        .toList());
+                report.pending().stream().map(ErasureWait::json).toList());
         if (report.erased()) {
             output.print(json, "erased on every node");
             return ExitCode.OK;
@@ -63,6 +62,10 @@ public final class ErasureWait {
         output.note("skein: deleted, but not yet erased on " + String.join(", ", nodes(report))
                 + "; the erasure continues");
         return ExitCode.SOFTWARE;
+    }
+
+    static Map<String, Object> json(ErasureReport.Pending replica) {
+        return Json.of("node", replica.node(), "shard", replica.shard(), "reason", replica.reason());
     }
 
     private static List<String> nodes(ErasureReport report) {

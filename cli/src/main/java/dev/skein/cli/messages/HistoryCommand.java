@@ -3,6 +3,8 @@ package dev.skein.cli.messages;
 import dev.skein.cli.options.ClusterOptions;
 import dev.skein.cli.output.MessageFormat;
 import dev.skein.cli.output.Output;
+import dev.skein.client.FoldedPage;
+import dev.skein.client.FoldedQuery;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.SkeinClient;
@@ -51,6 +53,9 @@ public final class HistoryCommand implements Callable<Integer> {
     @Option(names = "--allow-stale", description = "Read the nearest replica without asking the leader.")
     private boolean allowStale;
 
+    @Option(names = "--folded", description = "Apply edits, appends and reactions, and print the newest message first.")
+    private boolean folded;
+
     @Override
     public Integer call() {
         Checks.check(!all || limit == null, "--all, --limit", "both given", "one of them");
@@ -59,6 +64,10 @@ public final class HistoryCommand implements Callable<Integer> {
         Output output = cluster.output();
         format.prepare(output);
         try (SkeinClient client = cluster.connect()) {
+            if (folded) {
+                printFolded(client, output, left);
+                return 0;
+            }
             Optional<HistoryQuery> next = Optional.of(query());
             while (next.isPresent() && left > 0) {
                 HistoryQuery page = next.get().withLimit((int) Math.min(left, HistoryQuery.LIMIT_MAX));
@@ -73,6 +82,23 @@ public final class HistoryCommand implements Callable<Integer> {
                             + "--from-serial " + more.fromSerial().orElseThrow()));
         }
         return 0;
+    }
+
+    private void printFolded(SkeinClient client, Output output, long max) {
+        FoldedQuery first = FoldedQuery.newest(channel)
+                .withBefore(Math.max(0, query().fromSerial().orElse(-1) + 1));
+        Optional<FoldedQuery> next = Optional.of(allowStale ? first.withLocalRead(0) : first);
+        for (long left = max; next.isPresent() && left > 0; ) {
+            FoldedPage page =
+                    client.blocking().foldedHistory(next.get().withLimit((int) Math.min(left, HistoryQuery.LIMIT_MAX)));
+            for (int i = page.messages().size() - 1; i >= 0; i--) {
+                format.printFolded(output, page.messages().get(i));
+            }
+            left -= page.messages().size();
+            next = page.older();
+        }
+        next.ifPresent(more -> output.note(
+                "skein: there are more messages; use --all, or continue with --from-serial " + (more.before() - 1)));
     }
 
     private HistoryQuery query() {

@@ -66,6 +66,11 @@ final class NamespaceOptions {
             description = "Keep only the latest message of each key and channel. Part of retention.")
     private @Nullable Boolean latestPerKey;
 
+    @Option(
+            names = "--changes",
+            description = "Allow edits, appends, reactions and read markers. It cannot be switched off again.")
+    private @Nullable Boolean changes;
+
     @Option(names = "--dedup-window", paramLabel = "DURATION", description = "How long message ids are remembered.")
     private @Nullable String dedup;
 
@@ -117,6 +122,8 @@ final class NamespaceOptions {
                 spec.homeRegion(),
                 "autoHome",
                 spec.autoHome(),
+                "changes",
+                spec.changes(),
                 "regions",
                 spec.regions(),
                 "voters",
@@ -155,7 +162,8 @@ final class NamespaceOptions {
 
     /** A new namespace with the given options. */
     NamespaceSpec.Builder spec(String name) {
-        NamespaceSpec.Builder spec = NamespaceSpec.builder(name).payload(payload);
+        NamespaceSpec.Builder spec =
+                NamespaceSpec.builder(name).payload(payload).changes(Boolean.TRUE.equals(changes));
         placement.goal().ifPresent(spec::survivalGoal);
         placement.home().ifPresent(spec::homeRegion);
         placement.regions().ifPresent(spec::regions);
@@ -177,6 +185,10 @@ final class NamespaceOptions {
         Optional.ofNullable(fsync).ifPresent(change::fsync);
         dedup().ifPresent(change::dedupWindow);
         messageBytes().ifPresent(change::messageBytesMax);
+        if (changes != null) {
+            Checks.check(changes, "--changes", false, "true, because changes cannot be switched off");
+            change.enableChanges();
+        }
         return change.build();
     }
 

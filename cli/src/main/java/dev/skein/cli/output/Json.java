@@ -14,6 +14,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,18 @@ public final class Json {
                 "messageId", message.messageId().orElse(null),
                 "headers", headers);
         message.key().ifPresent(key -> json.put("key", key));
+        message.change()
+                .ifPresent(change -> json.put(
+                        "change",
+                        of(
+                                "kind",
+                                change.kind().name().toLowerCase(Locale.ROOT),
+                                "target",
+                                change.target(),
+                                "reaction",
+                                change.reaction().isEmpty() ? null : change.reaction(),
+                                "moderator",
+                                change.moderator())));
         message.author()
                 .ifPresent(author -> json.put(
                         "author",

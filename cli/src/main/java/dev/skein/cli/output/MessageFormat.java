@@ -1,13 +1,20 @@
 package dev.skein.cli.output;
 
 import dev.skein.client.CaughtUp;
+import dev.skein.client.Change;
 import dev.skein.client.Delivery;
+import dev.skein.client.FoldedMessage;
 import dev.skein.client.Gap;
 import dev.skein.client.Message;
 import dev.skein.client.PatternGap;
 import dev.skein.client.SubscriptionEvent;
+import dev.skein.core.text.Printable;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -114,7 +121,54 @@ public final class MessageFormat {
             output.bytes(payload, terminator);
         } else {
             output.line(
-                    prefix + message.serial() + (message.ephemeral() ? "~ " : "  ") + message.time() + "  ", payload);
+                    prefix + message.serial() + (message.ephemeral() ? "~ " : "  ") + message.time() + "  "
+                            + message.change().map(MessageFormat::label).orElse(""),
+                    payload);
+        }
+    }
+
+    private static String label(Change change) {
+        return "["
+                + (change.kind().name().toLowerCase(Locale.ROOT) + " " + change.target() + " "
+                                + Printable.escape(change.reaction()))
+                        .strip()
+                + "] ";
+    }
+
+    /** Prints a message with its changes applied. */
+    public void printFolded(Output output, FoldedMessage folded) {
+        Message message = folded.message();
+        Message whole = new Message(
+                message.channel(),
+                message.position(),
+                message.shardSerial(),
+                message.time(),
+                false,
+                message.messageId(),
+                message.producer(),
+                message.producerSequence(),
+                message.headers(),
+                folded.payload(),
+                message.key(),
+                Optional.empty(),
+                message.author());
+        Map<String, Long> reactions = new LinkedHashMap<>();
+        folded.reactions().forEach(total -> reactions.put(total.reaction(), total.count()));
+        if (output.json()) {
+            Map<String, Object> json = Json.message(whole);
+            json.putAll(Json.of(
+                    "version",
+                    folded.version(),
+                    "edited",
+                    folded.edited().map(Instant::toString).orElse(null),
+                    "reactions",
+                    reactions));
+            output.print(json, "");
+            return;
+        }
+        printMessage(output, "", whole);
+        if (!raw && !reactions.isEmpty()) {
+            output.line("   reactions: " + Printable.escape(reactions.toString()));
         }
     }
 }

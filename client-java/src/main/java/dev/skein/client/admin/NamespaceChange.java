@@ -21,6 +21,7 @@ import java.util.OptionalLong;
  * @param regions the only regions that may store it from now on; an empty list: all
  * @param retentionChange single retention settings, instead of {@code retention}
  * @param presenceChange single presence settings, instead of {@code presence}
+ * @param enableChanges lets later messages be changed, permanently
  */
 public record NamespaceChange(
         String name,
@@ -35,10 +36,43 @@ public record NamespaceChange(
         PayloadFormat payload,
         Optional<List<String>> regions,
         RetentionChange retentionChange,
-        PresenceChange presenceChange) {
+        PresenceChange presenceChange,
+        boolean enableChanges) {
 
     public NamespaceChange {
         regions = regions.map(List::copyOf);
+    }
+
+    /** Without enabling changes of messages. */
+    public NamespaceChange(
+            String name,
+            Optional<SurvivalGoal> survivalGoal,
+            Optional<String> homeRegion,
+            Optional<FsyncMode> fsync,
+            Optional<Retention> retention,
+            Optional<Duration> dedupWindow,
+            OptionalLong messageBytesMax,
+            Optional<Presence> presence,
+            EdgeOptions edge,
+            PayloadFormat payload,
+            Optional<List<String>> regions,
+            RetentionChange retentionChange,
+            PresenceChange presenceChange) {
+        this(
+                name,
+                survivalGoal,
+                homeRegion,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                regions,
+                retentionChange,
+                presenceChange,
+                false);
     }
 
     /** Without changes of single retention or presence settings. */
@@ -67,7 +101,8 @@ public record NamespaceChange(
                 payload,
                 regions,
                 RetentionChange.none(),
-                PresenceChange.none());
+                PresenceChange.none(),
+                false);
     }
 
     /** Without a change of regions. */
@@ -145,6 +180,7 @@ public record NamespaceChange(
         copy.regions = regions;
         copy.retentionChange = retentionChange;
         copy.presenceChange = presenceChange;
+        copy.enableChanges = enableChanges;
         return copy;
     }
 
@@ -213,6 +249,7 @@ public record NamespaceChange(
         private Optional<List<String>> regions = Optional.empty();
         private RetentionChange retentionChange = RetentionChange.none();
         private PresenceChange presenceChange = PresenceChange.none();
+        private boolean enableChanges;
 
         private Builder(String name) {
             this.name = name;
@@ -272,6 +309,12 @@ public record NamespaceChange(
             return this;
         }
 
+        /** Lets later messages be edited, appended to and reacted to, permanently. Needs feature level 7. */
+        public Builder enableChanges() {
+            this.enableChanges = true;
+            return this;
+        }
+
         /** The only regions that may store it; empty for all. */
         public Builder regions(List<String> regions) {
             this.regions = Optional.of(regions);
@@ -305,7 +348,8 @@ public record NamespaceChange(
                     payload,
                     regions,
                     retentionChange,
-                    presenceChange);
+                    presenceChange,
+                    enableChanges);
         }
     }
 }

@@ -20,6 +20,7 @@ import java.util.List;
  * @param payload what every publisher must send
  * @param regions data residency: the only regions that may store it; empty: all
  * @param autoHome whether each shard's leader follows its publishers, starting in the home region
+ * @param changes whether messages can be edited, appended to, reacted to and marked as read
  */
 public record NamespaceSpec(
         String name,
@@ -35,10 +36,45 @@ public record NamespaceSpec(
         EdgeOptions edge,
         PayloadFormat payload,
         List<String> regions,
-        boolean autoHome) {
+        boolean autoHome,
+        boolean changes) {
 
     public NamespaceSpec {
         regions = List.copyOf(regions);
+    }
+
+    /** Without changes. */
+    public NamespaceSpec(
+            String name,
+            int shards,
+            SurvivalGoal survivalGoal,
+            String homeRegion,
+            int voters,
+            FsyncMode fsync,
+            Retention retention,
+            Duration dedupWindow,
+            long messageBytesMax,
+            Presence presence,
+            EdgeOptions edge,
+            PayloadFormat payload,
+            List<String> regions,
+            boolean autoHome) {
+        this(
+                name,
+                shards,
+                survivalGoal,
+                homeRegion,
+                voters,
+                fsync,
+                retention,
+                dedupWindow,
+                messageBytesMax,
+                presence,
+                edge,
+                payload,
+                regions,
+                autoHome,
+                false);
     }
 
     /** In all regions, and with a fixed home region. */
@@ -126,6 +162,7 @@ public record NamespaceSpec(
         copy.payload = payload;
         copy.regions = regions;
         copy.autoHome = autoHome;
+        copy.changes = changes;
         return copy;
     }
 
@@ -174,6 +211,11 @@ public record NamespaceSpec(
         return toBuilder().autoHome(autoHome).build();
     }
 
+    /** With edits, appends, reactions and read markers. Needs feature level 7. */
+    public NamespaceSpec withChanges() {
+        return toBuilder().changes(true).build();
+    }
+
     /** Sets options by name. Not thread-safe. */
     public static final class Builder {
         private final String name;
@@ -190,6 +232,7 @@ public record NamespaceSpec(
         private PayloadFormat payload = PayloadFormat.DEFAULT;
         private List<String> regions = List.of();
         private boolean autoHome;
+        private boolean changes;
 
         private Builder(String name) {
             this.name = name;
@@ -273,6 +316,12 @@ public record NamespaceSpec(
             return this;
         }
 
+        /** Whether messages can be changed. It cannot be switched off later. Needs feature level 7. */
+        public Builder changes(boolean changes) {
+            this.changes = changes;
+            return this;
+        }
+
         /** Returns the options that are set. The cluster validates them. */
         public NamespaceSpec build() {
             return new NamespaceSpec(
@@ -289,7 +338,8 @@ public record NamespaceSpec(
                     edge,
                     payload,
                     regions,
-                    autoHome);
+                    autoHome,
+                    changes);
         }
     }
 }

@@ -38,4 +38,17 @@ public interface Erasure {
     default CompletableFuture<ErasureReport> awaitNamespace(String namespace, Duration timeout) {
         return awaitNamespace(namespace, timeout, report -> {});
     }
+
+    /**
+     * Revokes a user's tokens, and erases their messages, changes, read markers and presence in all namespaces. Needs
+     * feature level 7, the permission ADMIN, and DELETE on all channels. It is safe to repeat.
+     *
+     * @param cursor of the last report of an interrupted erasure; empty: begin
+     * @param timeout for how long it waits for nodes without any progress; the report then names them
+     * @param progress called after each step but the last; must not block
+     */
+    default CompletableFuture<UserErasureReport> eraseUser(
+            String user, String cursor, Duration timeout, Consumer<UserErasureReport> progress) {
+        throw new UnsupportedOperationException("eraseUser");
+    }
 }

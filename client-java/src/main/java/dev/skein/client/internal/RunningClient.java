@@ -10,6 +10,8 @@ import dev.skein.client.ConnectionListener;
 import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Deletions;
 import dev.skein.client.DeliveryHandler;
+import dev.skein.client.FoldedPage;
+import dev.skein.client.FoldedQuery;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.OutgoingMessage;
@@ -26,6 +28,7 @@ import dev.skein.client.SubscribeOptions;
 import dev.skein.client.Subscription;
 import dev.skein.client.SubscriptionEvent;
 import dev.skein.client.SubscriptionListener;
+import dev.skein.client.Unread;
 import dev.skein.client.Worker;
 import dev.skein.client.admin.Admin;
 import dev.skein.client.backup.Backups;
@@ -368,6 +371,16 @@ public final class RunningClient implements SkeinClient, AttachMachine.Observer 
     @Override
     public CompletableFuture<HistoryPage> history(HistoryQuery query) {
         return reads.history(query);
+    }
+
+    @Override
+    public CompletableFuture<FoldedPage> foldedHistory(FoldedQuery query) {
+        return new FoldedRequests(requests, settings.requestTimeout()).page(query);
+    }
+
+    @Override
+    public CompletableFuture<List<Unread>> unread(String user, List<String> names) {
+        return new FoldedRequests(requests, settings.requestTimeout()).unread(user, names);
     }
 
     @Override

@@ -83,6 +83,9 @@ public final class NamespaceRules {
         if (level >= FeatureLevel.COMBINED && change.hasPresenceChange()) {
             merge(change.getPresenceChange(), spec.getPresenceBuilder());
         }
+        if (level >= FeatureLevel.COMBINED && change.getEnableChanges()) {
+            spec.setChanges(true);
+        }
         if (change.hasEdge()) {
             spec.getEdgeBuilder().mergeFrom(change.getEdge());
         }
@@ -115,6 +118,9 @@ public final class NamespaceRules {
         }
         if (change.hasRetentionChange() || change.hasPresenceChange()) {
             needs.accept("changing single retention or presence settings", FeatureLevel.COMBINED);
+        }
+        if (spec.getChanges() || change.getEnableChanges()) {
+            needs.accept("the namespace option changes", FeatureLevel.COMBINED);
         }
         if (spec.getAutoHome() || change.getAutoHome()) {
             needs.accept("an automatic home region", FeatureLevel.ELASTIC);
@@ -175,6 +181,9 @@ public final class NamespaceRules {
         }
         if (spec.getMessageBytesMax() < 1 || spec.getMessageBytesMax() > Limits.MESSAGE_BYTES_CEILING) {
             return Checks.text("messageSizeMax", spec.getMessageBytesMax(), "1 to " + Limits.MESSAGE_BYTES_CEILING);
+        }
+        if (spec.getChanges() && spec.getRetention().getLatestPerKey()) {
+            return Checks.text("latestPerKey", true, "false in a namespace with changes");
         }
         String presence = problem(spec.getPresence());
         return presence == null ? EdgeRules.problem(spec.getEdge()) : presence;

@@ -27,6 +27,7 @@ final class ErasurePass {
     private final Predicate<String> scope;
     private final Optional<Duration> snapshotPause;
     private final boolean needsControl;
+    private final String user;
     private final Map<String, ReplicaErasure> erasures = new HashMap<>();
     private @Nullable CompletableFuture<Void> control;
 
@@ -36,7 +37,9 @@ final class ErasurePass {
 
     private volatile List<PendingErasure> pending = List.of(ofNode("starting"));
 
-    private ErasurePass(ErasureSite site, Predicate<String> scope, Optional<Duration> pause, boolean needsControl) {
+    private ErasurePass(
+            ErasureSite site, Predicate<String> scope, Optional<Duration> pause, boolean needsControl, String user) {
+        this.user = user;
         this.site = site;
         this.scope = scope;
         this.snapshotPause = pause;
@@ -45,7 +48,7 @@ final class ErasurePass {
 
     /** A pass over all replicas that needs no other node. */
     static ErasurePass scheduled(ErasureSite site, Duration snapshotPause) {
-        return new ErasurePass(site, group -> true, Optional.of(snapshotPause), false);
+        return new ErasurePass(site, group -> true, Optional.of(snapshotPause), false, "");
     }
 
     /**
@@ -53,8 +56,8 @@ final class ErasurePass {
      *
      * @param needsControl whether a namespace may just have been deleted, which this node must learn first
      */
-    static ErasurePass hurried(ErasureSite site, Predicate<String> scope, boolean needsControl) {
-        return new ErasurePass(site, scope, Optional.empty(), needsControl);
+    static ErasurePass hurried(ErasureSite site, Predicate<String> scope, boolean needsControl, String user) {
+        return new ErasurePass(site, scope, Optional.empty(), needsControl, user);
     }
 
     /** Empty once the pass is finished. */
@@ -138,7 +141,7 @@ final class ErasurePass {
                         group,
                         (same, begun) -> begun != null && begun.isOf(replica)
                                 ? begun
-                                : new ReplicaErasure(replica, snapshotPause))
+                                : new ReplicaErasure(replica, snapshotPause, user))
                 .step();
     }
 

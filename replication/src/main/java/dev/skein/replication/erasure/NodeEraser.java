@@ -95,7 +95,9 @@ public final class NodeEraser implements AutoCloseable {
             return List.of(ErasurePass.ofNode("the node has not reached feature level " + FeatureLevel.DELETION));
         }
         List<PendingErasure> pending = hurried.poll(
-                request, () -> ErasurePass.hurried(site, group -> covers(request, group), !request.hasShard()));
+                request,
+                () -> ErasurePass.hurried(
+                        site, group -> covers(request, group), !request.hasShard(), request.getUser()));
         LockSupport.unpark(thread);
         return pending;
     }

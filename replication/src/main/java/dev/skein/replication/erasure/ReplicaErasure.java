@@ -1,6 +1,8 @@
 package dev.skein.replication.erasure;
 
 import dev.skein.core.FeatureLevel;
+import dev.skein.replication.shard.ShardMachine;
+import dev.skein.replication.shard.change.GoneQueue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,9 +17,15 @@ final class ReplicaErasure {
 
     private final ErasableReplica replica;
     private final Optional<Duration> snapshotPause;
+
+    /** Whose presence is erased too; empty: nobody's. */
+    private final String user;
+
     private @Nullable CompletableFuture<Void> confirmation;
     private @Nullable Target target;
     private boolean trimsReleased;
+    private final GoneQueue goneQueue = new GoneQueue();
+    private long confirmedMillis;
 
     /**
      * What to erase.
@@ -34,7 +42,8 @@ final class ReplicaErasure {
      * @param snapshotPause empty if somebody waits. Then it also covers all that the shard has committed so far,
      *     which takes a quorum
      */
-    ReplicaErasure(ErasableReplica replica, Optional<Duration> snapshotPause) {
+    ReplicaErasure(ErasableReplica replica, Optional<Duration> snapshotPause, String user) {
+        this.user = user;
         this.replica = replica;
         this.snapshotPause = snapshotPause;
     }
@@ -49,11 +58,21 @@ final class ReplicaErasure {
             return Step.waiting("waiting for the shard's leader, or catching up with it");
         }
         // Loading a snapshot replaces the queue by a scan, which is due at the snapshot's index.
+        if (snapshotPause.isEmpty() && target == null && hasOrphans()) {
+            return Step.waiting("removing the changes of deleted messages");
+        }
         if (target == null || replica.loadedIndex() > target.applied()) {
+            if (!user.isEmpty() && !replica.machine().erasure().queuePresence(user)) {
+                return Step.waiting("the user is still a member of a channel");
+            }
             target = newTarget();
             trimsReleased = false;
         }
-        return target.release() == 0 ? Step.DONE : work(target);
+        Step step = target.release() == 0 ? Step.DONE : work(target);
+        if (step.isDone() && !user.isEmpty()) {
+            replica.machine().erasure().compactPresence();
+        }
+        return step;
     }
 
     private boolean isConfirmed() {
@@ -97,5 +116,14 @@ final class ReplicaErasure {
             return Step.waiting("taking snapshots");
         }
         return Step.working("rewriting entries");
+    }
+
+    /** Whether a message that was gone when the erasure began still has changes. */
+    private boolean hasOrphans() {
+        ShardMachine machine = replica.machine();
+        confirmedMillis = confirmedMillis == 0
+                ? Math.max(machine.logTimeMillis(), replica.shard().clock().wallMillis())
+                : confirmedMillis;
+        return machine.policy().getChanges() && machine.housekeeping().hasOrphans(goneQueue, confirmedMillis);
     }
 }

@@ -3,9 +3,11 @@ package dev.skein.replication.group;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.proto.replication.v1.Cleanup;
+import dev.skein.proto.replication.v1.GoneMessage;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.shard.ChannelBacklog;
 import dev.skein.replication.shard.ShardMachine;
+import dev.skein.replication.shard.change.GoneQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -49,6 +51,7 @@ final class CleanupDuty {
     private final ShardMachine machine;
     private final Proposer proposer;
     private final ChannelBacklog backlog;
+    private final GoneQueue goneQueue = new GoneQueue();
     private final long staggerMillis;
 
     /** Log time of the last check for expiry. */
@@ -96,6 +99,15 @@ final class CleanupDuty {
             }
             round.add(entry.build());
         }
+        List<GoneMessage> gone = gone(now);
+        if (!gone.isEmpty()) {
+            round.add(ShardEntry.newBuilder()
+                    .setTimeMs(now)
+                    .setCleanup(Cleanup.newBuilder()
+                            .setBudget((int) Math.min(BUDGET, allowance))
+                            .addAllGone(gone))
+                    .build());
+        }
         if (entries == 1 && due.isEmpty() && allowance != Long.MAX_VALUE && staggerMillis > 0) {
             proposer.proposeCleanup(round, staggerMillis);
         } else {
@@ -107,7 +119,14 @@ final class CleanupDuty {
     boolean isIdle() {
         OptionalLong now = proposer.cleanupTime();
         long horizon = now.orElse(0) + Activity.REST_MILLIS;
-        return now.isPresent() && backlog.isIdleUntil(horizon) && expiredSince() > horizon;
+        return now.isPresent()
+                && backlog.isIdleUntil(horizon)
+                && expiredSince() > horizon
+                && gone(horizon).isEmpty();
+    }
+
+    private List<GoneMessage> gone(long millis) {
+        return machine.policy().getChanges() ? machine.housekeeping().gone(goneQueue, millis) : List.of();
     }
 
     /** How much a round of expiry may remove. Beside publishes it outpaces them, but does not hurry. */

@@ -7,7 +7,11 @@ import dev.skein.core.FeatureLevel;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.client.v1.FoldedHistoryResponse;
+import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.LetterCommand;
 import dev.skein.proto.replication.v1.Removal;
@@ -249,7 +253,17 @@ public final class HostedShard implements ShardReplica {
 
     @Override
     public ChannelPage read(ChannelQuery query) {
-        return history.read(query);
+        return history.read(() -> machine.read(query));
+    }
+
+    @Override
+    public FoldedHistoryResponse readFolded(ReadFoldedRequest request) {
+        return history.read(() -> machine.readFolded(request));
+    }
+
+    @Override
+    public List<UnreadCount> countUnread(ReadUnreadRequest request) {
+        return history.read(() -> machine.countUnread(request));
     }
 
     @Override

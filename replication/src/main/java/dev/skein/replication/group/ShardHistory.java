@@ -3,8 +3,6 @@ package dev.skein.replication.group;
 import dev.skein.core.ShardId;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.CatchUpReport;
-import dev.skein.replication.ChannelPage;
-import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardExport;
@@ -12,6 +10,7 @@ import dev.skein.replication.shard.ShardMachine;
 import dev.skein.replication.shard.read.EntryMissingException;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Reads stored messages, and refuses reads of those that are still being fetched. Thread-safe. */
 final class ShardHistory {
@@ -27,11 +26,11 @@ final class ShardHistory {
         this.archive = archive;
     }
 
-    ChannelPage read(ChannelQuery query) {
+    <T> T read(Supplier<T> page) {
         state.requireRunning();
         boolean whole = isWhole();
         try {
-            return machine.read(query);
+            return page.get();
         } catch (EntryMissingException missing) {
             // Another node's snapshot may have been taken in since the first look.
             throw whole && isWhole() ? missing : stillFetching();

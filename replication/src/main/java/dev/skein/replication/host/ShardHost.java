@@ -201,8 +201,14 @@ final class ShardHost {
             return;
         }
         followed = state;
+        ShardPlan before = plan;
         plan = new ShardPlan(state);
         startMissing();
+        // Messages that are published before the policy could never be changed, so it does not wait for a tick.
+        tickAll(shards.values().stream()
+                .filter(hosted ->
+                        plan.hasChanges(hosted.shard()) && !before.hasChanges(hosted.shard()) && hosted.isLeader())
+                .toList());
     }
 
     /** Returns whether nothing is left of deleted namespaces. If something is, it is tried again later. */

@@ -62,6 +62,10 @@ final class ShardPlan {
         return Optional.ofNullable(shards.get(shard));
     }
 
+    boolean hasChanges(ShardId shard) {
+        return shard(shard).filter(placed -> placed.spec().getChanges()).isPresent();
+    }
+
     /** Every registered node but this one. */
     List<NodeId> others(NodeId self) {
         return nodes.keySet().stream()
@@ -146,6 +150,8 @@ final class ShardPlan {
         return policy.setVersion(namespace.getVersion())
                 .setEpoch(namespace.getEpoch())
                 .setFeatureLevel(featureLevel)
+                .setChanges(featureLevel >= FeatureLevel.COMBINED
+                        && namespace.getSpec().getChanges())
                 .setRetention(namespace.getSpec().getRetention())
                 .setDedupWindowMs(namespace.getSpec().getDedupWindowMs())
                 .build();

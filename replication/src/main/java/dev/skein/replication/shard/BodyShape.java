@@ -3,6 +3,7 @@ package dev.skein.replication.shard;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.wire.WireReader;
@@ -13,6 +14,8 @@ final class BodyShape {
     private static final int MESSAGE_ID = bytesTag(MessageBody.MESSAGE_ID_FIELD_NUMBER);
     private static final int HEADERS = bytesTag(MessageBody.HEADERS_FIELD_NUMBER);
     private static final int KEY = bytesTag(MessageBody.KEY_FIELD_NUMBER);
+    private static final int CHANGE = bytesTag(MessageBody.CHANGE_FIELD_NUMBER);
+    private static final int USER = bytesTag(MessageBody.USER_FIELD_NUMBER);
     private static final int HEADER_KEY = bytesTag(Header.KEY_FIELD_NUMBER);
 
     private BodyShape() {}
@@ -22,8 +25,11 @@ final class BodyShape {
         WireReader in = new WireReader(bytes, 0, bytes.length);
         try {
             for (int tag = in.tag(); tag != 0; tag = in.tag()) {
-                if (tag == MESSAGE_ID || tag == KEY) {
+                if (tag == MESSAGE_ID || tag == KEY || tag == USER) {
                     skipText(in, bytes);
+                } else if (tag == CHANGE) {
+                    int length = in.length();
+                    var unused = Change.parseFrom(in.slice(in.position() - length, in.position()));
                 } else if (tag == HEADERS) {
                     int length = in.length();
                     skipHeader(new WireReader(bytes, in.position() - length, in.position()), bytes);

@@ -1,11 +1,14 @@
 package dev.skein.replication.shard;
 
+import dev.skein.proto.replication.v1.GoneMessage;
+import dev.skein.replication.shard.change.GoneQueue;
 import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.row.LoadGuard;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreView;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +84,20 @@ public final class Housekeeping {
         boolean dropped = leftOverDropped;
         leftOverDropped = false;
         return dropped;
+    }
+
+    /** The messages whose changes are to be removed by a log time. */
+    public List<GoneMessage> gone(GoneQueue queue, long millis) {
+        try (StoreView view = view()) {
+            return queue.due(view, millis);
+        }
+    }
+
+    /** See {@link GoneQueue#hasOrphans}. */
+    public boolean hasOrphans(GoneQueue queue, long millis) {
+        try (StoreView view = view()) {
+            return queue.hasOrphans(view, millis);
+        }
     }
 
     /** Whether any channel has ever had a stored gap. */

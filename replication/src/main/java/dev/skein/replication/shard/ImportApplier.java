@@ -10,10 +10,12 @@ import dev.skein.proto.replication.v1.ImportBatch;
 import dev.skein.proto.replication.v1.MessageRun;
 import dev.skein.proto.replication.v1.ShardSummary;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.change.ChangeIndex;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.Deletions;
 import dev.skein.replication.shard.channel.Gaps;
+import dev.skein.replication.shard.channel.Label;
 import dev.skein.replication.shard.channel.RestoredRuns;
 import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.Slice;
@@ -43,7 +45,8 @@ record ImportApplier(
         Deletions deletions,
         MessageIdWindow ids,
         ErasureJournal journal,
-        ConsumerTable consumers) {
+        ConsumerTable consumers,
+        ChangeIndex changes) {
 
     CommandOutcome apply(ImportBatch batch, EntryView entry) throws InvalidProtocolBufferException {
         boolean fresh = batch.getThrough() > progress.importedThrough;
@@ -126,6 +129,9 @@ record ImportApplier(
             long ttlMillis = MessageFields.ttlMillis(section, i, reader);
             journal.expires(TailMessage.expiry(draft.timeMillis, ttlMillis));
             runs.describe(draft.count - 1, section.messageBytes(i), ttlMillis);
+            if (progress.policy.getChanges()) {
+                runs.label(Label.of(section.channelKey(0), section.message(i)));
+            }
             ByteString id = ids.covers(draft.timeMillis) ? ids.idOf(section, i, reader) : ByteString.EMPTY;
             if (!id.isEmpty()) {
                 ids.remember(section.channelKey(0), id, serial, progress.shardSerial, draft.timeMillis);
@@ -140,7 +146,7 @@ record ImportApplier(
 
     private void add(Draft draft) {
         if (draft.count > 0) {
-            runs.add(
+            Run run = runs.add(
                     draft.channel,
                     new Run(
                             draft.firstSerial,
@@ -149,6 +155,7 @@ record ImportApplier(
                             draft.count,
                             draft.bytes,
                             draft.slices));
+            changes.add(channels.head(draft.channel), run, run.firstSerial(), run.lastSerial());
         }
     }
 

@@ -1,6 +1,8 @@
 package dev.skein.replication.shard;
 
+import com.google.common.primitives.UnsignedLongs;
 import dev.skein.core.Checks;
+import dev.skein.core.Limits;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.Removal;
@@ -35,6 +37,15 @@ final class RemovalRules {
         if (removal.getRequestId().size() > REQUEST_ID_BYTES_MAX) {
             return Optional.of(Refusals.malformed(
                     "request id", removal.getRequestId().size() + " bytes", "at most " + REQUEST_ID_BYTES_MAX));
+        }
+        long labelled = UnsignedLongs.min(removal.getLastSerial(), head.lastSerial)
+                - Math.max(removal.getFirstSerial(), head.firstLabelled())
+                + 1;
+        if (removal.getFirstSerial() > head.firstReadable() && labelled > Limits.DELETED_RANGE_MAX) {
+            return Optional.of(Refusals.malformed(
+                    "serials",
+                    labelled,
+                    "at most " + Limits.DELETED_RANGE_MAX + " at once in a namespace with changes, or a purge"));
         }
         if (removal.getEpoch() != 0
                 && removal.getEpoch() != progress.epoch()

@@ -7,6 +7,7 @@ import dev.skein.proto.client.v1.ReceiptRun;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.shard.change.ChangeApplier;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.RunBuilder;
@@ -32,7 +33,12 @@ import java.util.Set;
  * before the condition is looked at, so that a retried success is a success. Owned by the apply thread.
  */
 record SectionApplier(
-        Progress progress, ChannelTable channels, ProducerTable producers, MessageIdWindow ids, List<TailSlice> tails) {
+        Progress progress,
+        ChannelTable channels,
+        ProducerTable producers,
+        MessageIdWindow ids,
+        ChangeApplier changes,
+        List<TailSlice> tails) {
 
     /**
      * Applies one section.
@@ -50,6 +56,9 @@ record SectionApplier(
         Optional<Error> malformed = SectionShape.malformed(section, keys);
         if (malformed.isPresent()) {
             return new PublishOutcome.Refused(malformed.get());
+        }
+        if (!progress.policy.getChanges() && isChange(section)) {
+            return new PublishOutcome.Refused(Refusals.changesPending());
         }
         int[] marks = SectionShape.marks(section, keys);
         for (int mark : marks) {
@@ -83,6 +92,12 @@ record SectionApplier(
         if (denial.isPresent()) {
             return new Publication.Denied(denial.get());
         }
+        if (progress.policy.getChanges() && isChange(section) && known(section, 0) == 0) {
+            Publication settled = changes.check(keys[0], section.message(0));
+            if (settled != null) {
+                return settled;
+            }
+        }
         ReceiptRuns receipts = new ReceiptRuns(progress.epoch());
         if (section.ephemeral()) {
             pass(section, from, receipts);
@@ -94,6 +109,13 @@ record SectionApplier(
             }
         }
         return new Publication.Taken(receipts.build());
+    }
+
+    /** A change is the only message of its section. */
+    private boolean isChange(SectionView section) {
+        return section.messages() == 1
+                && progress.hasLevel(FeatureLevel.COMBINED)
+                && MessageFields.hasChange(section, 0);
     }
 
     /** Only a section of one channel can be denied: see {@link SectionShape}. */

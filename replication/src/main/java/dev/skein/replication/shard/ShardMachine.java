@@ -5,7 +5,11 @@ import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.client.v1.FoldedHistoryResponse;
+import dev.skein.proto.client.v1.UnreadCount;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.proto.replication.v1.ConsumerProgress;
 import dev.skein.proto.replication.v1.Removal;
 import dev.skein.proto.replication.v1.RemovalResult;
@@ -298,6 +302,16 @@ public final class ShardMachine implements AutoCloseable {
      */
     public ChannelPage read(ChannelQuery query) {
         return reader.read(query);
+    }
+
+    /** See {@link dev.skein.replication.ShardReplica#readFolded}. */
+    public FoldedHistoryResponse readFolded(ReadFoldedRequest request) {
+        return reader.readFolded(request);
+    }
+
+    /** See {@link dev.skein.replication.ShardReplica#countUnread}. */
+    public List<UnreadCount> countUnread(ReadUnreadRequest request) {
+        return reader.countUnread(request);
     }
 
     /** Counts a channel's readable messages in a range, from the index. */

@@ -15,6 +15,8 @@ import dev.skein.proto.replication.v1.ShardPolicy;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.TailMessage;
 import dev.skein.replication.presence.PresenceOutcome;
+import dev.skein.replication.shard.change.ChangeApplier;
+import dev.skein.replication.shard.change.ChangeIndex;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.channel.ChannelTable;
@@ -23,6 +25,7 @@ import dev.skein.replication.shard.channel.Deletions;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.RestoredRuns;
 import dev.skein.replication.shard.channel.Retention;
+import dev.skein.replication.shard.channel.Slice;
 import dev.skein.replication.shard.channel.SliceLocator;
 import dev.skein.replication.shard.channel.TrimTotals;
 import dev.skein.replication.shard.consumer.ConsumerTable;
@@ -90,6 +93,7 @@ final class ShardState {
     private final RecentRemovals removals;
     private final ImportApplier imports;
     private final LetterTables letters;
+    private final ChangeApplier changes;
     final PresenceTable presence;
     final ConsumerTable consumers;
 
@@ -117,9 +121,19 @@ final class ShardState {
         deletions = new Deletions(writes, progress, channels, retention, dead, journal);
         removals = new RecentRemovals(writes, progress);
         consumers = new ConsumerTable(writes, progress);
+        ChangeIndex labelled = new ChangeIndex(writes, progress);
+        changes = new ChangeApplier(labelled, channels, deletions, this::hidden);
+        channels.onLabelsRemoved(changes);
         imports = new ImportApplier(
-                progress, channels, new RestoredRuns(writes, progress, channels), deletions, ids, journal, consumers);
-        sections = new SectionApplier(progress, channels, producers, ids, tails);
+                progress,
+                channels,
+                new RestoredRuns(writes, progress, channels),
+                deletions,
+                ids,
+                journal,
+                consumers,
+                labelled);
+        sections = new SectionApplier(progress, channels, producers, ids, changes, tails);
         letters = new LetterTables(writes, progress, channels, this::hide, section -> sections.apply(section, 0));
         presence = new PresenceTable(writes, progress, store);
         retention.onTrim(consumers::trimmed);
@@ -142,11 +156,15 @@ final class ShardState {
         consumerOutcomes = entry.consumers().isEmpty()
                 ? List.of()
                 : entry.consumers().stream().map(consumers::apply).toList();
+        changes.beginEntry();
         commandOutcome = command(entry);
         List<PublishOutcome> outcomes = commandOutcome == null ? publish(entry) : List.of();
         ids.endEntry();
         List<ChannelHead> grown = channels.endEntry(locator);
         locator = SliceLocator.NONE;
+        if (progress.policy.getChanges()) {
+            changes.endEntry(entry.cleanup());
+        }
         deletions.endEntry();
         retention.enforce(grown);
         if (progress.isBounded()) {
@@ -171,7 +189,11 @@ final class ShardState {
             SectionView section = entry.section(i);
             layout.add(section);
             ifAllStored += section.messages();
+            int before = tails.size();
             outcomes.add(sections.apply(section, i));
+            if (progress.policy.getChanges() && !section.ephemeral()) {
+                label(tails.subList(before, tails.size()), i);
+            }
         }
         if (progress.erases()) {
             if (progress.shardSerial != ifAllStored) {
@@ -182,6 +204,21 @@ final class ShardState {
             }
         }
         return outcomes;
+    }
+
+    /** The entry's next section may change these messages again, so their rows are written at once. */
+    private void label(List<TailSlice> stored, int section) {
+        for (TailSlice tail : stored) {
+            Slice slice = new Slice(section, tail.ordinal(), tail.count(), tail.shardSerial());
+            changes.stored(tail.channel(), tail.section(), slice.at(locator.locate(slice)), tail.serial());
+        }
+    }
+
+    private void hidden(String channel, HistoryGap gap, boolean byRetention) {
+        tailGaps.add(new TailGap(ChannelKey.of(channel), gap, tails.size()));
+        if (!byRetention) {
+            letters.hidden(channel, gap);
+        }
     }
 
     /** Notes when new messages expire, and lets those with a key supersede earlier ones. */

@@ -170,6 +170,12 @@ final class GatheringShardStore implements ShardStore {
     }
 
     @Override
+    public void compact(byte[] from, byte[] to) {
+        flush();
+        store.compact(from, to);
+    }
+
+    @Override
     public synchronized StoreView view() {
         return new View();
     }

@@ -62,7 +62,7 @@ class NodeErasureTest {
     private List<PendingErasure> poll(HurriedPasses passes, long ticket, boolean coversGroup) {
         return passes.poll(
                 EraseOnNodeRequest.newBuilder().setTicket(ticket).build(),
-                () -> ErasurePass.hurried(site, name -> coversGroup, false));
+                () -> ErasurePass.hurried(site, name -> coversGroup, false, ""));
     }
 
     private void advance(Duration duration) {

@@ -2,6 +2,7 @@ package dev.skein.server.access;
 
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
+import dev.skein.core.Limits;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.admin.v1.Capability;
 import dev.skein.proto.admin.v1.Permission;
@@ -145,6 +146,28 @@ public final class Caller {
     public @Nullable Error mayRead(String written) {
         Error problem = may(Permission.PERMISSION_HISTORY, written);
         return problem == null ? take(1, 0) : problem;
+    }
+
+    /** The same for many channels; each further hundred count as a message. */
+    public @Nullable Error mayRead(List<String> channels) {
+        if (channels.size() > Limits.UNREAD_CHANNELS_MAX) {
+            return Errors.of(
+                    Reason.REASON_INVALID_ARGUMENT,
+                    Checks.text("channels", channels.size(), "1 to " + Limits.UNREAD_CHANNELS_MAX));
+        }
+        Error problem = problem();
+        for (int i = 0; problem == null && i < channels.size(); i++) {
+            problem = rights.denial(Permission.PERMISSION_HISTORY, channels.get(i));
+        }
+        return problem == null ? take(1 + channels.size() / 100, 0) : problem;
+    }
+
+    /** Whether a user may be erased from the whole cluster. Null, or why not. */
+    public @Nullable Error mayEraseUsers() {
+        Error problem = mayOperate();
+        return problem != null || grant.capabilities().hasOnAll(Permission.PERMISSION_DELETE, ChannelPattern.parse("*"))
+                ? problem
+                : denied("permission", "none", "delete=* for " + holder(), Map.of("permission", "delete"));
     }
 
     /** Whether a channel's members may be asked for; it counts as a message. Null, or why not. */

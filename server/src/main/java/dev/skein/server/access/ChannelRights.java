@@ -21,6 +21,7 @@ import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.config.CapabilityRules;
 import dev.skein.server.config.IssuerConfig.Holders;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.util.HashMap;
@@ -82,6 +83,11 @@ public final class ChannelRights {
     public boolean isUser() {
         Holders heldBy = caller.grant().heldBy();
         return heldBy == Holders.USERS || (heldBy == Holders.UNSPECIFIED && gateway != null);
+    }
+
+    /** See {@link Caller#user}. */
+    public String user() {
+        return caller.user();
     }
 
     /** Whether a hook must approve an action that is otherwise allowed. */
@@ -169,6 +175,10 @@ public final class ChannelRights {
     /** The decision on a section, for a valid credential. */
     @Nullable
     Error denial(SectionView section) {
+        // All channels of a section are of one namespace, or it is refused later.
+        if (section.parts() > 0 && hasChanges(section.channel(0))) {
+            return denialByMessage(section);
+        }
         boolean checksPayloads = false;
         for (int part = 0; part < section.parts(); part++) {
             String channel = section.channel(part);
@@ -176,10 +186,9 @@ public final class ChannelRights {
             if (denied != null) {
                 return denied;
             }
-            // The gateway has checked each payload before it built the section.
-            checksPayloads |= gateway == null && isUser() && rules(channel).restrictsPayload();
+            checksPayloads |= checksPayloads(channel);
         }
-        return checksPayloads ? payloadProblem(section) : null;
+        return checksPayloads ? denialByMessage(section) : null;
     }
 
     /** The decision on one channel, for a valid credential. */
@@ -237,14 +246,13 @@ public final class ChannelRights {
                 "a pattern on all of which " + caller.holder() + " has the permission subscribe");
     }
 
-    private @Nullable Error payloadProblem(SectionView section) {
+    private @Nullable Error denialByMessage(SectionView section) {
         try {
             for (ChannelMessages part : Section.parseFrom(section.bytes()).getChannelsList()) {
-                UserRules rules = rules(part.getChannel());
                 for (MessageBody message : part.getMessagesList()) {
-                    Error problem = rules.payloadProblem(message.getPayload());
-                    if (problem != null) {
-                        return problem;
+                    Error denied = messageDenial(part.getChannel(), message);
+                    if (denied != null) {
+                        return denied;
                     }
                 }
             }
@@ -252,6 +260,27 @@ public final class ChannelRights {
         } catch (InvalidProtocolBufferException malformed) {
             return Errors.of(
                     Reason.REASON_INVALID_ARGUMENT, Checks.text("section", "malformed", "a serialised Section"));
+        }
+    }
+
+    private @Nullable Error messageDenial(String channel, MessageBody message) {
+        Error denied = denial(ChangeRights.permission(message.getChange()), channel);
+        denied = denied == null ? new ChangeRights(caller).maySend(channel, message) : denied;
+        return denied == null && checksPayloads(channel) && ChangeKinds.hasPayload(message.getChange())
+                ? rules(channel).payloadProblem(message.getPayload())
+                : denied;
+    }
+
+    /** The gateway has checked each payload before it built the section. */
+    private boolean checksPayloads(String channel) {
+        return gateway == null && isUser() && rules(channel).restrictsPayload();
+    }
+
+    private boolean hasChanges(String written) {
+        try {
+            return access.namespace(lookUp(written).name().namespace()).getChanges();
+        } catch (IllegalArgumentException invalid) {
+            return false;
         }
     }
 

@@ -6,6 +6,8 @@ import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.EraseRequest;
 import dev.skein.proto.admin.v1.EraseResponse;
+import dev.skein.proto.admin.v1.EraseUserRequest;
+import dev.skein.proto.admin.v1.EraseUserResponse;
 import dev.skein.proto.admin.v1.ErasureGrpc;
 import dev.skein.proto.admin.v1.PendingErasure;
 import dev.skein.proto.admin.v1.Permission;
@@ -18,7 +20,11 @@ import dev.skein.proto.replication.v1.NodeErasureGrpc;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
+import dev.skein.server.admin.users.UserErasure;
+import dev.skein.server.audit.Audit;
 import dev.skein.server.consumer.letters.LetterSurvey;
+import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Reply;
@@ -48,6 +54,7 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
     private final Replication replication;
     private final PeerCalls peers;
     private final LetterSurvey letters;
+    private final UserErasure.Parts users;
 
     /** The shards with dead letters of each erasure, known once those are unreadable. A forgotten one starts again. */
     private final Map<EraseOnNodeRequest, CompletableFuture<LetterSurvey.Result>> surveys = CacheBuilder.newBuilder()
@@ -56,7 +63,9 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
             .<EraseOnNodeRequest, CompletableFuture<LetterSurvey.Result>>build()
             .asMap();
 
-    public ErasureService(Replication replication, PeerCalls peers) {
+    public ErasureService(
+            Replication replication, PeerCalls peers, MessagingServices messaging, ControlPlane control, Audit audit) {
+        this.users = new UserErasure.Parts(messaging, control, audit, this::poll);
         this.replication = replication;
         this.peers = peers;
         this.letters = new LetterSurvey(replication, peers);
@@ -66,11 +75,23 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
     public void erase(EraseRequest request, StreamObserver<EraseResponse> caller) {
         Reply.async(caller, () -> {
             authorize(request);
-            ControlState state = replication.control();
-            EraseOnNodeRequest forNodes = forNodes(request, state);
-            CompletableFuture<EraseResponse> own = askAll(state, forNodes);
-            return letters.isNeeded() ? withLetters(state, forNodes, own) : own;
+            return poll(forNodes(request, replication.control()));
         });
+    }
+
+    @Override
+    public void eraseUser(EraseUserRequest request, StreamObserver<EraseUserResponse> caller) {
+        Reply.async(caller, () -> users.step(request, Caller.ofCall()));
+    }
+
+    public UserErasure.Parts users() {
+        return users;
+    }
+
+    private CompletableFuture<EraseResponse> poll(EraseOnNodeRequest request) {
+        ControlState state = replication.control();
+        CompletableFuture<EraseResponse> own = askAll(state, request);
+        return letters.isNeeded() ? withLetters(state, request, own) : own;
     }
 
     /** Erases the shards that have held the namespace's dead letters, once those have followed their originals. */

@@ -93,6 +93,9 @@ final class NamespaceKeys {
     static final Option<PayloadFormat> PAYLOAD = NAMESPACES.constant("payload", PayloadFormat.PAYLOAD_FORMAT_ANY)
             .help("any, json or json_object: what every publisher must send. Choose json where browsers subscribe.")
             .details("A payload that is not JSON disconnects a JSON client. Needs feature level 3.");
+    static final Option<Boolean> CHANGES = NAMESPACES.value("changes", false, ValueType.FLAG)
+            .help("Edits, appends, reactions and read markers. Costs a row in the store for each message.")
+            .details("It cannot be switched off, or combined with `latestPerKey`. Needs feature level 7.");
 
     static final Option<String> PRESENCE = NAMESPACES.mapping("presence").help("Whether channels track their members.");
     static final Option<Boolean> ENABLED = PRESENCE.value("enabled", false, ValueType.FLAG)
@@ -142,6 +145,10 @@ final class NamespaceKeys {
         presence(section).ifPresent(spec::setPresence);
         spec.setEdge(edgeRules(section.section(EDGE_RULES)));
         unlessDefault(section, PAYLOAD).ifPresent(spec::setPayload);
+        unlessDefault(section, CHANGES).ifPresent(spec::setChanges);
+        if (spec.getChanges() && spec.getRetention().getLatestPerKey()) {
+            section.refuse(CHANGES, true, "false, because retention.latestPerKey is set");
+        }
         return spec.build();
     }
 

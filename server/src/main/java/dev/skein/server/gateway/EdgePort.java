@@ -6,7 +6,7 @@ import dev.skein.server.config.Address;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.gateway.api.BodyLimit;
 import dev.skein.server.gateway.api.EdgeApi;
-import dev.skein.server.gateway.api.TokenRevoker;
+import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.console.Console;
 import dev.skein.server.gateway.http.Hosts;
@@ -61,12 +61,12 @@ public final class EdgePort implements AutoCloseable {
             Optional<Console> console,
             Supplier<String> readiness,
             EdgeSessions sessions,
-            TokenRevoker revoker,
+            UserAdmin userAdmin,
             EventLoopGroup acceptor,
             EventLoopGroup connections)
             throws IOException {
         EdgeParts parts = sessions.parts();
-        EdgeApi api = new EdgeApi(sessions, revoker);
+        EdgeApi api = new EdgeApi(sessions, userAdmin);
         ByteBudget bodies = new ByteBudget(EdgeLimits.API_BUFFER_BYTES_MAX);
         Origins allowed = new Origins(config.origins());
         Hosts hosts = new Hosts(config.hosts());

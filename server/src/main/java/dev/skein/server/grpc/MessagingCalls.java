@@ -48,6 +48,10 @@ public final class MessagingCalls implements BindableService {
                 messaging.shards(), messaging.publishing(), messaging.fanout().reads(), messaging.loops());
     }
 
+    UnaryCalls unary() {
+        return unary;
+    }
+
     Sessions sessions() {
         return sessions;
     }

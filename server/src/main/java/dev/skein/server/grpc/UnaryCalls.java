@@ -1,6 +1,7 @@
 package dev.skein.server.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
@@ -40,6 +41,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The calls without a session. Thread-safe. */
@@ -122,10 +124,10 @@ final class UnaryCalls {
     }
 
     void history(HistoryRequest request, StreamObserver<HistoryResponse> caller) {
-        history(request, new Page((ServerCallStreamObserver<HistoryResponse>) caller));
+        history(request, new Page<>((ServerCallStreamObserver<HistoryResponse>) caller));
     }
 
-    private void history(HistoryRequest request, Page out) {
+    private void history(HistoryRequest request, Page<HistoryResponse> out) {
         if (isDenied(caller -> caller.mayRead(request.getChannel()), out)) {
             return;
         }
@@ -136,6 +138,15 @@ final class UnaryCalls {
                             new ReplicationException(Errors.of(Reason.REASON_INVALID_ARGUMENT, wrong)))
                     : page(request, channel, shard).thenApply(page -> history(request, page));
         });
+    }
+
+    /** Runs a read whose response may be large, if the call's credential passes the check. */
+    <T extends MessageLite> void read(
+            StreamObserver<T> caller, Function<Caller, @Nullable Error> check, Supplier<CompletableFuture<T>> read) {
+        Page<T> out = new Page<>((ServerCallStreamObserver<T>) caller);
+        if (!isDenied(check, out)) {
+            answerWhenDone(read.get(), out);
+        }
     }
 
     void describeNamespace(DescribeNamespaceRequest request, StreamObserver<DescribeNamespaceResponse> out) {
@@ -185,33 +196,26 @@ final class UnaryCalls {
             String name, StreamObserver<T> out, BiFunction<ChannelName, ShardId, CompletableFuture<T>> call) {
         try {
             ShardMap.Located channel = shards.locate(name);
-            call.apply(channel.name(), channel.shard()).whenComplete((value, failure) -> {
-                if (failure == null) {
-                    answer(value, out);
-                } else {
-                    out.onError(Errors.toStatus(PeerErrors.ofRead(failure)));
-                }
-            });
+            answerWhenDone(call.apply(channel.name(), channel.shard()), out);
         } catch (ReplicationException refused) {
             out.onError(Errors.toStatus(refused.error()));
         }
     }
 
     /** An answer that may be large: it takes room until the caller has it. */
-    private final class Page implements StreamObserver<HistoryResponse> {
-
-        private final ServerCallStreamObserver<HistoryResponse> caller;
+    private final class Page<T extends MessageLite> implements StreamObserver<T> {
+        private final ServerCallStreamObserver<T> caller;
         private final AtomicLong taken = new AtomicLong();
 
         /** To be made inside the gRPC handler: its callbacks can't be set later. */
-        Page(ServerCallStreamObserver<HistoryResponse> caller) {
+        Page(ServerCallStreamObserver<T> caller) {
             this.caller = caller;
             caller.setOnCloseHandler(this::release);
             caller.setOnCancelHandler(this::release);
         }
 
         @Override
-        public void onNext(HistoryResponse page) {
+        public void onNext(T page) {
             long bytes = page.getSerializedSize();
             if (!unread.take(bytes)) {
                 String text = Checks.text("bytes of unread history", unread.taken() + bytes, "at most " + unread.max());
@@ -248,6 +252,16 @@ final class UnaryCalls {
             out.onError(Errors.toStatus(denied));
         }
         return denied != null;
+    }
+
+    private static <T> void answerWhenDone(CompletableFuture<T> read, StreamObserver<T> out) {
+        read.whenComplete((value, failure) -> {
+            if (failure == null) {
+                answer(value, out);
+            } else {
+                out.onError(Errors.toStatus(PeerErrors.ofRead(failure)));
+            }
+        });
     }
 
     private static <T> void answer(T value, StreamObserver<T> out) {

@@ -11,11 +11,13 @@ import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.server.access.ChangeRights;
 import dev.skein.server.access.ChannelHooks;
 import dev.skein.server.access.ChannelRights;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.util.ArrayDeque;
@@ -50,7 +52,8 @@ final class UserPublisher {
     }
 
     /** As {@link Publisher#publish}, for a section that the user's rights allow. */
-    void publish(SectionView section, int timeoutMs, Consumer<PublishOutcome> reply) {
+    void publish(SectionView sent, int timeoutMs, Consumer<PublishOutcome> reply) {
+        SectionView section = parts.check().hasChanges(sent) ? withAuthor(sent) : sent;
         Error wrong = parts.check().refusal(section);
         if (wrong != null) {
             refuse(wrong, reply);
@@ -73,6 +76,17 @@ final class UserPublisher {
         waiting.clear();
         parts.unanswered().giveBack(waitingBytes);
         waitingBytes = 0;
+    }
+
+    private SectionView withAuthor(SectionView sent) {
+        try {
+            Section.Builder section = Section.parseFrom(sent.bytes()).toBuilder();
+            section.getChannelsBuilderList()
+                    .forEach(part -> part.getMessagesBuilderList().forEach(message -> message.setUser(rights.user())));
+            return SectionView.of(section.build().toByteString());
+        } catch (InvalidProtocolBufferException refusedByTheCheck) {
+            return sent;
+        }
     }
 
     private void enqueue(Waiting publish) {
@@ -149,7 +163,10 @@ final class UserPublisher {
                 : invalid("skip_history for some messages", "for all or none; publish them singly");
         // The credential may have been revoked or replaced while the hook decided.
         for (int part = 0; denied == null && part < section.parts(); part++) {
-            denied = rights.mayContinue(PERMISSION_PUBLISH, section.channel(part));
+            denied = rights.mayContinue(
+                    ChangeRights.permission(
+                            publish.section.getChannels(part).getMessages(0).getChange()),
+                    section.channel(part));
         }
         if (denied == null) {
             publisher.publish(
@@ -193,7 +210,8 @@ final class UserPublisher {
                                     : PublishCheck.TIMEOUT_MILLIS_MAX);
             for (ChannelMessages.Builder part : section.getChannelsBuilderList()) {
                 if (rights.needsHook(PERMISSION_PUBLISH, part.getChannel())) {
-                    part.getMessagesBuilderList()
+                    part.getMessagesBuilderList().stream()
+                            .filter(message -> !ChangeKinds.isMarker(message.getChange()))
                             .forEach(message -> questions.add(new Question(part.getChannel(), message)));
                 }
             }

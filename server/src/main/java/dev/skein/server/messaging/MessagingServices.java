@@ -21,6 +21,7 @@ import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.messaging.session.SessionRegistry;
 import dev.skein.server.messaging.source.ChannelReads;
+import dev.skein.server.messaging.source.FoldedReads;
 import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.messaging.source.Sources;
 import dev.skein.server.peer.PeerCalls;
@@ -159,6 +160,14 @@ public final class MessagingServices implements AutoCloseable {
 
     public Fanout fanout() {
         return fanout;
+    }
+
+    public ReaderPool readers() {
+        return readers;
+    }
+
+    public FoldedReads folded() {
+        return new FoldedReads(shards, calls, readers);
     }
 
     public ChannelDeleter deleter() {

@@ -1,11 +1,14 @@
 package dev.skein.systemtests.model;
 
+import dev.skein.client.Change;
 import dev.skein.systemtests.model.nodes.Site;
+import dev.skein.systemtests.model.reference.Fold;
 import dev.skein.systemtests.model.reference.GroupModel;
 import dev.skein.systemtests.model.reference.Model;
 import dev.skein.systemtests.model.reference.Policy;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -19,7 +22,11 @@ final class Generator {
     private final List<Operation> sequence = new ArrayList<>();
     private final List<Runnable> choices = new ArrayList<>();
 
+    /** Every third seed uses changes, in place of retention by key and by bytes. */
+    private final boolean changes;
+
     private Generator(long seed) {
+        changes = Math.floorMod(seed, 3) == 2;
         random = new SplittableRandom(seed);
         offer(16, this::publish);
         offer(1, () -> new Operation.Republish(site(), channel()));
@@ -38,6 +45,10 @@ final class Generator {
         offer(2, () -> new Operation.Restart(oneIn(3) ? Site.STORAGE : List.of(site()), random.nextBoolean()));
         offer(1, () -> new Operation.ReplaceNode(pick(Site.VOTERS)));
         choices.addAll(Collections.nCopies(random.nextInt(4), this::outage));
+        if (changes) {
+            offer(36, this::change);
+            offer(2, () -> new Operation.EraseUser(site(), pick(Fold.USERS)));
+        }
     }
 
     /** About so many steps, and then those that consume every group and search the disks. */
@@ -66,7 +77,7 @@ final class Generator {
     private void outage() {
         sequence.add(new Operation.BeginOutage(pick(Site.VOTERS)));
         for (int left = random.nextInt(5); left > 0; left--) {
-            sequence.add(publish());
+            sequence.add(changes && oneIn(2) ? change() : publish());
         }
         for (int left = random.nextInt(3); left > 0; left--) {
             sequence.add(startGroup());
@@ -86,12 +97,22 @@ final class Generator {
                 oneIn(4));
     }
 
+    private Operation change() {
+        return new Operation.ChangeMessage(
+                site(),
+                channel(),
+                random.nextInt(3),
+                pick(List.copyOf(EnumSet.range(Change.Kind.EDIT, Change.Kind.READ))),
+                pick(Fold.USERS),
+                oneIn(4));
+    }
+
     private Operation delete() {
         return new Operation.Delete(site(), channel(), random.nextInt(4), random.nextInt(4), oneIn(5));
     }
 
     private Operation createNamespace(String name) {
-        return new Operation.CreateNamespace(name, random.nextInt(1, 3), policy(), oneIn(3));
+        return new Operation.CreateNamespace(name, random.nextInt(1, 3), policy(), oneIn(3), changes);
     }
 
     private Operation startGroup() {
@@ -105,7 +126,12 @@ final class Generator {
 
     private Policy policy() {
         int ageHours = oneIn(3) ? random.nextInt(1, 3) : 0;
-        return new Policy(oneIn(2) ? random.nextInt(2, 7) : 0, oneIn(3), ageHours, ageHours > 0 && oneIn(2), oneIn(2));
+        return new Policy(
+                oneIn(2) ? random.nextInt(2, 7) : 0,
+                oneIn(3) && !changes,
+                ageHours,
+                ageHours > 0 && oneIn(2),
+                oneIn(2) && !changes);
     }
 
     // Names are skewed, so that steps meet on the same data.

@@ -4,6 +4,7 @@ import static dev.skein.systemtests.model.nodes.Calls.await;
 import static dev.skein.systemtests.model.nodes.Calls.retry;
 import static dev.skein.systemtests.model.nodes.Mismatch.expect;
 
+import dev.skein.client.Change;
 import dev.skein.client.Deletion;
 import dev.skein.client.DeletionResult;
 import dev.skein.client.OutgoingMessage;
@@ -12,10 +13,12 @@ import dev.skein.systemtests.model.nodes.Nodes;
 import dev.skein.systemtests.model.nodes.Site;
 import dev.skein.systemtests.model.readers.Readers;
 import dev.skein.systemtests.model.readers.Subscribers;
+import dev.skein.systemtests.model.reference.Fold;
 import dev.skein.systemtests.model.reference.Item;
 import dev.skein.systemtests.model.reference.Model;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Publishes and deletes messages, and lets time pass. */
@@ -42,7 +45,14 @@ final class MessageSteps {
     void publish(Operation.Publish step) {
         int expiry = step.ttlHours() == 0 ? Item.NEVER : model.hour() + step.ttlHours();
         for (int i = 0; i < step.count(); i++) {
-            Item item = new Item(++items, step.key(), model.hour(), expiry, step.poison());
+            Item item = new Item(
+                    ++items,
+                    step.key(),
+                    model.hour(),
+                    expiry,
+                    step.poison(),
+                    model.hasChanges(step.channel()) ? Fold.USERS.get(items % Fold.USERS.size()) : "",
+                    Optional.empty());
             record(step.channel(), send(step.via(), step.channel(), item).serial(), item);
         }
     }
@@ -58,7 +68,10 @@ final class MessageSteps {
 
     void republish(Operation.Republish step) {
         Map.Entry<Long, Item> last = model.channel(step.channel()).assigned().lastEntry();
-        if (last != null && last.getValue().hour() == model.hour()) {
+        // The changes that erase a user have no id.
+        if (last != null
+                && !last.getValue().change().map(Change::moderator).orElse(false)
+                && last.getValue().hour() == model.hour()) {
             Receipt receipt = send(step.via(), step.channel(), last.getValue());
             expect(
                     receipt.duplicate() && receipt.serial() == last.getKey(),
@@ -100,14 +113,18 @@ final class MessageSteps {
     }
 
     private Item plainItem() {
-        return new Item(++items, "", model.hour(), Item.NEVER, false);
+        return new Item(++items, "", model.hour(), Item.NEVER, false, "", Optional.empty());
     }
 
-    private Receipt send(Site via, String channel, Item item) {
+    Item changeItem(String user, Change change, boolean poison) {
+        return new Item(++items, "", model.hour(), Item.NEVER, poison, user, Optional.of(change));
+    }
+
+    Receipt send(Site via, String channel, Item item) {
         return retry(() -> await(nodes.near(via).client().publish(channel, outgoing(item))));
     }
 
-    private void record(String channel, long serial, Item item) {
+    void record(String channel, long serial, Item item) {
         expect(
                 model.allowsLastSerial(channel, serial - 1),
                 "new serial of " + channel,
@@ -117,9 +134,11 @@ final class MessageSteps {
     }
 
     private static OutgoingMessage outgoing(Item item) {
-        OutgoingMessage message = OutgoingMessage.of(item.payload())
-                .withMessageId("id-" + item.number())
-                .withHeader("mark", item.mark());
+        OutgoingMessage message = item.hasPayload()
+                ? OutgoingMessage.of(item.payload()).withHeader("mark", item.mark())
+                : OutgoingMessage.of("");
+        message = item.change().map(message::withChange).orElse(message).withMessageId("id-" + item.number());
+        message = item.user().isEmpty() ? message : message.withUser(item.user());
         if (item.expiryHour() != Item.NEVER) {
             message = message.withTimeToLive(hours(item.expiryHour() - item.hour()));
         }

@@ -54,13 +54,15 @@ final class NamespaceSteps {
 
     void create(Operation.CreateNamespace step) {
         delete(step.namespace());
-        NamespaceSpec spec = NamespaceSpec.named(step.namespace())
+        NamespaceSpec spec = NamespaceSpec.builder(step.namespace())
+                .changes(step.changes())
+                .build()
                 .withShards(step.shards())
                 .withHomeRegion(Site.HOME)
                 .withRegions(regions(step.homeOnly()))
                 .withRetention(retention(step.policy()));
         Calls.change(() -> admin().createNamespace(spec), Reason.ALREADY_EXISTS);
-        model.createNamespace(step.namespace(), step.policy(), step.homeOnly());
+        model.createNamespace(step.namespace(), step.policy(), step.homeOnly(), step.changes());
     }
 
     private void delete(String name) {

@@ -1,5 +1,6 @@
 package dev.skein.systemtests.model;
 
+import dev.skein.client.Change;
 import dev.skein.systemtests.model.nodes.Site;
 import dev.skein.systemtests.model.reference.GroupModel;
 import dev.skein.systemtests.model.reference.Policy;
@@ -77,6 +78,23 @@ sealed interface Operation {
         }
     }
 
+    /** Changes the message that lies so many before the newest. A second reaction takes the first back. */
+    record ChangeMessage(Site via, String channel, int ago, Change.Kind kind, String user, boolean poison)
+            implements OnChannel, DuringOutage {
+        @Override
+        public void apply(Trial trial) {
+            trial.changes.change(this);
+        }
+    }
+
+    /** Erases a user, and searches the disks. */
+    record EraseUser(Site via, String user) implements Operation {
+        @Override
+        public void apply(Trial trial) {
+            trial.changes.eraseUser(this);
+        }
+    }
+
     /** Attaches a subscriber for the rest of the trial. */
     record Attach(Site via, String channel) implements Passive, DuringOutage {
         @Override
@@ -102,7 +120,8 @@ sealed interface Operation {
     }
 
     /** Creates a namespace, after deleting any of that name. */
-    record CreateNamespace(String namespace, int shards, Policy policy, boolean homeOnly) implements OnNamespace {
+    record CreateNamespace(String namespace, int shards, Policy policy, boolean homeOnly, boolean changes)
+            implements OnNamespace {
         @Override
         public void apply(Trial trial) {
             trial.namespaces.create(this);

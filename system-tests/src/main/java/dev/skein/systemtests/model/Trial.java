@@ -19,6 +19,7 @@ import java.util.Optional;
 final class Trial {
 
     final MessageSteps messages;
+    final ChangeSteps changes;
     final NamespaceSteps namespaces;
     final GroupSteps groups;
     final AccessSteps access;
@@ -44,6 +45,7 @@ final class Trial {
         subscribers = new Subscribers(nodes, model);
         messages = new MessageSteps(nodes, model, readers, subscribers);
         namespaces = new NamespaceSteps(nodes, model, readers, subscribers, backup);
+        changes = new ChangeSteps(nodes, model, messages);
         groups = new GroupSteps(nodes, model, receiver);
         access = new AccessSteps(nodes);
         topology = new TopologySteps(nodes, model, messages, subscribers);

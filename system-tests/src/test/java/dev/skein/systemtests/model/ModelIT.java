@@ -45,7 +45,7 @@ class ModelIT {
     @Tag("slow")
     void aRestoreToBeforeAResetKeepsTheProgressOfThatTime(@TempDir Path directory) throws IOException {
         List<Operation> steps = List.of(
-                new Operation.CreateNamespace("red", 1, new Policy(0, false, 0, false, false), false),
+                new Operation.CreateNamespace("red", 1, new Policy(0, false, 0, false, false), false, false),
                 new Operation.CreateGroup("first", "red", "", GroupModel.Kind.ORDERED, true),
                 new Operation.Publish(Site.US, "red:room.1", 2, "", 0, false),
                 new Operation.Consume(Site.US, "first", false),

@@ -19,8 +19,10 @@ public final class EncodedMessages {
 
     private final byte[] bytes;
     private final int count;
+    final boolean hasChange;
 
-    private EncodedMessages(byte[] bytes, int count) {
+    private EncodedMessages(byte[] bytes, int count, boolean hasChange) {
+        this.hasChange = hasChange;
         this.bytes = bytes;
         this.count = count;
     }
@@ -34,15 +36,17 @@ public final class EncodedMessages {
         } catch (IOException wrongSize) {
             throw new UncheckedIOException(wrongSize);
         }
-        return new EncodedMessages(bytes, 1);
+        return new EncodedMessages(bytes, 1, message.change().isPresent());
     }
 
     /** Several messages of one channel, in order. */
     public static EncodedMessages of(List<OutgoingMessage> messages) {
         int[] bodySizes = new int[messages.size()];
         int size = 0;
+        boolean hasChange = false;
         for (int i = 0; i < bodySizes.length; i++) {
             bodySizes[i] = bodySize(messages.get(i));
+            hasChange |= messages.get(i).change().isPresent();
             size = Math.addExact(size, fieldSize(bodySizes[i]));
         }
         byte[] bytes = new byte[size];
@@ -54,7 +58,7 @@ public final class EncodedMessages {
         } catch (IOException wrongSize) {
             throw new UncheckedIOException(wrongSize);
         }
-        return new EncodedMessages(bytes, bodySizes.length);
+        return new EncodedMessages(bytes, bodySizes.length, hasChange);
     }
 
     /** One message, for requests that are not sections. */
@@ -107,6 +111,14 @@ public final class EncodedMessages {
         if (message.key().isPresent()) {
             out.writeString(MessageBody.KEY_FIELD_NUMBER, message.key().get());
         }
+        if (message.change().isPresent()) {
+            out.writeMessage(
+                    MessageBody.CHANGE_FIELD_NUMBER,
+                    Wire.change(message.change().get()));
+        }
+        if (message.user().isPresent()) {
+            out.writeString(MessageBody.USER_FIELD_NUMBER, message.user().get());
+        }
     }
 
     private static void writeHeader(Header header, CodedOutputStream out) throws IOException {
@@ -139,6 +151,15 @@ public final class EncodedMessages {
         if (message.key().isPresent()) {
             size += CodedOutputStream.computeStringSize(
                     MessageBody.KEY_FIELD_NUMBER, message.key().get());
+        }
+        if (message.change().isPresent()) {
+            size += CodedOutputStream.computeMessageSize(
+                    MessageBody.CHANGE_FIELD_NUMBER,
+                    Wire.change(message.change().get()));
+        }
+        if (message.user().isPresent()) {
+            size += CodedOutputStream.computeStringSize(
+                    MessageBody.USER_FIELD_NUMBER, message.user().get());
         }
         long ttl = ttlMillis(message);
         return ttl == 0 ? size : size + CodedOutputStream.computeUInt64Size(MessageBody.TTL_MS_FIELD_NUMBER, ttl);

@@ -1,12 +1,15 @@
 package dev.skein.client.internal.core;
 
 import com.google.protobuf.ByteString;
+import dev.skein.client.Author;
 import dev.skein.client.Header;
 import dev.skein.client.Message;
 import dev.skein.client.Payload;
 import dev.skein.client.Position;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.proto.edge.v1.ClientInfo;
+import dev.skein.wire.Authors;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +46,16 @@ public final class MessageReader {
                 stored.getSequence(),
                 body.getHeadersCount() == 0 ? List.of() : headers(body),
                 Wire.payload(body.getPayload()),
-                body.getKey().isEmpty() ? Optional.empty() : Optional.of(body.getKey()));
+                body.getKey().isEmpty() ? Optional.empty() : Optional.of(body.getKey()),
+                body.hasChange() ? Optional.of(Wire.change(body.getChange())) : Optional.empty(),
+                body.getHeadersCount() == 0 && body.getUser().isEmpty()
+                        ? Optional.empty()
+                        : Authors.of(body).map(MessageReader::author));
+    }
+
+    private static Author author(ClientInfo info) {
+        return new Author(
+                info.getUser(), info.getClient(), Wire.payload(info.getConnInfo()), Wire.payload(info.getChanInfo()));
     }
 
     private static List<Header> headers(MessageBody body) {

@@ -53,7 +53,8 @@ public final class PendingPublish {
         this.options = options;
         this.deadlineNanos = deadlineNanos;
         this.result = result;
-        this.alone = options.atomic()
+        this.alone = messages.hasChange
+                || options.atomic()
                 || options.ephemeral()
                 || options.expectedLastSerial().isPresent();
     }

@@ -398,7 +398,12 @@ final class PublishDesk {
     private void end(Attempt attempt, Error error) {
         PublishLane lane = attempt.lane;
         switch (error.getReason()) {
-            case REASON_CONDITION_FAILED, REASON_MESSAGE_ID_CONFLICT -> {
+            case REASON_CONDITION_FAILED,
+                    REASON_MESSAGE_ID_CONFLICT,
+                    REASON_TARGET_NOT_FOUND,
+                    REASON_NOT_AUTHOR,
+                    REASON_VERSION_CONFLICT,
+                    REASON_TOO_MANY_CHANGES -> {
                 endAll(attempt, Failures.of(error));
                 lane.settleTaken(attempt);
             }

@@ -1,14 +1,18 @@
 package dev.skein.client.internal.core;
 
 import com.google.protobuf.ByteString;
+import dev.skein.client.Change;
 import dev.skein.client.Gap;
 import dev.skein.client.GapCause;
 import dev.skein.client.PatternGap;
 import dev.skein.client.Payload;
 import dev.skein.client.Position;
 import dev.skein.client.StartPoint;
+import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.GroupGap;
 import dev.skein.proto.client.v1.Start;
+import dev.skein.wire.ChangeKinds;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Translates values between the API and the wire. */
@@ -68,11 +72,33 @@ public final class Wire {
                 .build();
     }
 
-    static Position position(dev.skein.proto.client.v1.Position position) {
+    public static Position position(dev.skein.proto.client.v1.Position position) {
         return new Position(position.getEpoch(), position.getSerial());
     }
 
     public static Payload payload(ByteString bytes) {
         return Payload.of(bytes.asReadOnlyByteBuffer());
+    }
+
+    static dev.skein.proto.client.v1.Change change(Change change) {
+        return dev.skein.proto.client.v1.Change.newBuilder()
+                .setKind(ChangeKinds.parse(change.kind().name().toLowerCase(Locale.ROOT))
+                        .orElse(ChangeKind.CHANGE_KIND_UNSPECIFIED))
+                .setTarget(change.target())
+                .setReaction(change.reaction())
+                .setExpectedVersion(change.expectedVersion())
+                .setModerator(change.moderator())
+                .setEpoch(change.epoch())
+                .build();
+    }
+
+    static Change change(dev.skein.proto.client.v1.Change change) {
+        return new Change(
+                Change.Kind.valueOf(ChangeKinds.word(change.getKind()).toUpperCase(Locale.ROOT)),
+                change.getTarget(),
+                change.getReaction(),
+                change.getExpectedVersion(),
+                change.getModerator(),
+                change.getEpoch());
     }
 }

@@ -19,6 +19,7 @@ import dev.skein.client.admin.PlanQuery;
 import dev.skein.client.admin.PlanReport;
 import dev.skein.client.admin.ReplicaRow;
 import dev.skein.client.internal.core.Failures;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AuditGrpc;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
@@ -76,6 +77,7 @@ public final class AdminRequests implements Admin {
 
     private record Feature(int level, String name) {}
 
+    private static final Feature CHANGES = new Feature(FeatureLevel.COMBINED, "the namespace option changes");
     private static final Feature RESIDENCY = new Feature(5, "data residency or an automatic home region");
     private static final Feature PARTIAL_CHANGE = new Feature(7, "changing single retention or presence settings");
 
@@ -91,8 +93,8 @@ public final class AdminRequests implements Admin {
                 .setSpec(AdminValues.spec(spec))
                 .build();
         return whenUnderstood(
-                        !spec.regions().isEmpty() || spec.autoHome(),
-                        RESIDENCY,
+                        !spec.regions().isEmpty() || spec.autoHome() || spec.changes(),
+                        spec.changes() ? CHANGES : RESIDENCY,
                         () -> this.<dev.skein.proto.admin.v1.Namespace>send(
                                 false, (channel, millis, answer) -> stub(channel, millis)
                                         .createNamespace(request, answer)))
@@ -142,8 +144,10 @@ public final class AdminRequests implements Admin {
         var request = AdminValues.change(change);
         boolean partial = request.hasRetentionChange() || request.hasPresenceChange();
         return whenUnderstood(
-                        partial || request.getResidency().getRegionsCount() > 0,
-                        partial ? PARTIAL_CHANGE : RESIDENCY,
+                        change.enableChanges()
+                                || partial
+                                || request.getResidency().getRegionsCount() > 0,
+                        change.enableChanges() ? CHANGES : partial ? PARTIAL_CHANGE : RESIDENCY,
                         () -> this.<dev.skein.proto.admin.v1.Namespace>send(
                                 true, (channel, millis, answer) -> stub(channel, millis)
                                         .alterNamespace(request, answer)))

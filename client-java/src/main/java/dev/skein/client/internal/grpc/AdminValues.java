@@ -47,7 +47,8 @@ final class AdminValues {
                 .setPresence(presence(spec.presence()))
                 .setPayload(payload(spec.payload()))
                 .addAllRegions(spec.regions())
-                .setAutoHome(spec.autoHome());
+                .setAutoHome(spec.autoHome())
+                .setChanges(spec.changes());
         if (!spec.edge().equals(EdgeOptions.defaults())) {
             wire.setEdge(EdgeValues.options(spec.edge()));
         }
@@ -55,8 +56,10 @@ final class AdminValues {
     }
 
     static AlterNamespaceRequest change(NamespaceChange change) {
-        AlterNamespaceRequest.Builder request =
-                AlterNamespaceRequest.newBuilder().setName(change.name()).setPayload(payload(change.payload()));
+        AlterNamespaceRequest.Builder request = AlterNamespaceRequest.newBuilder()
+                .setName(change.name())
+                .setEnableChanges(change.enableChanges())
+                .setPayload(payload(change.payload()));
         change.survivalGoal().ifPresent(goal -> request.setSurvivalGoal(goal(goal)));
         change.homeRegion().ifPresent(request::setHomeRegion);
         change.regions().ifPresent(regions -> request.getResidencyBuilder().addAllRegions(regions));
@@ -110,7 +113,8 @@ final class AdminValues {
                         EdgeValues.options(spec.getEdge()),
                         payload(spec.getPayload()),
                         spec.getRegionsList(),
-                        spec.getAutoHome()),
+                        spec.getAutoHome(),
+                        spec.getChanges()),
                 namespace.getVersion(),
                 namespace.getEpoch(),
                 namespace.getPlacementsList().stream()

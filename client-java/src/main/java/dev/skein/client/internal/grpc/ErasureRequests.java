@@ -2,6 +2,7 @@ package dev.skein.client.internal.grpc;
 
 import dev.skein.client.erasure.Erasure;
 import dev.skein.client.erasure.ErasureReport;
+import dev.skein.client.erasure.UserErasureReport;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.EraseRequest;
@@ -37,6 +38,15 @@ public final class ErasureRequests implements Erasure {
             String namespace, Duration timeout, Consumer<ErasureReport> progress) {
         ChannelName.checkNamespace(namespace);
         return await(EraseRequest.newBuilder().setNamespace(namespace), timeout, progress);
+    }
+
+    @Override
+    public CompletableFuture<UserErasureReport> eraseUser(
+            String user, String cursor, Duration timeout, Consumer<UserErasureReport> progress) {
+        Checks.check(!timeout.isNegative(), "timeout", timeout, "0 or more");
+        UserErasureSteps steps = new UserErasureSteps(calls, user, timeout, progress, new CompletableFuture<>());
+        steps.next(cursor, System.nanoTime());
+        return steps.result();
     }
 
     private CompletableFuture<ErasureReport> await(

@@ -247,4 +247,13 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
     boolean mayHaveHoles() {
         return marks.holeMillis() != 0 && marks.firstGap() != 0;
     }
+
+    /** Messages from this serial on have {@link Label}s; {@code lastSerial + 1} if none has. */
+    public long firstLabelled() {
+        return hasLabels() ? marks.firstLabelled() : lastSerial + 1;
+    }
+
+    public boolean hasLabels() {
+        return marks.firstLabelled() != 0;
+    }
 }

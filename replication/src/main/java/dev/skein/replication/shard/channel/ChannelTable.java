@@ -44,6 +44,7 @@ public final class ChannelTable {
     private final PendingWrites writes;
     private final Progress progress;
     final GapTable gaps;
+    LabelListener labels = LabelListener.NONE;
     private final RecentRows<ChannelKey, ChannelHead> heads = new RecentRows<>(this::recentMax, this::stored);
 
     /** The entry's runs, one for each channel. */
@@ -168,6 +169,17 @@ public final class ChannelTable {
         }
     }
 
+    /** Adds the label of a message of the present entry to its posting. Call it in serial order. */
+    public void label(ChannelHead head, long serial, Label label) {
+        run(head).details().addLabel(label);
+        head.marks = head.marks.withLabelAt(serial);
+    }
+
+    /** Sets the only listener. */
+    public void onLabelsRemoved(LabelListener listener) {
+        labels = listener;
+    }
+
     /** Indexes the entry's messages; returns the channels that got some. */
     public List<ChannelHead> endEntry(SliceLocator locator) {
         if (!isCheapToDecode()) {
@@ -223,6 +235,9 @@ public final class ChannelTable {
         heads.changed(head);
         progress.digest.add(run.index());
         progress.digest.add(head.firstSerial);
+        if (head.hasLabels()) {
+            labels.trimmed(head, run);
+        }
     }
 
     public void settle() {

@@ -6,6 +6,7 @@ import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.shard.row.ErasureJournal;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -51,8 +52,22 @@ public final class Deletions {
     /** Hides a range that ends at or below the channel's last serial. All its runs must be indexed. */
     public void hide(String channel, HistoryGap range) {
         ChannelHead head = channels.changing(channel);
+        channels.labels.hiding(head, range.getFirstSerial(), range.getLastSerial());
         release(head, Math.max(range.getFirstSerial(), head.firstReadable()), range.getLastSerial());
         gaps.add(head, range.getFirstSerial(), range.getLastSerial(), range.getCause());
+        touched.add(head);
+    }
+
+    /**
+     * Hides readable messages whose labels the caller has dealt with. It needs no lookup in the index.
+     *
+     * @param indexes the entries that hold them
+     * @param changes whether they are all changes
+     */
+    public void hideLabelled(ChannelHead head, HistoryGap range, Collection<Long> indexes, boolean changes) {
+        channels.changed(head);
+        indexes.forEach(index -> lost(head, index));
+        gaps.addLabelled(head, range, changes);
         touched.add(head);
     }
 

@@ -15,7 +15,16 @@ record GapTable(PendingWrites writes, Progress progress, GapCache cache) {
 
     /** Puts a range into a gap, replacing the cause of those parts that were in one. */
     void add(ChannelHead head, long first, long last, GapCause cause) {
+        discount(head, first, last);
         merge(head, Gaps.of(first, last, cause), touching(head, first, last));
+    }
+
+    /** The same for one of many small ranges. Changes count only towards a limit by bytes. */
+    void addLabelled(ChannelHead head, HistoryGap range, boolean changes) {
+        if (!changes || ChannelLimits.of(progress.policy).bytesMax() != 0) {
+            discount(head, range.getFirstSerial(), range.getLastSerial());
+        }
+        merge(head, range, touching(head, range.getFirstSerial(), range.getLastSerial()));
     }
 
     /** Puts a serial into a gap unless it is in one; returns whether it did. */
@@ -25,6 +34,7 @@ record GapTable(PendingWrites writes, Progress progress, GapCache cache) {
         if (touching.stream().anyMatch(gap -> gap.getFirstSerial() <= serial && serial <= gap.getLastSerial())) {
             return false;
         }
+        discount(head, serial, serial);
         merge(head, Gaps.of(serial, serial, cause), touching);
         return true;
     }
@@ -46,6 +56,10 @@ record GapTable(PendingWrites writes, Progress progress, GapCache cache) {
         skipLeadingGaps(head);
     }
 
+    private void discount(ChannelHead head, long first, long last) {
+        new LimitRules(writes, progress.policy).discount(head, first, last);
+    }
+
     private List<HistoryGap> touching(ChannelHead head, long first, long last) {
         return Gaps.overlapping(writes, head, first - 1, last + 1, Integer.MAX_VALUE);
     }
@@ -53,7 +67,6 @@ record GapTable(PendingWrites writes, Progress progress, GapCache cache) {
     private void merge(ChannelHead head, HistoryGap added, List<HistoryGap> touching) {
         long first = added.getFirstSerial();
         long last = added.getLastSerial();
-        new LimitRules(writes, progress.policy).discount(head, first, last);
         for (HistoryGap old : touching) {
             remove(head, old);
             if (old.getCause() == added.getCause()) {

@@ -14,11 +14,19 @@ import dev.skein.replication.shard.row.RowWriter;
  * @param lastExpiring no later serial has a time to live in the index; 0 below feature level 7
  * @param tally {@link Tally#NONE} below feature level 7
  * @param holeMillis log time of the newest run that became a {@link Hole}; 0 if none did
+ * @param firstLabelled messages from this serial on have {@link Label}s; 0 if none has
  */
 record HeadMarks(
-        long era, long firstGap, long clearedThrough, long keys, long lastExpiring, Tally tally, long holeMillis) {
+        long era,
+        long firstGap,
+        long clearedThrough,
+        long keys,
+        long lastExpiring,
+        Tally tally,
+        long holeMillis,
+        long firstLabelled) {
 
-    static final HeadMarks NONE = new HeadMarks(0, 0, 0, 0, 0, Tally.NONE, 0);
+    static final HeadMarks NONE = new HeadMarks(0, 0, 0, 0, 0, Tally.NONE, 0, 0);
 
     static HeadMarks read(RowReader row) {
         return row.hasMore()
@@ -29,6 +37,7 @@ record HeadMarks(
                         row.number(),
                         row.hasMore() ? row.number() : 0,
                         Tally.read(row),
+                        row.hasMore() ? row.number() : 0,
                         row.hasMore() ? row.number() : 0)
                 : NONE;
     }
@@ -38,38 +47,55 @@ record HeadMarks(
             return row;
         }
         row.number(era).number(firstGap).number(clearedThrough).number(keys);
-        boolean hasTally = holeMillis != 0 || !tally.equals(Tally.NONE);
+        boolean hasTally = firstLabelled != 0 || holeMillis != 0 || !tally.equals(Tally.NONE);
         if (hasTally || lastExpiring != 0) {
             row.number(lastExpiring);
         }
         if (hasTally) {
             tally.write(row);
         }
+        if (firstLabelled != 0) {
+            return row.number(holeMillis).number(firstLabelled);
+        }
         return holeMillis == 0 ? row : row.number(holeMillis);
     }
 
     HeadMarks inEra(long present) {
-        return new HeadMarks(present, firstGap, clearedThrough, keys, lastExpiring, tally, holeMillis);
+        return new HeadMarks(present, firstGap, clearedThrough, keys, lastExpiring, tally, holeMillis, firstLabelled);
     }
 
     HeadMarks withGaps(long first, long cleared) {
-        return new HeadMarks(era, first, cleared, keys, lastExpiring, tally, holeMillis);
+        return new HeadMarks(era, first, cleared, keys, lastExpiring, tally, holeMillis, firstLabelled);
     }
 
     HeadMarks plusKeys(long more) {
-        return new HeadMarks(era, firstGap, clearedThrough, keys + more, lastExpiring, tally, holeMillis);
+        return new HeadMarks(
+                era, firstGap, clearedThrough, keys + more, lastExpiring, tally, holeMillis, firstLabelled);
     }
 
     HeadMarks withLastExpiring(long serial) {
-        return new HeadMarks(era, firstGap, clearedThrough, keys, serial, tally, holeMillis);
+        return new HeadMarks(era, firstGap, clearedThrough, keys, serial, tally, holeMillis, firstLabelled);
     }
 
     HeadMarks withTally(Tally counted) {
-        return new HeadMarks(era, firstGap, clearedThrough, keys, lastExpiring, counted, holeMillis);
+        return new HeadMarks(era, firstGap, clearedThrough, keys, lastExpiring, counted, holeMillis, firstLabelled);
     }
 
     HeadMarks withHoleAt(long millis) {
         return new HeadMarks(
-                era, firstGap, clearedThrough, keys, lastExpiring, tally, Math.max(Math.max(1, millis), holeMillis));
+                era,
+                firstGap,
+                clearedThrough,
+                keys,
+                lastExpiring,
+                tally,
+                Math.max(Math.max(1, millis), holeMillis),
+                firstLabelled);
+    }
+
+    HeadMarks withLabelAt(long serial) {
+        return firstLabelled != 0
+                ? this
+                : new HeadMarks(era, firstGap, clearedThrough, keys, lastExpiring, tally, holeMillis, serial);
     }
 }

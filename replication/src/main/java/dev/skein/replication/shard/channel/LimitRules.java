@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * <p>From feature level 7 on, only readable messages count. In a channel without gaps and times to live, those are all
  * retained ones. Any other channel keeps a {@link Tally}, which grows in bounded steps. It never counts too much, so
  * trimming by an unfinished tally is late but never wrong. An empty tally is therefore a valid start for data of an
- * earlier level, a restore, a new policy or a large deletion.
+ * earlier level, a restore, a new policy or a large deletion. Changes count as bytes, but not as messages.
  */
 public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits limits) {
 
@@ -84,7 +84,7 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
         Tally left = tally(head);
         long from = Math.max(first, head.firstReadable());
         long to = Math.min(last, left.through());
-        if (limits.bytesMax() == 0) {
+        if (limits.bytesMax() == 0 && !head.hasLabels()) {
             return from > to ? left : left.plus(-Gaps.countOutside(state, head, from, to), 0);
         }
         ReadableMessages counted = new ReadableMessages(state, head, from, to);
@@ -123,7 +123,9 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
     }
 
     private boolean needsTally(ChannelHead head) {
-        return (head.mayHaveGapsThrough(head.lastSerial) || head.marks.lastExpiring() >= head.firstSerial)
+        return (head.mayHaveGapsThrough(head.lastSerial)
+                        || head.marks.lastExpiring() >= head.firstSerial
+                        || head.hasLabels())
                 && policy.getFeatureLevel() >= FeatureLevel.COMBINED;
     }
 

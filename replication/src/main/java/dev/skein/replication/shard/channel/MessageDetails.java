@@ -5,6 +5,8 @@ import dev.skein.core.FeatureLevel;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * What the index knows about the single messages of a run, from feature level 7 on. Apply cannot read the log, and
@@ -12,10 +14,11 @@ import dev.skein.replication.shard.row.RowWriter;
  *
  * @param sizes of each body; empty if not recorded
  * @param ttls each time to live in milliseconds, 0 for none. The last one also applies to all later messages
+ * @param labels one for each message in a namespace with changes, or none. Only postings store them
  */
-public record MessageDetails(ImmutableLongArray sizes, ImmutableLongArray ttls) {
+public record MessageDetails(ImmutableLongArray sizes, ImmutableLongArray ttls, List<Label> labels) {
 
-    static final MessageDetails NONE = new MessageDetails(ImmutableLongArray.of(), ImmutableLongArray.of());
+    static final MessageDetails NONE = new MessageDetails(ImmutableLongArray.of(), ImmutableLongArray.of(), List.of());
 
     static boolean recordsTtls(Progress progress) {
         return progress.hasLevel(FeatureLevel.COMBINED);
@@ -28,7 +31,7 @@ public record MessageDetails(ImmutableLongArray sizes, ImmutableLongArray ttls) 
     }
 
     boolean isEmpty() {
-        return sizes.isEmpty() && ttls.isEmpty();
+        return sizes.isEmpty() && ttls.isEmpty() && labels.isEmpty();
     }
 
     long ttlMillis(int offset) {
@@ -41,11 +44,25 @@ public record MessageDetails(ImmutableLongArray sizes, ImmutableLongArray ttls) 
             sizes.forEach(row::number);
             row.number(ttls.length());
             ttls.forEach(row::number);
+            labels.forEach(label -> label.write(row));
         }
     }
 
     static MessageDetails read(RowReader row) {
-        return new MessageDetails(numbers(row), numbers(row));
+        return new MessageDetails(numbers(row), numbers(row), List.of());
+    }
+
+    /** Reads details that end at an offset of the row, with their labels. */
+    static MessageDetails read(RowReader row, int end) {
+        MessageDetails plain = read(row);
+        if (row.position() >= end) {
+            return plain;
+        }
+        List<Label> labels = new ArrayList<>(1);
+        while (row.position() < end) {
+            labels.add(Label.read(row));
+        }
+        return new MessageDetails(plain.sizes, plain.ttls, labels);
     }
 
     private static ImmutableLongArray numbers(RowReader row) {
@@ -62,7 +79,12 @@ public record MessageDetails(ImmutableLongArray sizes, ImmutableLongArray ttls) 
 
         private final ImmutableLongArray.Builder sizes = ImmutableLongArray.builder(1);
         private final ImmutableLongArray.Builder ttls = ImmutableLongArray.builder(1);
+        private final List<Label> labels = new ArrayList<>();
         private int ttlCount;
+
+        void addLabel(Label label) {
+            labels.add(label);
+        }
 
         void addSize(int bytes) {
             sizes.add(bytes);
@@ -83,7 +105,8 @@ public record MessageDetails(ImmutableLongArray sizes, ImmutableLongArray ttls) 
             while (length > 1 && all.get(length - 1) == all.get(length - 2)) {
                 length--;
             }
-            return new MessageDetails(messages > 1 ? sizes.build() : ImmutableLongArray.of(), all.subArray(0, length));
+            return new MessageDetails(
+                    messages > 1 ? sizes.build() : ImmutableLongArray.of(), all.subArray(0, length), labels);
         }
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * details, if there are any
  * </pre>
  */
-final class PostingBody {
+public final class PostingBody {
 
     private static final int SLICE_BYTES_MIN = 5;
 
@@ -29,20 +29,8 @@ final class PostingBody {
         long shardSerial = 0;
         for (int i = 0; i < run.slices().size(); i++) {
             Slice slice = run.slices().get(i);
-            body.number(slice.section())
-                    .number(slice.ordinal())
-                    .number(slice.count())
-                    .number(slice.shardSerial() - shardSerial);
+            writeSlice(body, slice, shardSerial, locator.locate(slice));
             shardSerial = slice.shardSerial();
-            Slice.Place place = locator.locate(slice);
-            if (place == null) {
-                body.number(0);
-            } else {
-                body.number(place.offset())
-                        .number(place.firstBytes())
-                        .number(place.moreBytes())
-                        .number(place.producerOffset());
-            }
         }
         run.details().write(body);
         return new Posting(
@@ -59,11 +47,12 @@ final class PostingBody {
         Slice[] slices = new Slice[body.count(SLICE_BYTES_MIN)];
         long shardSerial = 0;
         for (int i = 0; i < slices.length; i++) {
-            slices[i] = new Slice(body.count(), body.count(), body.count(), shardSerial + body.number(), place(body));
+            slices[i] = readSlice(body, shardSerial);
             shardSerial = slices[i].shardSerial();
         }
-        MessageDetails details =
-                body.position() < posting.body().to() ? MessageDetails.read(body) : MessageDetails.NONE;
+        MessageDetails details = body.position() < posting.body().to()
+                ? MessageDetails.read(body, posting.body().to())
+                : MessageDetails.NONE;
         return new Run(
                 posting.firstSerial(),
                 posting.index(),
@@ -72,6 +61,26 @@ final class PostingBody {
                 bytes,
                 List.of(slices),
                 details);
+    }
+
+    /** Writes a slice with its shard serial as the difference from a base. */
+    public static void writeSlice(RowWriter body, Slice slice, long base, Slice.@Nullable Place place) {
+        body.number(slice.section())
+                .number(slice.ordinal())
+                .number(slice.count())
+                .number(slice.shardSerial() - base);
+        if (place == null) {
+            body.number(0);
+        } else {
+            body.number(place.offset())
+                    .number(place.firstBytes())
+                    .number(place.moreBytes())
+                    .number(place.producerOffset());
+        }
+    }
+
+    public static Slice readSlice(RowReader body, long base) {
+        return new Slice(body.count(), body.count(), body.count(), base + body.number(), place(body));
     }
 
     private static Slice.@Nullable Place place(RowReader body) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +28,17 @@ public final class ReadableMessages {
     private @Nullable HistoryGap gap;
 
     /** Adjacent messages of one run that are in no gap. They may have expired. */
-    record Stretch(Run run, long first, long last) {
+    public record Stretch(Run run, long first, long last) {
 
+        /** How many of them are not changes. */
         long messages() {
-            return last - first + 1;
+            List<Label> labels = run.details().labels();
+            return labels.isEmpty()
+                    ? last - first + 1
+                    : LongStream.rangeClosed(first, last)
+                            .filter(serial -> !labels.get((int) (serial - run.firstSerial()))
+                                    .isChange())
+                            .count();
         }
 
         /** Splits it into parts whose messages expire together. */
@@ -62,6 +70,14 @@ public final class ReadableMessages {
         this.next = Math.max(first, head.firstReadable());
         this.last = Math.min(last, head.lastSerial);
         this.gap = next <= this.last ? Gaps.from(view, head, next) : null;
+    }
+
+    /** Passes all stretches of a range, upwards. */
+    public static void forEach(StoreReader view, ChannelHead head, long first, long last, Consumer<Stretch> action) {
+        ReadableMessages range = new ReadableMessages(view, head, first, last);
+        for (Stretch stretch = range.next(); stretch != null; stretch = range.next()) {
+            action.accept(stretch);
+        }
     }
 
     /** How many messages of a range can be read at a time. */

@@ -46,12 +46,19 @@ public final class RestoredRuns {
         }
     }
 
-    /** Adds a run above the channel's last serial. */
-    public void add(String channel, Run run) {
+    /** The same for its label. */
+    public void label(Label label) {
+        details.addLabel(label);
+    }
+
+    /** Adds a run above the channel's last serial, and returns it with its details. */
+    public Run add(String channel, Run run) {
         ChannelHead head = growing(channel);
         skipTo(head, run.firstSerial() - 1, run.timeMillis());
-        index(head, run.with(details.build(run.count())));
+        Run detailed = run.with(details.build(run.count()));
+        index(head, detailed);
         details = new MessageDetails.Builder();
+        return detailed;
     }
 
     /**
@@ -121,6 +128,9 @@ public final class RestoredRuns {
         head.bytes += run.bytes();
         if (run.expires()) {
             head.marks = head.marks.withLastExpiring(run.lastSerial());
+        }
+        if (!run.details().labels().isEmpty()) {
+            head.marks = head.marks.withLabelAt(run.firstSerial());
         }
         newest.put(head, run);
         indexed.add(new Indexed(head, run));

@@ -166,6 +166,7 @@ public final class Retention {
         gaps.cache().use(writes, head);
         long readable = head.firstReadable();
         long work = rules.count(head, progress.logTime, stretchesMax, expired -> {
+            channels.labels.hiding(head, expired.first(), expired.last());
             keys.forget(head, expired.run(), expired.first(), expired.last());
             gaps.add(head, expired.first(), expired.last(), GapCause.GAP_CAUSE_EXPIRED);
             hidden(expired.run().index());

@@ -17,6 +17,11 @@ public record Slice(int section, int ordinal, int count, long shardSerial, @Null
         this(section, ordinal, count, shardSerial, null);
     }
 
+    /** The same with its place. */
+    public Slice at(@Nullable Place found) {
+        return new Slice(section, ordinal, count, shardSerial, found);
+    }
+
     /**
      * Where the messages are in their entry's bytes.
      *

@@ -78,6 +78,16 @@ public final class LetterTables {
         }
     }
 
+    /** A change has deleted a message, or changes have followed their message. The gap tells watches that arrive late. */
+    public void hidden(String channel, HistoryGap gap) {
+        if (summary.getWatches() > 0) {
+            watches.queue(WatchTable.only(channel, gap.getFirstSerial(), progress.logTime).toBuilder()
+                    .setLastSerial(gap.getLastSerial())
+                    .build());
+            save();
+        }
+    }
+
     /** A message has become the latest of its key. */
     public void keyed(ChannelKey channel, ByteString key, long serial) {
         if (summary.getWatches() > 0) {

@@ -1,12 +1,19 @@
 package dev.skein.replication.shard.read;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import dev.skein.core.TimeSource;
+import dev.skein.proto.client.v1.FoldedHistoryResponse;
+import dev.skein.proto.client.v1.UnreadCount;
+import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadUnreadRequest;
 import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
 import dev.skein.replication.ShardExport;
 import dev.skein.replication.nodelog.IndexRange;
+import dev.skein.replication.shard.change.UnreadCounter;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.channel.Gaps;
@@ -22,9 +29,11 @@ import dev.skein.replication.store.StoreReader;
 import dev.skein.replication.store.StoreView;
 import dev.skein.wire.ChannelKey;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,11 +44,18 @@ import org.jspecify.annotations.Nullable;
 public final class ChannelReader {
 
     private static final int ATTEMPTS = 3;
+    private static final int REACTION_NAMES_MAX = 512;
 
     private final ShardStore store;
     private final StoredEntries entries;
     private final TimeSource time;
     private final LoadGuard guard;
+
+    /** By hash: the index has no text. */
+    private final Cache<Long, String> reactionNames = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(REACTION_NAMES_MAX)
+            .build();
 
     public ChannelReader(ShardStore store, EntrySource entries, TimeSource time, LoadGuard guard) {
         this.store = store;
@@ -84,9 +100,29 @@ public final class ChannelReader {
     }
 
     public ChannelPage read(ChannelQuery query) {
+        return fromView(view -> new PageReader(view, entries, query, time.wallMillis()).read());
+    }
+
+    public FoldedHistoryResponse readFolded(ReadFoldedRequest request) {
+        return fromView(view -> new FoldedReader(view, entries, reactionNames, request, time.wallMillis()).read());
+    }
+
+    public List<UnreadCount> countUnread(ReadUnreadRequest request) {
+        return fromView(view -> {
+            Progress progress = Progress.of(view);
+            progress.advanceTime(time.wallMillis());
+            UnreadCounter counter =
+                    new UnreadCounter(view, progress, request.getChannels().getUser(), request.getUnreadMax());
+            return request.getChannels().getChannelsList().stream()
+                    .map(counter::count)
+                    .toList();
+        });
+    }
+
+    private <T> T fromView(Function<StoreView, T> read) {
         for (int attempt = 1; ; attempt++) {
             try (StoreView view = guard.view(store)) {
-                return new PageReader(view, entries, query, time.wallMillis()).read();
+                return read.apply(view);
             } catch (EntryMissingException e) {
                 if (attempt == ATTEMPTS) {
                     throw e;

@@ -14,8 +14,6 @@ import dev.skein.replication.shard.channel.RunCursor;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.wire.ChannelKey;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.LongFunction;
 
 /** Reads one page of one channel from one view of the state. */
@@ -107,7 +105,7 @@ final class PageReader {
         RunCursor runs = RunCursor.up(view, head, next);
         while (next <= last && !page.hasCostEnough()) {
             Run run = runs.next();
-            LongFunction<PlacedMessage> messages = messages(run);
+            LongFunction<PlacedMessage> messages = entries.messages(channel, run, page::lookedThrough);
             for (; next <= Math.min(last, run.lastSerial()); next++) {
                 if (!page.take(messages.apply(next))) {
                     return next;
@@ -122,7 +120,7 @@ final class PageReader {
         RunCursor runs = RunCursor.down(view, head, next);
         while (next >= first && !page.hasCostEnough()) {
             Run run = runs.next();
-            LongFunction<PlacedMessage> messages = messages(run);
+            LongFunction<PlacedMessage> messages = entries.messages(channel, run, page::lookedThrough);
             for (; next >= Math.max(first, run.firstSerial()); next--) {
                 if (!page.take(messages.apply(next))) {
                     return next;
@@ -130,18 +128,6 @@ final class PageReader {
             }
         }
         return next;
-    }
-
-    /** A run's messages by serial. */
-    private LongFunction<PlacedMessage> messages(Run run) {
-        Optional<List<PlacedMessage>> placed = entries.placed(run);
-        if (placed.isPresent()) {
-            page.lookedThrough((int) PlacedRuns.cost(run));
-            return serial -> placed.get().get((int) (serial - run.firstSerial()));
-        }
-        RunMessages messages = RunMessages.read(entries::shared, channel, run);
-        page.lookedThrough(messages.entryBytes());
-        return messages::at;
     }
 
     private long startForward() {

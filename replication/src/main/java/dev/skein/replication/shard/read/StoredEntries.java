@@ -3,8 +3,11 @@ package dev.skein.replication.shard.read;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.skein.replication.shard.channel.Run;
+import dev.skein.wire.ChannelKey;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.function.LongFunction;
 
 /**
  * A shard's committed entries, for those who read messages. An entry is read and checked as a whole, though it may hold a thousand channels and several pages: so
@@ -55,5 +58,21 @@ final class StoredEntries {
         Optional<StoredEntry> read = fromLog(index);
         read.filter(entry -> entry.size() >= SHARED_BYTES_MIN).ifPresent(entry -> shared.put(index, entry));
         return read;
+    }
+
+    /**
+     * A run's messages by serial.
+     *
+     * @param cost is told how many bytes of the log that took
+     */
+    LongFunction<PlacedMessage> messages(ChannelKey channel, Run run, IntConsumer cost) {
+        Optional<List<PlacedMessage>> placed = placed(run);
+        if (placed.isPresent()) {
+            cost.accept((int) PlacedRuns.cost(run));
+            return serial -> placed.get().get((int) (serial - run.firstSerial()));
+        }
+        RunMessages messages = RunMessages.read(this::shared, channel, run);
+        cost.accept(messages.entryBytes());
+        return messages::at;
     }
 }

@@ -1,5 +1,7 @@
 package dev.skein.replication.shard.removal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.shard.row.AppliedPoint;
 import dev.skein.replication.shard.row.ErasureTask;
@@ -10,6 +12,7 @@ import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.replication.store.StoreView;
+import java.util.Arrays;
 import java.util.OptionalLong;
 
 /**
@@ -102,6 +105,38 @@ public final class Erasure {
             redactor.close();
             throw e;
         }
+    }
+
+    /**
+     * Queues the entries with presence data. No batch may be open.
+     *
+     * @return false if the user is still a member of a channel; nothing was done then
+     */
+    public boolean queuePresence(String user) {
+        byte[] suffix = ("\0" + user).getBytes(UTF_8);
+        long index;
+        try (StoreView view = guard.view(store);
+                Cursor users = view.ascending(Keys.start(Keys.MEMBER_USERS), Keys.end(Keys.MEMBER_USERS))) {
+            while (users.next()) {
+                byte[] key = users.key();
+                if (Arrays.equals(key, Math.max(0, key.length - suffix.length), key.length, suffix, 0, suffix.length)) {
+                    return false;
+                }
+            }
+            index = Progress.of(view).index;
+        }
+        ErasureTask scan = new ErasureTask.Scan(1, index - 1);
+        if (index > 0 && store.get(scan.key(index)) == null) {
+            store.write(change -> change.accept(scan.key(index), scan.row()));
+            start = new Start(Math.min(start.task(), index), start.expiry(), start.point());
+        }
+        return true;
+    }
+
+    /** Drops former members from the store's files. Blocks for the disk. */
+    public void compactPresence() {
+        store.compact(Keys.start(Keys.MEMBERS), Keys.end(Keys.MEMBERS));
+        store.compact(Keys.start(Keys.MEMBER_USERS), Keys.end(Keys.MEMBER_USERS));
     }
 
     static Cursor tasks(StoreReader view, long from) {

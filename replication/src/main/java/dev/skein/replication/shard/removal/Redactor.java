@@ -3,6 +3,7 @@ package dev.skein.replication.shard.removal;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.replication.TailMessage;
 import dev.skein.replication.UnsupportedFormatException;
@@ -46,7 +47,7 @@ public final class Redactor implements AutoCloseable {
         this.nowMillis = Math.max(nowMillis, progress.logTime);
     }
 
-    /** Whether any body of an entry was erased. False for bytes that are no shard entry. */
+    /** Whether any body or member of an entry was erased. False for bytes that are no shard entry. */
     public static boolean isRedacted(ByteString entry) {
         try {
             EntryView view = EntryView.of(entry);
@@ -58,7 +59,7 @@ public final class Redactor implements AutoCloseable {
                     }
                 }
             }
-            return false;
+            return PresenceRedaction.isRedacted(view);
         } catch (InvalidProtocolBufferException | UnsupportedFormatException noShardEntry) {
             return false;
         }
@@ -80,6 +81,10 @@ public final class Redactor implements AutoCloseable {
             EntryView parsed = EntryView.of(range);
             List<SectionView> sections = sections(parsed);
             byte[] redacted = overwrite(range, sections, causes(entryIndex, sections));
+            if (progress.hasLevel(FeatureLevel.COMBINED) && PresenceRedaction.isNeeded(parsed)) {
+                redacted = redacted == null ? entry.toByteArray() : redacted;
+                PresenceRedaction.overwrite(redacted);
+            }
             if (redacted != null && parsed.hasBlockChecksums()) {
                 BlockChecksums.write(redacted);
             }

@@ -94,6 +94,18 @@ public final class Keys {
     /** Number of a block whose ids are in {@link #SPILLED_IDS}, to nothing. Local. */
     public static final byte SPILLED_BLOCKS = 'z';
 
+    /** Channel name, serial to the state of an original message. Derived from labels, like the next three. */
+    public static final byte ORIGINALS = 'e';
+
+    /** Channel name, target, reaction or 0, serial to an edit, append or reaction. */
+    public static final byte CHANGES_BY_TARGET = 'f';
+
+    /** Channel name, user, target, reaction, serial to a reaction; with target and reaction 0 to a read marker. */
+    public static final byte CHANGES_BY_USER = 'g';
+
+    /** Time, serial, channel name: when to remove the changes of a message that is gone. Replicas may differ in it. */
+    public static final byte GONE = 'q';
+
     /** Where the name is in a key of {@link #HEADS}; one byte follows it. */
     public static final int HEAD_NAME_AT = 1;
 

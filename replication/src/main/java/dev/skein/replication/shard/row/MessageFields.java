@@ -22,6 +22,7 @@ public record MessageFields(ByteString messageId, ByteString payload, long ttlMi
             MessageBody.MESSAGE_ID_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     private static final int KEY_TAG = MessageBody.KEY_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    private static final int CHANGE_TAG = MessageBody.CHANGE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int TTL_TAG = MessageBody.TTL_MS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
 
     private static final MessageFields NONE = new MessageFields(ByteString.EMPTY, ByteString.EMPTY, 0);
@@ -39,6 +40,34 @@ public record MessageFields(ByteString messageId, ByteString payload, long ttlMi
     /** Only the id of a section's message, by a reader of the section. */
     public static ByteString messageId(SectionView section, int ordinal, WireReader reader) {
         return bytes(MESSAGE_ID_TAG, section, ordinal, reader);
+    }
+
+    /** Whether the message has the field that makes it a change. */
+    public static boolean hasChange(SectionView section, int ordinal) {
+        WireReader reader = section.reader();
+        section.body(ordinal, reader);
+        try {
+            for (int tag = reader.tag(); tag != 0; tag = reader.tag()) {
+                if (tag == CHANGE_TAG) {
+                    return true;
+                }
+                reader.skip(tag);
+            }
+            return false;
+        } catch (IOException notAMessageBody) {
+            return false;
+        }
+    }
+
+    /** All fields, sharing the body's bytes. */
+    public static MessageBody decode(ByteString body) {
+        CodedInputStream input = body.newCodedInput();
+        input.enableAliasing(true);
+        try {
+            return MessageBody.parseFrom(input);
+        } catch (IOException notAMessageBody) {
+            return MessageBody.getDefaultInstance();
+        }
     }
 
     /** Only the key. */

@@ -37,6 +37,11 @@ public final class Refusals {
                 Checks.text("feature level of the shard", FeatureLevel.of(level), "at least " + needed));
     }
 
+    /** The option reaches a shard with its next policy, so the caller may retry. */
+    public static Error changesPending() {
+        return Errors.of(Reason.REASON_STARTING, "the shard has not enabled changes yet");
+    }
+
     public static Error presenceOff(String channel) {
         return Errors.of(
                 Reason.REASON_PRESENCE_OFF, Checks.text("channel", channel, "one of a namespace with presence"));

@@ -3,6 +3,7 @@ package dev.skein.replication.shard.snapshot;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import dev.skein.replication.shard.change.ChangeIndex;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.row.Keys;
@@ -57,6 +58,7 @@ final class IndexImport {
         SnapshotSections.CONSUMERS.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
         List.of(Keys.LETTERS, Keys.HOLES, Keys.ID_BLOCKS, Keys.SPILLED_IDS, Keys.SPILLED_BLOCKS)
                 .forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
+        ChangeIndex.TABLES.forEach(table -> remove(load, Keys.start(table), Keys.end(table)));
         load.writeChunk();
         state.read(directory, load);
         load.writeChunk();

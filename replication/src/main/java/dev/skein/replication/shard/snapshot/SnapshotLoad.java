@@ -1,10 +1,12 @@
 package dev.skein.replication.shard.snapshot;
 
+import dev.skein.replication.shard.change.ChangeIndex;
 import dev.skein.replication.shard.row.ErasureJournal;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.StateBrokenException;
+import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.ShardStore;
 import org.jspecify.annotations.Nullable;
 
@@ -59,11 +61,26 @@ final class SnapshotLoad implements SnapshotFile.SnapshotRows {
             throw new StateBrokenException("snapshot without progress");
         }
         Progress loaded = progress();
+        if (loaded.policy.getChanges()) {
+            deriveChanges(loaded);
+        }
         if (loaded.erases()) {
             ErasureJournal.scan(chunk, journaled, loaded.index);
         }
         chunk.put(Keys.meta(), progress);
         writeChunk();
+    }
+
+    private void deriveChanges(Progress loaded) {
+        ChangeIndex changes = new ChangeIndex(chunk, loaded);
+        try (Cursor entries =
+                store.ascending(Keys.numbered(Keys.ENTRIES, loaded.trimmedBelow), Keys.end(Keys.ENTRIES))) {
+            while (entries.next()) {
+                byte[] row = entries.value();
+                changes.addEntry(row);
+                count(row.length);
+            }
+        }
     }
 
     void writeChunk() {

@@ -5,6 +5,9 @@ import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.DrainResponse;
+import dev.skein.proto.admin.v1.EraseUserRequest;
+import dev.skein.proto.admin.v1.EraseUserResponse;
+import dev.skein.proto.admin.v1.ErasureGrpc;
 import dev.skein.proto.admin.v1.RevokeTokensRequest;
 import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.node.v1.GatewaysGrpc;
@@ -110,6 +113,12 @@ public final class AdminRelay extends HandlerRegistry {
     }
 
     /** The ports open only after a storage node has responded. */
+    /** The same for a step of erasing a user. */
+    public CompletableFuture<EraseUserResponse> eraseUser(EraseUserRequest request, String authorization) {
+        return new RelayedCredential(authorization, "")
+                .call(storageNode(), ErasureGrpc.getEraseUserMethod(), request, CALL_TIMEOUT);
+    }
+
     private Channel storageNode() {
         return follower.storageNode().orElseThrow();
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.StoredMessage;
@@ -20,6 +21,7 @@ import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.server.consumer.letters.LetterLabels;
 import dev.skein.server.consumer.letters.LetterSources;
 import dev.skein.server.messaging.publish.PublishCheck;
+import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.SectionView;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -149,6 +151,13 @@ final class LetterDraft {
         }
         if (withContent && !original.getKey().isEmpty()) {
             body.addHeaders(header("key", original.getKey()));
+        }
+        if (withContent && original.hasChange()) {
+            Change change = original.getChange();
+            body.addHeaders(header(
+                    "change",
+                    (ChangeKinds.word(change.getKind()) + " " + change.getTarget() + " " + change.getReaction())
+                            .strip()));
         }
         return body;
     }

@@ -8,6 +8,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.skein.proto.admin.v1.ConsumerGroup;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.Delivery;
 import dev.skein.proto.client.v1.GroupGap;
 import dev.skein.proto.client.v1.Header;
@@ -15,6 +16,7 @@ import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.edge.v1.ClientInfo;
 import dev.skein.wire.Authors;
+import dev.skein.wire.ChangeKinds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -133,8 +135,20 @@ final class Batch {
         if (author.isPresent()) {
             writeAuthor(json, author.get());
         }
+        if (body.hasChange()) {
+            writeChange(json, body.getChange());
+        }
         writeHeaders(json, body.getHeadersList());
         writeBytes(json, body.getPayload());
+    }
+
+    private static void writeChange(JsonGenerator json, Change change) throws IOException {
+        json.writeObjectFieldStart("change");
+        json.writeStringField("kind", ChangeKinds.word(change.getKind()));
+        json.writeNumberField("target", change.getTarget());
+        json.writeStringField("reaction", change.getReaction().isEmpty() ? null : change.getReaction());
+        json.writeBooleanField("moderator", change.getModerator());
+        json.writeEndObject();
     }
 
     private static void writeAuthor(JsonGenerator json, ClientInfo author) throws IOException {

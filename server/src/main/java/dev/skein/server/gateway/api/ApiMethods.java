@@ -1,25 +1,33 @@
 package dev.skein.server.gateway.api;
 
+import com.google.protobuf.Message;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
+import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
 import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
 import dev.skein.proto.edge.v1.ApiHistoryResult;
 import dev.skein.proto.edge.v1.ApiInfoRequest;
 import dev.skein.proto.edge.v1.ApiPublishRequest;
 import dev.skein.proto.edge.v1.ApiRefreshRequest;
 import dev.skein.proto.edge.v1.ApiSubscribeRequest;
+import dev.skein.proto.edge.v1.ApiUnreadRequest;
 import dev.skein.proto.edge.v1.ApiUnsubscribeRequest;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.PresenceRequest;
 import dev.skein.proto.edge.v1.PresenceStatsRequest;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.ChangeRights;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.channel.FoldedHistories;
 import dev.skein.server.gateway.channel.Histories;
 import dev.skein.server.gateway.channel.MemberReads;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.Publications;
+import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
+import dev.skein.server.peer.PeerErrors;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -86,6 +94,27 @@ final class ApiMethods {
         Optional<CompletableFuture<ApiAnswer>> denied =
                 Optional.ofNullable(caller.mayRead(request.getChannel())).map(ApiAnswer::refused);
         return denied.orElseGet(() -> histories.read(request).thenApply(this::history));
+    }
+
+    CompletableFuture<ApiAnswer> foldedHistory(Caller caller, ApiFoldedHistoryRequest request) {
+        return read(caller, List.of(request.getChannel()), request.getUser(), () -> new FoldedHistories(parts)
+                .page(request, request.getUser()));
+    }
+
+    CompletableFuture<ApiAnswer> unread(Caller caller, ApiUnreadRequest request) {
+        return read(caller, request.getChannelsList(), request.getUser(), () -> new FoldedHistories(parts)
+                .unread(request, request.getUser()));
+    }
+
+    private static <T extends Message> CompletableFuture<ApiAnswer> read(
+            Caller caller, List<String> channels, String user, Supplier<CompletableFuture<T>> read) {
+        dev.skein.proto.error.v1.Error denied = new ChangeRights(caller).mayRead(channels, user);
+        return denied != null
+                ? ApiAnswer.refused(denied)
+                : read.get()
+                        .handle((result, failure) -> failure == null
+                                ? new ApiAnswer.Result(result)
+                                : new ApiAnswer.Refused(Refusal.of(PeerErrors.ofRead(failure))));
     }
 
     CompletableFuture<ApiAnswer> historyRemove(Caller caller, ApiHistoryRemoveRequest request) {

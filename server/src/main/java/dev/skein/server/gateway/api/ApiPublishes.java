@@ -20,6 +20,7 @@ import dev.skein.replication.PublishOutcome;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.JsonFields;
 import dev.skein.server.gateway.protocol.Publications;
@@ -27,6 +28,7 @@ import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.SectionView;
 import java.util.List;
 import java.util.UUID;
@@ -119,7 +121,11 @@ final class ApiPublishes {
         if (request.getChannel().isEmpty()) {
             return "channel: missing (expected: a channel)";
         }
-        if (request.getData().isEmpty() && request.getB64Data().isEmpty()) {
+        boolean needsData = !request.hasChange()
+                || ChangeKinds.parse(request.getChange().getKind())
+                        .filter(ChangeKinds::isRevision)
+                        .isPresent();
+        if (needsData && request.getData().isEmpty() && request.getB64Data().isEmpty()) {
             return "data: missing (expected: a payload in data or b64data)";
         }
         if (keyBytes > Limits.MESSAGE_ID_BYTES_MAX) {
@@ -138,13 +144,12 @@ final class ApiPublishes {
     }
 
     private CompletableFuture<ApiAnswer> one(Publisher publisher, Caller caller, ApiPublishRequest request) {
-        ByteString payload;
+        SectionView section;
         try {
-            payload = JsonFields.bytes("b64data", request.getData(), request.getB64Data());
+            section = section(request, JsonFields.bytes("b64data", request.getData(), request.getB64Data()));
         } catch (IllegalArgumentException malformed) {
             return ApiAnswer.badRequest(String.valueOf(malformed.getMessage()));
         }
-        SectionView section = section(request, payload);
         Error denied = caller.mayPublish(section);
         if (denied != null) {
             parts.publishing().metrics().rejected(denied.getReason());
@@ -160,7 +165,11 @@ final class ApiPublishes {
         MessageBody.Builder body = MessageBody.newBuilder()
                 .setPayload(payload)
                 .setKey(request.getKey())
-                .setTtlMs(request.getTtlMs());
+                .setTtlMs(request.getTtlMs())
+                .setUser(request.getUser());
+        if (request.hasChange()) {
+            body.setChange(ApiChanges.parse(request.getChange()));
+        }
         if (!request.getSkipHistory()) {
             // One of its own lets it be sent again while a leader changes.
             body.setMessageId(

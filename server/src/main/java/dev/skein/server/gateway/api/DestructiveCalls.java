@@ -5,7 +5,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.EraseUserRequest;
 import dev.skein.proto.edge.v1.ApiBatchRequest;
+import dev.skein.proto.edge.v1.ApiChange;
 import dev.skein.proto.edge.v1.ApiCommand;
 import dev.skein.proto.edge.v1.ApiDeleteRequest;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
@@ -33,6 +35,8 @@ final class DestructiveCalls implements JsonFields.Names {
             ApiDeleteRequest.getDescriptor(),
             "revoke_tokens",
             ApiRevokeTokensRequest.getDescriptor(),
+            "erase_user",
+            EraseUserRequest.getDescriptor(),
             "unsubscribe",
             ApiUnsubscribeRequest.getDescriptor(),
             "disconnect",
@@ -68,8 +72,9 @@ final class DestructiveCalls implements JsonFields.Names {
         }
         boolean inBatch = type.equals(ApiBatchRequest.getDescriptor()) || type.equals(ApiCommand.getDescriptor());
         // Libraries for older Centrifugo versions send disconnect.reconnect, which the code has replaced.
-        boolean inCall =
-                REQUESTS.containsValue(type) || (type.equals(Disconnect.getDescriptor()) && !name.equals("reconnect"));
+        boolean inCall = REQUESTS.containsValue(type)
+                || type.equals(ApiChange.getDescriptor())
+                || (type.equals(Disconnect.getDescriptor()) && !name.equals("reconnect"));
         destructive |= inCall || (inBatch && isDestructive(name));
         if ((inCall || inBatch) && field == null) {
             strayField = JsonFields.unknown(name, type);

@@ -3,17 +3,20 @@ package dev.skein.server.gateway.api;
 import com.google.protobuf.Message;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
+import dev.skein.proto.admin.v1.EraseUserRequest;
 import dev.skein.proto.edge.v1.ApiBatchRequest;
 import dev.skein.proto.edge.v1.ApiBroadcastRequest;
 import dev.skein.proto.edge.v1.ApiChannelsRequest;
 import dev.skein.proto.edge.v1.ApiDeleteRequest;
 import dev.skein.proto.edge.v1.ApiDisconnectRequest;
+import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
 import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
 import dev.skein.proto.edge.v1.ApiInfoRequest;
 import dev.skein.proto.edge.v1.ApiPublishRequest;
 import dev.skein.proto.edge.v1.ApiRefreshRequest;
 import dev.skein.proto.edge.v1.ApiRevokeTokensRequest;
 import dev.skein.proto.edge.v1.ApiSubscribeRequest;
+import dev.skein.proto.edge.v1.ApiUnreadRequest;
 import dev.skein.proto.edge.v1.ApiUnsubscribeRequest;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.PresenceRequest;
@@ -67,13 +70,15 @@ public final class EdgeApi {
     private final ApiBatch batch;
     private final AtomicInteger unanswered = new AtomicInteger();
 
-    public EdgeApi(EdgeSessions sessions, TokenRevoker revoker) {
+    public EdgeApi(EdgeSessions sessions, UserAdmin userAdmin) {
         this.parts = sessions.parts();
         this.batch = new ApiBatch(parts.loops(), this::call);
         ApiMethods api = new ApiMethods(sessions, Codecs.JSON);
         method("publish", ApiPublishRequest.getDefaultInstance(), api::publish);
         method("broadcast", ApiBroadcastRequest.getDefaultInstance(), api::broadcast);
         method("history", HistoryRequest.getDefaultInstance(), api::history);
+        method("folded_history", ApiFoldedHistoryRequest.getDefaultInstance(), api::foldedHistory);
+        method("unread", ApiUnreadRequest.getDefaultInstance(), api::unread);
         method("presence", PresenceRequest.getDefaultInstance(), api::presence);
         method("presence_stats", PresenceStatsRequest.getDefaultInstance(), api::presenceStats);
         method("subscribe", ApiSubscribeRequest.getDefaultInstance(), api::subscribe);
@@ -84,10 +89,9 @@ public final class EdgeApi {
         method("info", ApiInfoRequest.getDefaultInstance(), api::info);
         method("history_remove", ApiHistoryRemoveRequest.getDefaultInstance(), api::historyRemove);
         method("delete", ApiDeleteRequest.getDefaultInstance(), new ApiDeletions(parts)::delete);
-        method(
-                "revoke_tokens",
-                ApiRevokeTokensRequest.getDefaultInstance(),
-                new ApiRevocations(parts.loops(), revoker)::revoke);
+        ApiUsers users = new ApiUsers(parts.loops(), userAdmin);
+        method("revoke_tokens", ApiRevokeTokensRequest.getDefaultInstance(), users::revoke);
+        method("erase_user", EraseUserRequest.getDefaultInstance(), users::erase);
         refused("rpc", RPCRequest.getDefaultInstance(), Refusal.METHOD_NOT_FOUND);
     }
 
@@ -248,9 +252,10 @@ public final class EdgeApi {
 
     private static HttpResponseStatus status(int code) {
         return switch (code) {
-            case 102, 104 -> HttpResponseStatus.NOT_FOUND;
-            case 101, 103 -> HttpResponseStatus.FORBIDDEN;
-            case 106, 107, 108 -> HttpResponseStatus.BAD_REQUEST;
+            case 102, 104, 192 -> HttpResponseStatus.NOT_FOUND;
+            case 194 -> HttpResponseStatus.CONFLICT;
+            case 101, 103, 193 -> HttpResponseStatus.FORBIDDEN;
+            case 106, 107, 108, 195 -> HttpResponseStatus.BAD_REQUEST;
             case 111 -> HttpResponseStatus.TOO_MANY_REQUESTS;
             case 112 -> HttpResponseStatus.REQUESTED_RANGE_NOT_SATISFIABLE;
             default -> HttpResponseStatus.INTERNAL_SERVER_ERROR;

@@ -7,9 +7,11 @@ import dev.skein.proto.admin.v1.EdgeClients;
 import dev.skein.proto.admin.v1.EdgeGrant;
 import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.SubscribeRequest;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.ChangeRights;
 import dev.skein.server.access.UserRules;
 import dev.skein.server.access.token.ChannelClaims;
 import dev.skein.server.access.token.PrivateChannels;
@@ -18,6 +20,7 @@ import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.peer.locate.ShardMap;
+import dev.skein.wire.ChangeKinds;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,12 +76,14 @@ public record ChannelRules(String channel, EdgeOptions options) {
     }
 
     /** Why a client may not publish this, or null. The permission of a caller is checked with its quota, not here. */
-    public @Nullable Error publish(@Nullable Caller caller, BooleanSupplier subscribed, ByteString data) {
-        Error denied = caller == null ? refusal(null, Permission.PERMISSION_PUBLISH, subscribed) : null;
+    public @Nullable Error publish(
+            @Nullable Caller caller, BooleanSupplier subscribed, ByteString data, Change change) {
+        Error denied = caller == null ? refusal(null, ChangeRights.permission(change), subscribed) : null;
         if (denied != null) {
             return denied;
         }
-        var problem = isUser(caller) ? forUsers().payloadProblem(data) : null;
+        var problem =
+                isUser(caller) && ChangeKinds.hasPayload(change) ? forUsers().payloadProblem(data) : null;
         return problem == null ? null : Refusal.of(problem);
     }
 

@@ -16,8 +16,10 @@ import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.config.NodeConfig;
 import dev.skein.server.gateway.hook.ClientHooks;
 import dev.skein.server.gateway.hook.ClientRequest;
+import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.hook.HookOutcome;
 import dev.skein.server.gateway.hook.Hooks;
+import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
@@ -97,7 +99,9 @@ public final class ClientPortHooks implements ChannelHooks {
 
         @Override
         public Runnable subscribe(String channel, LongConsumer approved, Consumer<ChannelHooks.Denial> denied) {
-            ClientHooks.Call call = ask(Event.SUBSCRIBE, channel, ByteString.EMPTY, outcome -> {
+            client.attach(caller.connectionClaims().meta());
+            Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, channel));
+            ClientHooks.Call call = client.inChannel(hook, caller.user(), channel, ByteString.EMPTY, outcome -> {
                 if (!(outcome instanceof HookOutcome.Approved approval)) {
                     denied.accept(denial(outcome));
                 } else if (approval.expiresMs() <= time.wallMillis()) {
@@ -115,13 +119,20 @@ public final class ClientPortHooks implements ChannelHooks {
                 MessageBody message,
                 Consumer<ChannelHooks.Approval> approved,
                 Consumer<ChannelHooks.Denial> denied) {
-            ask(Event.PUBLISH, channel, message.getPayload(), outcome -> {
-                if (outcome instanceof HookOutcome.Approved approval) {
-                    approved.accept(rewrite(message, approval.result()));
-                } else {
-                    denied.accept(denial(outcome));
-                }
-            });
+            client.attach(caller.connectionClaims().meta());
+            Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.PUBLISH, channel));
+            client.publish(
+                    hook,
+                    caller.user(),
+                    ApiChanges.forHook(channel, message.getPayload(), message.getChange()),
+                    outcome -> {
+                        if (outcome instanceof HookOutcome.Approved approval) {
+                            approved.accept(
+                                    rewrite(message, ApiChanges.applicable(approval.result(), message.getChange())));
+                        } else {
+                            denied.accept(denial(outcome));
+                        }
+                    });
         }
 
         private ChannelHooks.Approval rewrite(MessageBody message, HookResult result) {
@@ -136,13 +147,9 @@ public final class ClientPortHooks implements ChannelHooks {
             MessageBody body = Publications.body(data, publisher, result.getSkipHistory() ? "" : messageId).toBuilder()
                     .setKey(result.getKey())
                     .build();
-            return new ChannelHooks.Approval(Publications.withTags(body, result.getTagsMap()), result.getSkipHistory());
-        }
-
-        private ClientHooks.Call ask(Event event, String channel, ByteString data, Consumer<HookOutcome> then) {
-            client.attach(caller.connectionClaims().meta());
-            return client.inChannel(
-                    Objects.requireNonNull(hooks.ofChannel(event, channel)), caller.user(), channel, data, then);
+            return new ChannelHooks.Approval(
+                    Publications.withTags(Publications.withChange(body, message.getChange()), result.getTagsMap()),
+                    result.getSkipHistory());
         }
 
         @Override

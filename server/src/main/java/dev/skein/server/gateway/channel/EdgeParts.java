@@ -9,6 +9,7 @@ import dev.skein.server.messaging.deletion.ChannelDeleter;
 import dev.skein.server.messaging.fanout.Fanout;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.messaging.source.FoldedReads;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.locate.Neighbours;
 import dev.skein.server.peer.locate.ShardMap;
@@ -26,6 +27,7 @@ import java.util.random.RandomGenerator;
  * @param hooks the backend's endpoints that are asked about clients
  * @param publishing to publish
  * @param fanout to subscribe and to read
+ * @param folded to read folded history and unread counts
  * @param deleter to purge channels
  * @param audit records purges
  * @param presence who of its clients is in which channels
@@ -44,6 +46,7 @@ public record EdgeParts(
         Hooks hooks,
         Publisher.Parts publishing,
         Fanout fanout,
+        FoldedReads folded,
         ChannelDeleter deleter,
         Audit audit,
         PresenceDesk presence,
@@ -71,6 +74,7 @@ public record EdgeParts(
                 hooks,
                 messaging.publishing().ofGateway(),
                 messaging.fanout(),
+                messaging.folded(),
                 messaging.deleter(),
                 audit,
                 messaging.presence(),

@@ -1,6 +1,7 @@
 package dev.skein.server.gateway.protocol;
 
 import com.google.protobuf.ByteString;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.GapCause;
 import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
@@ -11,6 +12,7 @@ import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.edge.v1.Push;
 import dev.skein.replication.TailMessage;
 import dev.skein.wire.Authors;
+import dev.skein.wire.ChangeKinds;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
@@ -19,19 +21,31 @@ import java.util.OptionalLong;
 /** Messages in the protocol's words, and the other way. */
 public final class Publications {
 
+    /** A JSON client cannot receive an empty payload. */
+    private static final ByteString NO_PAYLOAD = ByteString.copyFromUtf8("{}");
+
     private Publications() {}
 
     /** A publication; all headers but the publisher's are its tags. */
     public static Publication of(TailMessage message, long epoch) {
-        StoredMessage stored = message.stored();
+        return of(message.stored(), epoch);
+    }
+
+    static Publication of(StoredMessage stored, long epoch) {
         Publication.Builder publication = Publication.newBuilder()
-                .setData(stored.getBody().getPayload())
+                .setData(payload(stored.getBody()))
                 .setKey(stored.getBody().getKey())
-                .setTime(message.timeMillis());
-        if (!message.ephemeral()) {
-            publication.setOffset(message.serial());
+                .setTime(stored.getTimeMs());
+        if (!stored.getEphemeral()) {
+            publication.setOffset(stored.getSerial());
         }
-        if (message.serial() == 1) {
+        if (!stored.getBody().getUser().isEmpty()) {
+            publication.getInfoBuilder().setUser(stored.getBody().getUser());
+        }
+        if (stored.getBody().hasChange()) {
+            ApiChanges.tag(stored.getBody().getChange(), publication);
+        }
+        if (stored.getSerial() == 1) {
             publication.setEpoch(epoch(epoch));
         }
         for (Header header : stored.getBody().getHeadersList()) {
@@ -82,7 +96,11 @@ public final class Publications {
     }
 
     static ByteString payload(TailMessage message) {
-        return message.stored().getBody().getPayload();
+        return payload(message.stored().getBody());
+    }
+
+    private static ByteString payload(MessageBody body) {
+        return ChangeKinds.hasPayload(body.getChange()) ? body.getPayload() : NO_PAYLOAD;
     }
 
     static Push withData(Push push, ByteString data) {
@@ -102,6 +120,13 @@ public final class Publications {
                 .setPayload(payload)
                 .addHeaders(Header.newBuilder().setKey(Authors.HEADER).setValue(publisher.toByteString()))
                 .build();
+    }
+
+    /** The same message with a change, unless that is unset. */
+    public static MessageBody withChange(MessageBody body, Change change) {
+        return ChangeKinds.isKnown(change.getKind())
+                ? body.toBuilder().setChange(change).build()
+                : body;
     }
 
     /** The same message with these tags as further headers. */

@@ -19,7 +19,11 @@ public enum Refusal {
     TOO_MANY_REQUESTS(111, true, "too many requests"),
     UNRECOVERABLE_POSITION(112, false, "unrecoverable position"),
     OUT_OF_SEQUENCE(190, false, "out of sequence"),
-    SEQUENCE_USED(191, false, "sequence used");
+    SEQUENCE_USED(191, false, "sequence used"),
+    TARGET_NOT_FOUND(192, false, "target not found"),
+    NOT_AUTHOR(193, false, "not the author"),
+    VERSION_CONFLICT(194, false, "version conflict"),
+    TOO_MANY_CHANGES(195, false, "too many changes");
 
     private final int code;
     private final boolean temporary;
@@ -60,11 +64,15 @@ public enum Refusal {
             case REASON_CREDENTIAL_EXPIRED -> TOKEN_EXPIRED;
             case REASON_OVERLOADED, REASON_QUOTA_EXCEEDED, REASON_DISK_FULL, REASON_TOO_MANY_MEMBERS ->
                 TOO_MANY_REQUESTS;
-            case REASON_PRESENCE_OFF, REASON_FEATURE_LEVEL_TOO_LOW -> NOT_AVAILABLE;
+            case REASON_PRESENCE_OFF, REASON_CHANGES_OFF, REASON_FEATURE_LEVEL_TOO_LOW -> NOT_AVAILABLE;
             case REASON_TOO_MANY_SUBSCRIPTIONS -> LIMIT_EXCEEDED;
             case REASON_WRONG_EPOCH, REASON_FUTURE_POSITION, REASON_POSITION_LOST -> UNRECOVERABLE_POSITION;
             case REASON_SEQUENCE_GAP, REASON_UNKNOWN_PRODUCER -> OUT_OF_SEQUENCE;
             case REASON_SEQUENCE_REUSED, REASON_SEQUENCE_TOO_OLD -> SEQUENCE_USED;
+            case REASON_TARGET_NOT_FOUND -> TARGET_NOT_FOUND;
+            case REASON_NOT_AUTHOR -> NOT_AUTHOR;
+            case REASON_VERSION_CONFLICT -> VERSION_CONFLICT;
+            case REASON_TOO_MANY_CHANGES -> TOO_MANY_CHANGES;
             default -> INTERNAL;
         };
     }

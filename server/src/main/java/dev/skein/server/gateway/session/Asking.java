@@ -5,15 +5,17 @@ import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.HistoryResult;
-import dev.skein.proto.edge.v1.HookRequest;
+import dev.skein.proto.edge.v1.HookResult;
 import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.edge.v1.PublishRequest;
 import dev.skein.proto.edge.v1.RPCRequest;
 import dev.skein.proto.edge.v1.RPCResult;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.ChangeRights;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.channel.ChannelRules;
@@ -21,12 +23,16 @@ import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.channel.Histories;
 import dev.skein.server.gateway.hook.Hook;
 import dev.skein.server.gateway.hook.HookOutcome;
+import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.Errors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,18 +80,34 @@ final class Asking {
 
     void publish(ClientPublish request) {
         int commandId = request.commandId();
-        if (request.data().isEmpty()) {
+        Error denied = request.isChange() ? changeDenial(request) : null;
+        if (denied != null) {
+            session.client().refuse(commandId, Refusal.of(denied));
+        } else if (request.data().isEmpty() && ChangeKinds.hasPayload(request.change())) {
             session.client().refuse(commandId, Refusal.BAD_REQUEST.error("data: empty (expected: a payload)"));
         } else if (begin(commandId, request.data().size())) {
             Hook hook = ChannelRules.isUser(session.credential().caller())
                     ? parts.hooks().ofChannel(Event.PUBLISH, request.channel())
                     : null;
-            if (hook == null) {
+            if (hook == null || ChangeKinds.isMarker(request.change())) {
                 lineOf(request).add(request, null);
             } else {
                 moderate(hook, request);
             }
         }
+    }
+
+    private @Nullable Error changeDenial(ClientPublish request) {
+        Caller caller = session.credential().caller();
+        if (caller != null) {
+            return new ChangeRights(caller).mayChange(request.channel(), request.change());
+        }
+        if (request.change().getModerator()) {
+            return Errors.of(
+                    Reason.REASON_PERMISSION_DENIED,
+                    Checks.text("change.moderator", true, "false on a node without access control"));
+        }
+        return session.credential().user().isEmpty() ? ChangeRights.guest() : null;
     }
 
     /** The hook decides on a channel's publishes in order, so they join the line in order. */
@@ -99,15 +121,14 @@ final class Asking {
             session.client().refuse(commandId, refusal);
             return;
         }
-        var message = HookRequest.newBuilder()
-                .setChannel(channel)
-                .setData(request.data())
-                .setEphemeral(request.ephemeral());
+        var message =
+                ApiChanges.forHook(channel, request.data(), request.change()).setEphemeral(request.ephemeral());
         session.client().hooks().publish(hook, session.credential().user(), message, outcome -> {
             if (outcome instanceof HookOutcome.Approved approved) {
-                ByteString data = approved.data().isEmpty() ? request.data() : approved.data();
+                HookResult result = ApiChanges.applicable(approved.result(), request.change());
+                ByteString data = result.getData().isEmpty() ? request.data() : result.getData();
                 publishBytes += data.size() - bytes;
-                lineOf(request).add(request.withData(data), approved.result());
+                lineOf(request).add(request.withData(data), result);
             } else {
                 end(bytes);
                 session.client().decline(outcome, error -> session.client().refuse(commandId, error));
@@ -118,8 +139,8 @@ final class Asking {
     /** The backend is not asked about what the client may not publish anyway. */
     private dev.skein.proto.edge.v1.@Nullable Error refusalBeforeHook(ClientPublish request) {
         String channel = request.channel();
-        dev.skein.proto.edge.v1.Error unruly =
-                rules(channel).publish(session.credential().caller(), follows(channel), request.data());
+        dev.skein.proto.edge.v1.Error unruly = rules(channel)
+                .publish(session.credential().caller(), follows(channel), request.data(), request.change());
         if (unruly != null) {
             return unruly;
         }
@@ -204,10 +225,23 @@ final class Asking {
             String channel,
             Supplier<CompletableFuture<Histories.Answer>> read,
             Consumer<Histories.Answer.Page> reply) {
-        dev.skein.proto.edge.v1.Error unruly =
-                rules(channel).refusal(session.credential().caller(), Permission.PERMISSION_HISTORY, follows(channel));
+        readAll(commandId, List.of(channel), read, answer -> {
+            if (answer instanceof Histories.Answer.Refused refused) {
+                session.client().refuse(commandId, refused.error());
+            } else if (answer instanceof Histories.Answer.Page page) {
+                reply.accept(page);
+            }
+        });
+    }
+
+    /** Runs a read of these channels, if the client may read their history. */
+    <T> void readAll(int commandId, List<String> channels, Supplier<CompletableFuture<T>> read, Consumer<T> reply) {
         Caller caller = session.credential().caller();
-        Error denied = unruly != null || caller == null ? null : caller.mayRead(channel);
+        dev.skein.proto.edge.v1.Error unruly = null;
+        for (int i = 0; unruly == null && i < channels.size(); i++) {
+            unruly = rules(channels.get(i)).refusal(caller, Permission.PERMISSION_HISTORY, follows(channels.get(i)));
+        }
+        Error denied = unruly != null || caller == null ? null : caller.mayRead(channels);
         if (unruly != null) {
             session.client().refuse(commandId, unruly);
         } else if (denied != null) {
@@ -216,20 +250,20 @@ final class Asking {
             tooMany(commandId, "unanswered reads", reading, EdgeLimits.READS_IN_FLIGHT_MAX);
         } else if (begin(commandId)) {
             reading++;
-            read.get().thenAccept(answer -> loop.execute(() -> wasRead(commandId, answer, reply)));
+            read.get()
+                    .whenComplete((result, failure) -> loop.execute(() -> wasRead(
+                            failure == null
+                                    ? () -> reply.accept(result)
+                                    : () -> session.client()
+                                            .refuse(commandId, Refusal.of(PeerErrors.ofRead(failure))))));
         }
     }
 
-    private void wasRead(int commandId, Histories.Answer answer, Consumer<Histories.Answer.Page> reply) {
+    private void wasRead(Runnable respond) {
         inFlight--;
         reading--;
-        if (closed) {
-            return;
-        }
-        if (answer instanceof Histories.Answer.Refused refused) {
-            session.client().refuse(commandId, refused.error());
-        } else if (answer instanceof Histories.Answer.Page page) {
-            reply.accept(page);
+        if (!closed) {
+            respond.run();
         }
     }
 

@@ -1,20 +1,24 @@
 package dev.skein.server.gateway.session;
 
 import com.google.protobuf.ByteString;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.edge.v1.PublishRequest;
 import dev.skein.proto.edge.v1.PublishResult;
 import dev.skein.proto.edge.v1.Reply;
 import dev.skein.proto.edge.v1.RpcPublishRequest;
 import dev.skein.proto.edge.v1.RpcPublishResult;
+import dev.skein.server.gateway.protocol.ApiChanges;
 import dev.skein.server.gateway.protocol.JsonFields;
 import dev.skein.server.gateway.protocol.Publications;
+import dev.skein.wire.ChangeKinds;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A publish of a gateway client: the protocol's own command, or {@code skein.publish}.
  *
  * @param channel as the client wrote it
+ * @param change the default instance for an ordinary message
  * @param numbering null if the client cannot retry it
  */
 record ClientPublish(
@@ -23,10 +27,12 @@ record ClientPublish(
         String channel,
         ByteString data,
         boolean ephemeral,
+        Change change,
         @Nullable Numbering numbering) {
 
     static ClientPublish of(int commandId, PublishRequest request) {
-        return new ClientPublish(commandId, false, request.getChannel(), request.getData(), false, null);
+        return new ClientPublish(
+                commandId, false, request.getChannel(), request.getData(), false, Change.getDefaultInstance(), null);
     }
 
     /** @throws IllegalArgumentException if a field is invalid */
@@ -39,11 +45,16 @@ record ClientPublish(
                 request.getChannel(),
                 data,
                 request.getEphemeral(),
+                request.hasChange() ? ApiChanges.parse(request.getChange()) : Change.getDefaultInstance(),
                 numbered ? Numbering.of(request, user, data) : null);
     }
 
     ClientPublish withData(ByteString rewritten) {
-        return new ClientPublish(commandId, byRpc, channel, rewritten, ephemeral, numbering);
+        return new ClientPublish(commandId, byRpc, channel, rewritten, ephemeral, change, numbering);
+    }
+
+    boolean isChange() {
+        return ChangeKinds.isKnown(change.getKind());
     }
 
     Reply reply(Receipt receipt) {

@@ -48,6 +48,7 @@ record Numbering(ByteString producer, long sequence, long confirmed, String mess
                 .putBytes(producer)
                 .putLong(sequence)
                 .putBytes(data.asReadOnlyByteBuffer())
+                .putBytes(request.getChange().toByteArray())
                 .hash()
                 .asBytes();
         // The ids of dead letters begin with another byte.

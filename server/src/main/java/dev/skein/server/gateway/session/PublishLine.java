@@ -65,6 +65,7 @@ final class PublishLine {
         /** A section is ephemeral as a whole, and ids that the backend chose may repeat. */
         boolean goesAlone() {
             return isEphemeral()
+                    || request.isChange()
                     || (approval != null && !approval.getIdempotencyKey().isEmpty());
         }
     }
@@ -182,7 +183,8 @@ final class PublishLine {
                     session.credential().caller(),
                     () -> each.approval != null
                             || session.client().subscriptions().follows(channel),
-                    each.request.data());
+                    each.request.data(),
+                    each.request.change());
             if (unruly != null) {
                 return unruly;
             }
@@ -194,8 +196,9 @@ final class PublishLine {
         ChannelMessages.Builder messages = ChannelMessages.newBuilder().setChannel(PrivateChannels.normalize(channel));
         for (Waiting each : together) {
             String messageId = each.isEphemeral() && each.request.numbering() == null ? "" : each.messageId;
-            MessageBody body =
-                    Publications.body(each.request.data(), session.client().info(channel), messageId);
+            MessageBody body = Publications.withChange(
+                    Publications.body(each.request.data(), session.client().info(channel), messageId),
+                    each.request.change());
             messages.addMessages(
                     each.approval == null
                             ? body

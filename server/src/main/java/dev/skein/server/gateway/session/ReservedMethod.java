@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 enum ReservedMethod {
     PUBLISH("skein.publish"),
     HISTORY("skein.history"),
+    FOLDED_HISTORY("skein.folded_history"),
+    UNREAD("skein.unread"),
     GATEWAYS("skein.gateways"),
     PING("skein.ping");
 
@@ -39,7 +41,7 @@ enum ReservedMethod {
     /** The channel that an RPC concerns; empty if it has none, or is malformed. */
     static String channelOf(RPCRequest request) {
         ReservedMethod method = of(request);
-        if (method != PUBLISH && method != HISTORY) {
+        if (method != PUBLISH && method != HISTORY && method != FOLDED_HISTORY) {
             return "";
         }
         RpcHistoryRequest.Builder onlyChannel = RpcHistoryRequest.newBuilder();

@@ -5,17 +5,23 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
+import dev.skein.core.Limits;
+import dev.skein.core.text.Printable;
+import dev.skein.proto.edge.v1.ApiFoldedHistoryRequest;
+import dev.skein.proto.edge.v1.ApiUnreadRequest;
 import dev.skein.proto.edge.v1.RPCRequest;
 import dev.skein.proto.edge.v1.RpcHistoryRequest;
 import dev.skein.proto.edge.v1.RpcHistoryResult;
 import dev.skein.proto.edge.v1.RpcPublishRequest;
 import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.channel.FoldedHistories;
 import dev.skein.server.gateway.channel.Histories;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
+import java.util.List;
 
 /** Checks and runs the {@link ReservedMethod}s, and passes other RPCs on to the hook. Used on the session's loop. */
 record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
@@ -37,6 +43,16 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
                     history(
                             commandId,
                             ReservedMethod.read(request, RpcHistoryRequest.newBuilder())
+                                    .build());
+                case FOLDED_HISTORY ->
+                    folded(
+                            commandId,
+                            ReservedMethod.read(request, ApiFoldedHistoryRequest.newBuilder())
+                                    .build());
+                case UNREAD ->
+                    unread(
+                            commandId,
+                            ReservedMethod.read(request, ApiUnreadRequest.newBuilder())
                                     .build());
                 case GATEWAYS ->
                     reply(commandId, GatewayList.of(parts, session.client().id()));
@@ -71,6 +87,32 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
                 request.getChannel(),
                 () -> new Histories(parts).read(request),
                 page -> reply(commandId, result(page)));
+    }
+
+    private void folded(int commandId, ApiFoldedHistoryRequest request) {
+        requireChannel(request.getChannel());
+        String user = user(request.getUser());
+        asking.readAll(
+                commandId,
+                List.of(request.getChannel()),
+                () -> new FoldedHistories(parts).page(request, user),
+                page -> reply(commandId, page));
+    }
+
+    private void unread(int commandId, ApiUnreadRequest request) {
+        int count = request.getChannelsCount();
+        Checks.check(count <= Limits.UNREAD_CHANNELS_MAX, "channels", count, "1 to " + Limits.UNREAD_CHANNELS_MAX);
+        String user = user(request.getUser());
+        asking.readAll(
+                commandId,
+                request.getChannelsList(),
+                () -> new FoldedHistories(parts).unread(request, user),
+                counts -> reply(commandId, counts));
+    }
+
+    private String user(String named) {
+        Checks.check(named.isEmpty(), "user", Printable.excerpt(named), "none: a client reads as its own user");
+        return session.credential().user();
     }
 
     private static RpcHistoryResult result(Histories.Answer.Page page) {

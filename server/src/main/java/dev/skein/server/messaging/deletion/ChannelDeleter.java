@@ -98,6 +98,7 @@ public final class ChannelDeleter {
         FeatureGate.require(replication.control(), FeatureLevel.DELETION, "deleting messages");
         int idBytes = request.getRequestId().size();
         require(idBytes <= REQUEST_ID_BYTES_MAX, "request_id bytes", idBytes, "at most " + REQUEST_ID_BYTES_MAX);
+        require(!request.getNotice().hasChange(), "notice", "a change", "an ordinary message");
         Error refusal = request.hasNotice() ? publishCheck.refusal(notice(request)) : null;
         if (refusal != null) {
             throw new ReplicationException(refusal.toBuilder()

@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.peer;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.MessageLite;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
@@ -26,8 +27,12 @@ import dev.skein.proto.node.v1.ProposeControlRequest;
 import dev.skein.proto.node.v1.ProposeControlResponse;
 import dev.skein.proto.node.v1.ReadChannelRequest;
 import dev.skein.proto.node.v1.ReadChannelResponse;
+import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadFoldedResponse;
 import dev.skein.proto.node.v1.ReadMembersRequest;
 import dev.skein.proto.node.v1.ReadMembersResponse;
+import dev.skein.proto.node.v1.ReadUnreadRequest;
+import dev.skein.proto.node.v1.ReadUnreadResponse;
 import dev.skein.proto.node.v1.RemoveMessagesRequest;
 import dev.skein.proto.node.v1.RemoveMessagesResponse;
 import dev.skein.proto.node.v1.ScanShardRequest;
@@ -113,6 +118,30 @@ public final class NodeCalls extends NodeServiceGrpc.NodeServiceImplBase {
         respond(
                 read(request.getChannel(), request.getLinearizable(), replica -> pageOf(replica.read(query))),
                 error -> ReadChannelResponse.newBuilder().setError(error).build(),
+                out);
+    }
+
+    @Override
+    public void readFolded(ReadFoldedRequest request, StreamObserver<ReadFoldedResponse> out) {
+        respond(
+                read(
+                        request.getPage().getChannel(),
+                        !request.getPage().getLocal(),
+                        replica -> ReadFoldedResponse.newBuilder()
+                                .setPage(replica.readFolded(request))
+                                .build()),
+                error -> ReadFoldedResponse.newBuilder().setError(error).build(),
+                out);
+    }
+
+    @Override
+    public void readUnread(ReadUnreadRequest request, StreamObserver<ReadUnreadResponse> out) {
+        String first = Iterables.getFirst(request.getChannels().getChannelsList(), "");
+        respond(
+                read(first, !request.getChannels().getLocal(), replica -> ReadUnreadResponse.newBuilder()
+                        .addAllCounts(replica.countUnread(request))
+                        .build()),
+                error -> ReadUnreadResponse.newBuilder().setError(error).build(),
                 out);
     }
 

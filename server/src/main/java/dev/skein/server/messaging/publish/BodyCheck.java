@@ -12,6 +12,7 @@ import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.runtime.JsonText;
+import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.SectionView;
 import dev.skein.wire.WireReader;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,8 @@ final class BodyCheck {
     private static final int PAYLOAD = bytesTag(MessageBody.PAYLOAD_FIELD_NUMBER);
     private static final int TTL = MessageBody.TTL_MS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
     private static final int KEY = bytesTag(MessageBody.KEY_FIELD_NUMBER);
+    private static final int CHANGE = bytesTag(MessageBody.CHANGE_FIELD_NUMBER);
+    private static final int USER = bytesTag(MessageBody.USER_FIELD_NUMBER);
     private static final int HEADER_KEY = bytesTag(Header.KEY_FIELD_NUMBER);
     private static final int HEADER_VALUE = bytesTag(Header.VALUE_FIELD_NUMBER);
     private static final ByteString RESERVED = ByteString.copyFromUtf8(PublishCheck.RESERVED_HEADERS);
@@ -38,6 +41,10 @@ final class BodyCheck {
     private @Nullable WireReader header;
     private boolean allNamed = true;
     private boolean anyKeyed;
+
+    // Of the last body.
+    private boolean hasChange;
+    private boolean hasUser;
 
     /**
      * A walk.
@@ -81,8 +88,11 @@ final class BodyCheck {
         }
         try {
             section.body(ordinal, body);
-            walk();
-            return null;
+            walk(ordinal);
+            if ((hasChange || hasUser) && !facts.changes()) {
+                return facts.changesOff();
+            }
+            return hasChange ? ChangeCheck.problem(section, MessageBody.parseFrom(section.message(ordinal))) : null;
         } catch (WrongField wrong) {
             return invalid(SectionRefusals.messageName(part, place) + wrong.field, wrong.value, wrong.expected);
         } catch (InvalidProtocolBufferException malformed) {
@@ -92,7 +102,9 @@ final class BodyCheck {
     }
 
     /** Of a field that comes twice the last one counts, as for every reader. */
-    private void walk() throws InvalidProtocolBufferException, WrongField {
+    private void walk(int ordinal) throws InvalidProtocolBufferException, WrongField {
+        hasChange = false;
+        hasUser = false;
         boolean named = false;
         int headers = 0;
         int payloadBytes = 0;
@@ -109,12 +121,29 @@ final class BodyCheck {
                 body.strictVarint();
             } else if (tag == KEY) {
                 key(body.length());
+            } else if (tag == CHANGE) {
+                body.length();
+                hasChange = true;
+            } else if (tag == USER) {
+                user(body.length());
             } else {
-                unknown(body, tag, MessageBody.KEY_FIELD_NUMBER, "");
+                unknown(body, tag, MessageBody.USER_FIELD_NUMBER, "");
             }
         }
         allNamed &= named;
-        payload(payloadEnd - payloadBytes, payloadEnd);
+        if (!hasChange
+                || ChangeKinds.hasPayload(
+                        MessageBody.parseFrom(section.message(ordinal)).getChange())) {
+            payload(payloadEnd - payloadBytes, payloadEnd);
+        }
+    }
+
+    private void user(int bytes) throws WrongField {
+        if (bytes > Limits.AUTHOR_BYTES_MAX) {
+            throw new WrongField(".user bytes", bytes, "at most " + Limits.AUTHOR_BYTES_MAX);
+        }
+        text(body, bytes, ".user");
+        hasUser = true;
     }
 
     private void payload(int from, int to) throws WrongField {

@@ -77,6 +77,18 @@ public final class PublishCheck {
         return shards.shardOf(ChannelName.parse(section.channel(0)));
     }
 
+    /** Whether a section is for a namespace with changes. False if its first channel is invalid. */
+    public boolean hasChanges(SectionView section) {
+        try {
+            return section.parts() > 0
+                    && shards.namespace(ChannelName.parse(section.channel(0)).namespace())
+                            .filter(NamespaceFacts::changes)
+                            .isPresent();
+        } catch (IllegalArgumentException invalid) {
+            return false;
+        }
+    }
+
     /** Why a section can never be taken, or null. */
     public @Nullable Error refusal(SectionView section) {
         return check(section, 0) instanceof Refused refused ? refused.error() : null;

@@ -1,7 +1,11 @@
 package dev.skein.server.peer.locate;
 
+import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.PayloadFormat;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.wire.Errors;
 import java.util.List;
 
 /**
@@ -13,6 +17,7 @@ import java.util.List;
  * @param homeRegion where its leaders should be
  * @param messageBytesMax largest message
  * @param payload what publishers must send
+ * @param changes whether messages can be changed
  * @param placements by shard number; shorter than {@code shards} while placements are missing
  */
 public record NamespaceFacts(
@@ -22,10 +27,16 @@ public record NamespaceFacts(
         String homeRegion,
         long messageBytesMax,
         PayloadFormat payload,
+        boolean changes,
         List<Placement> placements) {
 
     public NamespaceFacts {
         placements = List.copyOf(placements);
+    }
+
+    /** The refusal of a request that needs {@link #changes}. */
+    public Error changesOff() {
+        return Errors.of(Reason.REASON_CHANGES_OFF, Checks.text("namespace", name, "one with the option changes"));
     }
 
     /**

@@ -45,9 +45,9 @@ public final class ShardMap {
         for (Namespace each : state.getNamespacesList()) {
             String name = each.getSpec().getName();
             if (each.getRestoring()) {
-                restoring.put(name, facts(each));
+                restoring.put(name, facts(each, state.getFeatureLevel()));
             } else {
-                namespaces.put(name, facts(each));
+                namespaces.put(name, facts(each, state.getFeatureLevel()));
                 specs.put(name, each.getSpec());
             }
         }
@@ -203,7 +203,7 @@ public final class ShardMap {
                 : facts.placements().get(shard.number());
     }
 
-    private static NamespaceFacts facts(Namespace namespace) {
+    private static NamespaceFacts facts(Namespace namespace, int level) {
         var spec = namespace.getSpec();
         int shards = spec.getShards() == 0 ? Limits.SHARDS_DEFAULT : spec.getShards();
         long bytesMax = spec.getMessageBytesMax() == 0 ? Limits.MESSAGE_BYTES_DEFAULT : spec.getMessageBytesMax();
@@ -214,6 +214,7 @@ public final class ShardMap {
                 spec.getHomeRegion(),
                 bytesMax,
                 spec.getPayload(),
+                spec.getChanges() && level >= FeatureLevel.COMBINED,
                 placements(namespace, shards));
     }
 

@@ -51,6 +51,7 @@ public final class RpcPolicies {
 
     private static final Feature NAMESPACE_DELETION = new Feature(FeatureLevel.DELETION, "deleting a namespace");
     private static final Feature ERASURE = new Feature(FeatureLevel.DELETION, "erasure");
+    private static final Feature USER_ERASURE = new Feature(FeatureLevel.COMBINED, "erasing a user");
     private static final Feature BACKUPS = new Feature(FeatureLevel.DELETION, "backup and restore");
     private static final Feature PLANNING = new Feature(FeatureLevel.ELASTIC, "planning");
     private static final Feature BALANCER = new Feature(FeatureLevel.ELASTIC, "the balancer");
@@ -107,6 +108,8 @@ public final class RpcPolicies {
             row(BackupGrpc.getImportKeysMethod(), admin(PERMISSION_RESTORE).audited("restore.keys").needs(BACKUPS)),
             row(DeletionGrpc.getDeleteMessagesMethod(), admin(PERMISSION_DELETE).audited("channel.delete")),
             row(ErasureGrpc.getEraseMethod(), admin(PERMISSION_DELETE, PERMISSION_DELETE_NAMESPACE).needs(ERASURE)),
+            // It audits those of its many steps that change something.
+            row(ErasureGrpc.getEraseUserMethod(), admin(PERMISSION_ADMIN).needs(USER_ERASURE)),
             row(TopologyGrpc.getListRegionsMethod(), admin(PERMISSION_ADMIN)),
             row(TopologyGrpc.getAddRegionMethod(), admin(PERMISSION_ADMIN).audited("region.add").needs(TOPOLOGY)),
             row(TopologyGrpc.getRemoveRegionMethod(),
@@ -129,6 +132,8 @@ public final class RpcPolicies {
             row(NodeServiceGrpc.getForwardMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getFollowMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getReadChannelMethod(), peer(GATEWAY)),
+            row(NodeServiceGrpc.getReadFoldedMethod(), peer(GATEWAY)),
+            row(NodeServiceGrpc.getReadUnreadMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getChannelHeadMethod(), peer(GATEWAY)),
             row(NodeServiceGrpc.getProposeControlMethod(), peer()),
             row(NodeServiceGrpc.getEmulateMethod(), peer(GATEWAY).servedBy(GATEWAY)),

@@ -10,6 +10,7 @@ import dev.skein.proto.admin.v1.EdgeGrant;
 import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.EdgePayload;
 import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.edge.v1.Error;
 import dev.skein.proto.edge.v1.SubscribeRequest;
 import dev.skein.server.access.UserRules;
@@ -141,8 +142,13 @@ class ChannelRulesTest {
             })
     void whatMayBePublished(String payload, String data, int expected) {
         ChannelRules rules = rules(EdgeOptions.newBuilder().setPayload(EdgePayload.valueOf("EDGE_PAYLOAD_" + payload)));
-        assertEquals(expected, code(rules.publish(null, () -> false, ByteString.copyFromUtf8(data))));
-        assertEquals(expected, code(rules.publish(null, () -> false, ByteString.copyFromUtf8(" \n" + data))));
+        assertEquals(
+                expected,
+                code(rules.publish(null, () -> false, ByteString.copyFromUtf8(data), Change.getDefaultInstance())));
+        assertEquals(
+                expected,
+                code(rules.publish(
+                        null, () -> false, ByteString.copyFromUtf8(" \n" + data), Change.getDefaultInstance())));
     }
 
     @ParameterizedTest

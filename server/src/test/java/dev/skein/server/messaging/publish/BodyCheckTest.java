@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class BodyCheckTest {
 
     private static final NamespaceFacts FACTS =
-            new NamespaceFacts("chat", 1, 8, "us", 1_024, PayloadFormat.PAYLOAD_FORMAT_ANY, List.of());
+            new NamespaceFacts("chat", 1, 8, "us", 1_024, PayloadFormat.PAYLOAD_FORMAT_ANY, false, List.of());
     private static final ByteString NOT_UTF8 = ByteString.copyFrom(new byte[] {'a', (byte) 0xED, (byte) 0xA0, 0x10});
 
     @Test

@@ -2,6 +2,9 @@ package dev.skein.systemtests.model.readers;
 
 import static dev.skein.systemtests.model.nodes.Calls.await;
 
+import dev.skein.client.FoldedMessage;
+import dev.skein.client.FoldedPage;
+import dev.skein.client.FoldedQuery;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.Message;
@@ -12,6 +15,7 @@ import dev.skein.client.SkeinException;
 import dev.skein.client.SubscribeOptions;
 import dev.skein.client.Subscription;
 import dev.skein.systemtests.model.nodes.Node;
+import dev.skein.systemtests.model.reference.Fold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -73,5 +77,27 @@ final class GrpcReads {
                 node.client().subscribePattern(prefix + "*", SubscribeOptions.fromEarliest(), listener)) {
             return await(result);
         }
+    }
+
+    static List<Fold.Line> folded(Node node, String channel, String user) {
+        List<Fold.Line> lines = new ArrayList<>();
+        for (var next = Optional.of(FoldedQuery.newest(channel).withUser(user).withLimit(PAGE_MESSAGES));
+                next.isPresent(); ) {
+            FoldedPage page = await(node.client().foldedHistory(next.get()));
+            lines.addAll(
+                    0,
+                    page.messages().stream()
+                            .map(each -> new Fold.Line(
+                                    each.serial(),
+                                    each.version(),
+                                    each.text(),
+                                    each.reactions().stream()
+                                            .mapToLong(FoldedMessage.Reaction::count)
+                                            .sum(),
+                                    each.reactions().stream().anyMatch(FoldedMessage.Reaction::own)))
+                            .toList());
+            next = page.older();
+        }
+        return lines;
     }
 }

@@ -10,11 +10,13 @@ import dev.skein.client.ChannelExtent;
 import dev.skein.client.Deletion;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.Position;
+import dev.skein.client.Unread;
 import dev.skein.systemtests.model.nodes.Calls;
 import dev.skein.systemtests.model.nodes.Mismatch;
 import dev.skein.systemtests.model.nodes.Node;
 import dev.skein.systemtests.model.nodes.Nodes;
 import dev.skein.systemtests.model.nodes.Site;
+import dev.skein.systemtests.model.reference.Fold;
 import dev.skein.systemtests.model.reference.Model;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +51,10 @@ public final class Readers implements AutoCloseable {
     /** Reads the channels that begin with a prefix, and patterns over their namespaces. */
     public void check(String prefix) {
         List<String> channels = model.channels(prefix);
+        List<String> changing = channels.stream().filter(model::hasChanges).toList();
+        atEachNode(changing, this::checkFolded);
+        // The changes of a trimmed message follow it with the leader's next cleanup.
+        changing.forEach(this::awaitRemovals);
         atEachNode(channels, this::checkChannel);
         atEachNode(channels.stream().map(Model::namespaceOf).distinct().toList(), (node, namespace) -> {
             String pattern = namespace + (node.site() == Site.EU_B ? ":room." : ":");
@@ -87,6 +93,20 @@ public final class Readers implements AutoCloseable {
                 () -> await(node.client().deletions().preview(Deletion.purge(channel)))
                         .messages(),
                 (long) expected.size());
+    }
+
+    private void checkFolded(Node node, String channel) {
+        for (String user : Fold.USERS) {
+            Fold fold = new Fold(model.channel(channel), user);
+            String where = " of " + channel + " for " + user + " at " + node.site();
+            compare("folded history" + where, () -> GrpcReads.folded(node, channel, user), fold.lines());
+            Unread unread = retry(() -> await(node.client().unread(user, List.of(channel))))
+                    .get(0);
+            expectEqual(
+                    "marker and unread count" + where,
+                    List.of(unread.read(), (long) unread.count()),
+                    List.of(fold.read(), fold.unread()));
+        }
     }
 
     private static <T> void compare(String name, Callable<T> read, T expected) {

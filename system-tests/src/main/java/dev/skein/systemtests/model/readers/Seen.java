@@ -9,6 +9,11 @@ import java.util.List;
 /** A message as a reader has received it. */
 public record Seen(String channel, long serial, String payload) {
 
+    /** The gateway sends an empty object for a change without a payload. */
+    public Seen {
+        payload = payload.isEmpty() ? "{}" : payload;
+    }
+
     public static Seen of(Message message) {
         return new Seen(message.channel(), message.serial(), message.text());
     }

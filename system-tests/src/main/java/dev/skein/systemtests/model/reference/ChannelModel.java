@@ -1,8 +1,10 @@
 package dev.skein.systemtests.model.reference;
 
+import dev.skein.client.Change;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -39,6 +41,9 @@ public final class ChannelModel {
     void append(long serial, Item item, Policy policy) {
         assigned.put(serial, item);
         readable.put(serial, item);
+        if (item.is(Change.Kind.DELETE)) {
+            delete(item.target(), item.target());
+        }
         if (policy.latestPerKey() && !item.key().isEmpty()) {
             Long replaced = latest.put(item.key(), serial);
             if (replaced != null) {
@@ -50,14 +55,29 @@ public final class ChannelModel {
     void delete(long first, long last) {
         withdrawn.addAll(assigned.subMap(first, true, last, true).values());
         readable.subMap(first, true, last, true).clear();
+        withdrawn.addAll(removeOrphans());
     }
 
     void enforce(Policy policy, int hour) {
         readable.values().removeIf(item -> item.expiryHour() <= hour);
         readable.values().removeIf(item -> policy.ageHours() > 0 && hour - item.hour() >= policy.ageHours());
-        while (policy.messages() > 0 && readable.size() > policy.messages()) {
+        while (policy.messages() > 0
+                && readable.values().stream()
+                                .skip(1)
+                                .filter(item -> item.change().isEmpty())
+                                .count()
+                        >= policy.messages()) {
             readable.pollFirstEntry();
         }
+        removeOrphans();
+    }
+
+    private List<Item> removeOrphans() {
+        List<Item> orphans = readable.values().stream()
+                .filter(item -> item.followsTarget() && !readable.containsKey(item.target()))
+                .toList();
+        readable.values().removeAll(orphans);
+        return orphans;
     }
 
     ChannelModel copy() {

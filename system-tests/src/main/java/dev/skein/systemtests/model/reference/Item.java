@@ -1,5 +1,8 @@
 package dev.skein.systemtests.model.reference;
 
+import dev.skein.client.Change;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -10,8 +13,11 @@ import java.util.regex.Pattern;
  * @param hour the model's time at the publish
  * @param expiryHour the first hour in which its time to live has passed
  * @param poison whether consumers reject it
+ * @param user the author; empty in a namespace without changes
+ * @param change what it does to an earlier message
  */
-public record Item(int number, String key, int hour, int expiryHour, boolean poison) {
+public record Item(
+        int number, String key, int hour, int expiryHour, boolean poison, String user, Optional<Change> change) {
 
     public static final int NEVER = Integer.MAX_VALUE;
 
@@ -21,13 +27,27 @@ public record Item(int number, String key, int hour, int expiryHour, boolean poi
     /** Finds the number in a payload, a header or a file. */
     public static final Pattern MARK = Pattern.compile("MARK-(\\d+)-");
 
-    /** A dead letter that may not hold the payload. */
-    Item withoutPayload() {
-        return new Item(0, key, hour, expiryHour, poison);
+    /** As a dead letter, which may not always hold the payload. */
+    Item asLetter(boolean withPayload) {
+        return new Item(withPayload ? number : 0, key, hour, expiryHour, poison, "", Optional.empty());
+    }
+
+    public boolean is(Change.Kind... kinds) {
+        return change.map(Change::kind).filter(List.of(kinds)::contains).isPresent();
+    }
+
+    /** 0 for an original message. */
+    public long target() {
+        return change.map(Change::target).orElse(0L);
+    }
+
+    /** Whether it goes when its target goes. */
+    boolean followsTarget() {
+        return change.isPresent() && !is(Change.Kind.DELETE, Change.Kind.READ);
     }
 
     public boolean hasPayload() {
-        return number != 0;
+        return number != 0 && (change.isEmpty() || is(Change.Kind.EDIT, Change.Kind.APPEND));
     }
 
     public String mark() {

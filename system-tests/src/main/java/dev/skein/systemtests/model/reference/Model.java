@@ -54,6 +54,10 @@ public final class Model {
         return namespaces.containsKey(namespaceOf(name));
     }
 
+    public boolean hasChanges(String channel) {
+        return namespace(namespaceOf(channel)).changes;
+    }
+
     public ChannelModel channel(String name) {
         return Objects.requireNonNull(namespace(namespaceOf(name)).channels.get(name.substring(name.indexOf(':') + 1)));
     }
@@ -103,8 +107,9 @@ public final class Model {
                                 .equals(name));
     }
 
-    public void createNamespace(String name, Policy policy, boolean homeOnly) {
+    public void createNamespace(String name, Policy policy, boolean homeOnly, boolean changes) {
         namespaces.put(name, new NamespaceModel(CHANNELS));
+        namespace(name).changes = changes;
         setHomeOnly(name, homeOnly);
         setPolicy(name, policy);
     }
@@ -152,10 +157,7 @@ public final class Model {
 
     public void deadLetter(Placed original) {
         long serial = channel(LETTERS).lastSerial() + 1;
-        Item item = original.item();
-        if (namespace(namespaceOf(original.channel())).homeOnly) {
-            item = item.withoutPayload();
-        }
+        Item item = original.item().asLetter(!namespace(namespaceOf(original.channel())).homeOnly);
         originals.put(serial, original);
         publish(LETTERS, serial, item);
     }

@@ -12,6 +12,7 @@ public final class NamespaceModel {
     private Policy policy = Policy.UNLIMITED;
     private boolean hasForgotten;
     boolean homeOnly;
+    boolean changes;
 
     NamespaceModel(Collection<String> names) {
         names.forEach(name -> channels.put(name, new ChannelModel()));
@@ -42,6 +43,7 @@ public final class NamespaceModel {
         copy.policy = policy;
         copy.hasForgotten = hasForgotten;
         copy.homeOnly = homeOnly;
+        copy.changes = changes;
         return copy;
     }
 }

@@ -9,6 +9,7 @@ import dev.skein.proto.client.v1.Header;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.replication.TailMessage;
 import dev.skein.wire.Authors;
+import dev.skein.wire.ChangeKinds;
 import java.util.HexFormat;
 import java.util.Locale;
 
@@ -55,6 +56,12 @@ final class MessageJson {
                 .put("user", author.getUser())
                 .put("client", author.getClient())
                 .set("info", bytes(author.getConnInfo(), bytesMax / HEADER_SHARE)));
+        if (body.hasChange()) {
+            row.putObject("change")
+                    .put("kind", ChangeKinds.word(body.getChange().getKind()))
+                    .put("target", body.getChange().getTarget())
+                    .put("reaction", body.getChange().getReaction());
+        }
         ArrayNode headers = row.putArray("headers");
         for (Header header : body.getHeadersList()) {
             headers.add(bytes(header.getValue(), bytesMax / HEADER_SHARE).put("name", header.getKey()));

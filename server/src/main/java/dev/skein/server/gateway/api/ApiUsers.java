@@ -1,7 +1,9 @@
 package dev.skein.server.gateway.api;
 
 import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
 import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.EraseUserRequest;
 import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.edge.v1.ApiRevokeTokensRequest;
 import dev.skein.proto.error.v1.Error;
@@ -12,8 +14,8 @@ import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.runtime.loop.Loops;
 import java.util.concurrent.CompletableFuture;
 
-/** The server API's {@code revoke_tokens}. Called on event loops. */
-record ApiRevocations(Loops loops, TokenRevoker revoker) {
+/** The server API's {@code revoke_tokens} and {@code erase_user}. Called on event loops. */
+record ApiUsers(Loops loops, UserAdmin userAdmin) {
 
     CompletableFuture<ApiAnswer> revoke(Caller caller, ApiRevokeTokensRequest request) {
         Error denied = caller.mayOperate();
@@ -21,15 +23,26 @@ record ApiRevocations(Loops loops, TokenRevoker revoker) {
             return ApiAnswer.refused(denied);
         }
         try {
-            return revoker.revoke(revocation(request), caller)
-                    .handleAsync(
-                            (done, failure) -> failure == null
-                                    ? new ApiAnswer.Result(Empty.getDefaultInstance())
-                                    : new ApiAnswer.Refused(Refusal.of(PeerErrors.ofWrite(failure))),
-                            loops.here(0)::execute);
+            return respond(userAdmin
+                    .revoke()
+                    .apply(revocation(request), caller)
+                    .thenApply(done -> Empty.getDefaultInstance()));
         } catch (IllegalArgumentException invalid) {
             return ApiAnswer.badRequest(String.valueOf(invalid.getMessage()));
         }
+    }
+
+    CompletableFuture<ApiAnswer> erase(Caller caller, EraseUserRequest request) {
+        Error denied = caller.mayEraseUsers();
+        return denied == null ? respond(userAdmin.erase().apply(request, caller)) : ApiAnswer.refused(denied);
+    }
+
+    private CompletableFuture<ApiAnswer> respond(CompletableFuture<? extends Message> call) {
+        return call.handleAsync(
+                (result, failure) -> failure == null
+                        ? new ApiAnswer.Result(result)
+                        : new ApiAnswer.Refused(Refusal.of(PeerErrors.ofWrite(failure))),
+                loops.here(0)::execute);
     }
 
     private static TokenRevocation revocation(ApiRevokeTokensRequest request) {

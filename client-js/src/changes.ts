@@ -1,0 +1,105 @@
+import { check } from './errors.js';
+import {
+  type ChangeKind, type Message, type Page, type Position, toMessage, toPosition, type WireMessage, type WirePosition,
+} from './messages.js';
+
+/** What to do to an earlier message, in a namespace with changes. */
+export interface Change {
+  kind: ChangeKind;
+  /** The serial of the original message. */
+  target: number;
+  /** With `react` and `unreact`: up to 64 bytes, such as an emoji. */
+  reaction?: string;
+  /** Rejects with `versionConflict` unless the message has this version. */
+  expectedVersion?: number;
+  /** The message may be another author's. Needs the permission `delete`. */
+  moderator?: boolean;
+  /** In which the target was seen, since a restore or a forced recovery may reuse serials. */
+  epoch?: string;
+}
+
+export interface Reaction {
+  reaction: string;
+  count: number;
+  /** Whether the reading user is among them. */
+  own: boolean;
+}
+
+/** A message with its changes applied. `data` is that of its last edit. */
+export interface FoldedMessage<T = unknown> extends Message<T> {
+  /** What was appended since then, in order; undefined for a part that is not JSON. */
+  appends: T[];
+  /** The serial of the last edit or append, or else its own. */
+  version: number;
+  edited?: Date;
+  /** Sorted by name. */
+  reactions: Reaction[];
+}
+
+export interface FoldedPage<T = unknown> extends Page<T> {
+  messages: FoldedMessage<T>[];
+  /** The user's read marker; 0 if there is none. */
+  read: number;
+}
+
+export interface Unread {
+  channel: string;
+  read: number;
+  /** Messages after the read marker. Changes and the user's own messages do not count. */
+  count: number;
+  /** Counting stopped early: at 1,000, or at 100 in a call with more than 100 channels. */
+  more: boolean;
+  /** The end of the channel when it was counted. */
+  position: Position;
+}
+
+interface WireFolded extends WireMessage {
+  version: number;
+  edited?: number;
+  appends?: { data?: unknown }[];
+  reactions?: { reaction: string; count: number; own?: boolean }[];
+}
+
+export interface WireFoldedPage extends WirePosition {
+  publications?: WireFolded[];
+  before?: number;
+  read?: number;
+}
+
+export interface WireUnread {
+  counts: (WirePosition & { channel: string; read?: number; unread?: number; more?: boolean })[];
+}
+
+const TEXT_LENGTH_MAX = 64;
+
+/** A checked copy. A misspelt option is refused, because it might be a condition. */
+export function copyChange({ kind, target, reaction, expectedVersion, moderator, epoch, ...rest }: Change): Change {
+  const unknown = Object.keys(rest);
+  check(unknown.length === 0, 'option', unknown[0], 'only kind, target, reaction, expectedVersion, moderator, epoch');
+  check(Number.isSafeInteger(target) && target > 0, 'target', target, 'the serial of a message');
+  const isVersion = expectedVersion === undefined || (Number.isSafeInteger(expectedVersion) && expectedVersion > 0);
+  check(isVersion, 'expectedVersion', expectedVersion, 'the version of the message');
+  const length = reaction?.length ?? 0;
+  check(length <= TEXT_LENGTH_MAX, 'reaction', `${length} characters`, `at most ${TEXT_LENGTH_MAX} bytes`);
+  return { kind, target, reaction, expectedVersion, moderator, epoch };
+}
+
+export function toWireChange({ expectedVersion, ...rest }: Change): object {
+  return { ...rest, expected_version: expectedVersion };
+}
+
+export function toFoldedPage<T>(wire: WireFoldedPage): FoldedPage<T> {
+  const messages = (wire.publications ?? []).map((message) => ({
+    ...toMessage<T>(message),
+    appends: (message.appends ?? []).map(({ data }) => data as T),
+    version: message.version,
+    edited: message.edited ? new Date(message.edited) : undefined,
+    reactions: (message.reactions ?? []).map(({ reaction, count, own = false }) => ({ reaction, count, own })),
+  }));
+  return { messages, position: toPosition(wire), before: wire.before, read: wire.read ?? 0 };
+}
+
+export function toUnread({ counts }: WireUnread): Unread[] {
+  return counts.map(({ channel, read = 0, unread = 0, more = false, ...end }) => (
+    { channel, read, count: unread, more, position: toPosition(end) }));
+}

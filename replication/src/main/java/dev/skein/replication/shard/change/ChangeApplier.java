@@ -1,0 +1,189 @@
+package dev.skein.replication.shard.change;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import dev.skein.core.Limits;
+import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.replication.v1.Cleanup;
+import dev.skein.proto.replication.v1.GoneMessage;
+import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.ChannelTable;
+import dev.skein.replication.shard.channel.Deletions;
+import dev.skein.replication.shard.channel.Gaps;
+import dev.skein.replication.shard.channel.Label;
+import dev.skein.replication.shard.channel.LabelListener;
+import dev.skein.replication.shard.channel.ReadableMessages;
+import dev.skein.replication.shard.channel.Run;
+import dev.skein.replication.shard.channel.RunCursor;
+import dev.skein.replication.shard.channel.Slice;
+import dev.skein.replication.shard.dedup.Publication;
+import dev.skein.replication.shard.row.MessageFields;
+import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.wire.ChannelKey;
+import dev.skein.wire.SectionView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What apply does in a namespace with changes: it checks changes, labels new messages, and removes the changes of
+ * messages that are gone. Those of a deleted message go in the same entry, as far as a budget allows. The leader's
+ * cleanup names the others from the {@link GoneQueue}. Owned by the apply thread.
+ */
+public final class ChangeApplier implements LabelListener {
+    private final PendingWrites writes;
+    private final Progress progress;
+    private final ChannelTable channels;
+    private final Deletions deletions;
+    private final ChangeIndex index;
+    private final GapListener listener;
+
+    // Of the present entry.
+    private final List<Deleted> deleted = new ArrayList<>();
+    private final List<GoneMessage> gone = new ArrayList<>();
+
+    /** Is told of each gap that this class makes. */
+    public interface GapListener {
+        /** @param byRetention whether it holds the changes of a trimmed message */
+        void hidden(String channel, HistoryGap gap, boolean byRetention);
+    }
+
+    private record Deleted(String channel, Located message) {}
+
+    public ChangeApplier(ChangeIndex index, ChannelTable channels, Deletions deletions, GapListener listener) {
+        this.writes = index.writes();
+        this.progress = index.progress();
+        this.channels = channels;
+        this.deletions = deletions;
+        this.index = index;
+        this.listener = listener;
+    }
+
+    /** A refusal, or the receipt of an earlier change with the same effect. Null if the change is to be stored. */
+    public @Nullable Publication check(ChannelKey channel, ByteString body) {
+        MessageBody message = MessageFields.decode(body);
+        ChangeRows rows = new ChangeRows(writes, channels.head(channel.toString()));
+        return new ChangeRules(rows, progress, message.getChange(), Label.of(channel, message)).verdict();
+    }
+
+    /** Messages of a section have just got their serials, from this one on. */
+    public void stored(ChannelKey channel, SectionView section, Slice slice, long firstSerial) {
+        ChannelHead head = channels.head(channel.toString());
+        for (int i = 0; i < slice.count(); i++) {
+            MessageBody body = MessageFields.decode(section.message(slice.ordinal() + i));
+            Label label = Label.of(channel, body);
+            channels.label(head, firstSerial + i, label);
+            index.add(
+                    head,
+                    new Located(firstSerial + i, label, progress.index, progress.logTime, slice, i),
+                    TailMessage.expiry(progress.logTime, body.getTtlMs()));
+            Original target = label.kind() == ChangeKind.CHANGE_KIND_DELETE
+                    ? new ChangeRows(writes, head).original(label.target())
+                    : null;
+            if (target != null) {
+                gone.addAll(index.remove(head, List.of(target.message())));
+                deleted.add(new Deleted(head.channel(), target.message()));
+            }
+        }
+    }
+
+    @Override
+    public void hiding(ChannelHead head, long first, long last) {
+        long from = Math.max(first, Math.max(head.firstLabelled(), head.firstReadable()));
+        if (from > last) {
+            return;
+        }
+        if (first <= head.firstReadable() && last - from >= Limits.DELETED_RANGE_MAX) {
+            // The earlier runs of a purge will be trimmed, in bounded steps.
+            from = RunCursor.at(writes, head, last - Limits.DELETED_RANGE_MAX).firstSerial();
+        }
+        List<Located> messages = new ArrayList<>();
+        ReadableMessages.forEach(
+                writes, head, from, last, part -> messages.addAll(Located.of(part.run(), part.first(), part.last())));
+        gone.addAll(index.remove(head, messages));
+    }
+
+    /** Replicas may differ in the rows of a purged run, so its changes are left to the leader. */
+    @Override
+    public void trimmed(ChannelHead head, Run run) {
+        index.remove(head, Located.of(run, run.firstSerial(), run.lastSerial()));
+    }
+
+    /** Hides what the entry has deleted, and the changes of the messages that its cleanup names. Its runs must be indexed. */
+    public void endEntry(@Nullable Cleanup cleanup) {
+        for (Deleted each : deleted) {
+            hide(channels.head(each.channel), List.of(each.message), GapCause.GAP_CAUSE_DELETED, false);
+        }
+        deleted.clear();
+        removeChanges(gone, Limits.REVISIONS_MAX);
+        if (cleanup != null) {
+            removeChanges(cleanup.getGoneList(), Math.min(Limits.REVISIONS_MAX, cleanup.getBudget()));
+        }
+    }
+
+    /** Nothing in memory may carry over between entries. What retention hid after {@link #endEntry} is in the queue. */
+    public void beginEntry() {
+        gone.clear();
+    }
+
+    private void removeChanges(List<GoneMessage> messages, int budget) {
+        int left = budget;
+        for (int i = 0; i < messages.size() && left > 0; i++) {
+            left -= removeChanges(
+                    channels.head(messages.get(i).getChannel()), messages.get(i).getSerial(), left);
+            if (left > 0) {
+                GoneQueue.remove(writes, messages.get(i));
+            }
+        }
+    }
+
+    /** Returns how many it removed. */
+    private int removeChanges(ChannelHead head, long target, int max) {
+        ChangeRows rows = new ChangeRows(writes, head);
+        Original original = rows.original(target);
+        if (target < 1 || !head.exists() || (original != null && original.expiresMillis() > progress.logTime)) {
+            return 0;
+        }
+        List<Located> changes = rows.changes(target, max);
+        if (changes.isEmpty()) {
+            return 0;
+        }
+        changes.sort(Comparator.comparingLong(Located::serial));
+        changes.forEach(change -> index.drop(rows, change));
+        GapCause why = whyGone(head, target);
+        // Retention is the cause only of a channel's beginning.
+        GapCause cause = why == GapCause.GAP_CAUSE_DELETED ? why : GapCause.GAP_CAUSE_EXPIRED;
+        for (int from = 0, to = 1; to <= changes.size(); to++) {
+            if (to == changes.size()
+                    || changes.get(to).serial() != changes.get(to - 1).serial() + 1) {
+                hide(head, changes.subList(from, to), cause, why == GapCause.GAP_CAUSE_RETENTION);
+                from = to;
+            }
+        }
+        return changes.size();
+    }
+
+    private GapCause whyGone(ChannelHead head, long serial) {
+        return Gaps.overlapping(writes, head, serial, serial, 1).stream()
+                .map(HistoryGap::getCause)
+                .findAny()
+                .orElse(serial < head.firstSerial ? GapCause.GAP_CAUSE_RETENTION : GapCause.GAP_CAUSE_EXPIRED);
+    }
+
+    private void hide(ChannelHead head, List<Located> adjacent, GapCause cause, boolean byRetention) {
+        Located first = adjacent.get(0);
+        HistoryGap gap = Gaps.of(first.serial(), first.serial() + adjacent.size() - 1, cause);
+        deletions.hideLabelled(
+                head,
+                gap,
+                Lists.transform(adjacent, Located::index),
+                first.label().isChange());
+        listener.hidden(head.channel(), gap, byRetention);
+    }
+}

@@ -1,0 +1,156 @@
+package dev.skein.replication.shard.change;
+
+import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.proto.client.v1.HistoryGap;
+import dev.skein.proto.replication.v1.GoneMessage;
+import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.EntryRuns;
+import dev.skein.replication.shard.channel.Gaps;
+import dev.skein.replication.shard.channel.Label;
+import dev.skein.replication.shard.channel.Run;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.wire.ChangeKinds;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Keeps the derived rows equal to what the labels of the readable messages say. Owned by the apply thread. */
+public record ChangeIndex(PendingWrites writes, Progress progress) {
+    /** The tables that it writes. */
+    public static final List<Byte> TABLES =
+            List.of(Keys.ORIGINALS, Keys.CHANGES_BY_TARGET, Keys.CHANGES_BY_USER, Keys.GONE);
+
+    /** Adds the readable messages of a row of {@link Keys#ENTRIES}. A rebuild passes all rows in log order. */
+    public void addEntry(byte[] row) {
+        for (EntryRuns.Name name : EntryRuns.read(row).runs()) {
+            Run run = name.run();
+            if (run == null || run.details().labels().isEmpty()) {
+                continue;
+            }
+            ChannelHead head = ChannelHead.readWithoutRuns(name.channel(), writes.get(Keys.head(name.channel())));
+            if (head.retains(run.firstSerial())) {
+                long next = run.firstSerial();
+                for (HistoryGap gap : Gaps.overlapping(writes, head, next, run.lastSerial(), Integer.MAX_VALUE)) {
+                    add(head, run, next, gap.getFirstSerial() - 1);
+                    next = gap.getLastSerial() + 1;
+                }
+                add(head, run, next, run.lastSerial());
+            }
+        }
+    }
+
+    /** Adds a part of a run, if it has labels. */
+    public void add(ChannelHead head, Run run, long first, long last) {
+        Located.of(run, first, last).forEach(message -> add(head, message, run.expiresMillis(message.serial())));
+    }
+
+    /** Adds a channel's next readable message. */
+    void add(ChannelHead head, Located message, long expiresMillis) {
+        ChangeRows rows = new ChangeRows(writes, head);
+        Label label = message.label();
+        if (!label.isChange()) {
+            save(rows, new Original(message, expiresMillis));
+            return;
+        }
+        if (isFolded(label)) {
+            fold(rows, message);
+        }
+        byte[] row = message.write(new RowWriter()).done();
+        rows.keys(message).forEach(key -> writes.put(key, row));
+    }
+
+    private void fold(ChangeRows rows, Located change) {
+        Label label = change.label();
+        Original target = rows.original(label.target());
+        if (target == null) {
+            GoneQueue.add(writes, GoneQueue.of(rows.head(), label.target(), progress.logTime));
+            return;
+        }
+        if (target.lastChange == 0 && target.expiresMillis() != Long.MAX_VALUE) {
+            GoneQueue.add(
+                    writes,
+                    GoneQueue.of(rows.head(), label.target(), Math.max(progress.logTime, target.expiresMillis())));
+        }
+        if (ChangeKinds.isRevision(label.kind())) {
+            target.revise(change);
+        } else {
+            target.react(label.reaction(), rows.reaction(label) != null, label.kind() == ChangeKind.CHANGE_KIND_REACT);
+        }
+        target.lastChange = change.serial();
+        save(rows, target);
+    }
+
+    /**
+     * Removes messages, given in serial order, and undoes what they did to earlier ones.
+     *
+     * @return those that may leave changes behind, which it has queued
+     */
+    List<GoneMessage> remove(ChannelHead head, List<Located> messages) {
+        ChangeRows rows = new ChangeRows(writes, head);
+        List<GoneMessage> gone = new ArrayList<>();
+        Set<Long> revised = new HashSet<>();
+        for (Located message : messages) {
+            Label label = message.label();
+            Original target = isFolded(label) ? rows.original(label.target()) : null;
+            if (!label.isChange()) {
+                removeOriginal(rows, message.serial()).ifPresent(gone::add);
+            } else if (target != null && ChangeKinds.isReaction(label.kind())) {
+                boolean before = rows.reaction(label) != null;
+                drop(rows, message);
+                target.react(label.reaction(), before, rows.reaction(label) != null);
+                save(rows, target);
+            } else {
+                drop(rows, message);
+                if (target != null) {
+                    revised.add(label.target());
+                }
+            }
+        }
+        revised.forEach(serial -> refold(rows, Objects.requireNonNull(rows.original(serial))));
+        return gone;
+    }
+
+    /** Removes the rows of a change, and leaves its target as it is. */
+    void drop(ChangeRows rows, Located change) {
+        rows.keys(change).forEach(writes::remove);
+    }
+
+    private Optional<GoneMessage> removeOriginal(ChangeRows rows, long serial) {
+        byte[] key = rows.originalKey(serial);
+        byte[] row = writes.get(key);
+        if (row == null) {
+            return Optional.empty();
+        }
+        writes.remove(key);
+        Original original = Original.read(row);
+        if (original.lastChange != 0 && original.expiresMillis() != Long.MAX_VALUE) {
+            GoneQueue.remove(writes, GoneQueue.of(rows.head(), serial, original.expiresMillis()));
+        }
+        if (original.lastChange < rows.head().firstReadable()) {
+            return Optional.empty();
+        }
+        GoneMessage gone = GoneQueue.of(rows.head(), serial, progress.logTime);
+        GoneQueue.add(writes, gone);
+        return Optional.of(gone);
+    }
+
+    private void refold(ChangeRows rows, Original original) {
+        original.clearRevisions();
+        rows.revisions(original.message().serial(), 0).forEach(original::revise);
+        save(rows, original);
+    }
+
+    private void save(ChangeRows rows, Original original) {
+        writes.put(rows.originalKey(original.message().serial()), original.row());
+    }
+
+    private static boolean isFolded(Label label) {
+        return ChangeKinds.isRevision(label.kind()) || ChangeKinds.isReaction(label.kind());
+    }
+}

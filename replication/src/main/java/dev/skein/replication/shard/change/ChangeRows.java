@@ -1,0 +1,176 @@
+package dev.skein.replication.shard.change;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.Label;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.RowReader;
+import dev.skein.replication.shard.row.StateBrokenException;
+import dev.skein.replication.store.Cursor;
+import dev.skein.replication.store.StoreReader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of one channel's derived rows, and lookups in them. After a large purge, rows below the first readable
+ * serial stay until their runs are trimmed, and a replica that has loaded a snapshot lacks them. No lookup returns those.
+ */
+public record ChangeRows(StoreReader state, ChannelHead head) {
+    /** Stands in the place of the reaction for edits and appends, which therefore sort first. */
+    static final long REVISIONS = 0;
+
+    /** Outdated rows that a scan passes before it seeks instead. */
+    private static final int SKIPS_BEFORE_SEEK = 16;
+
+    /** A user's reaction to a message. */
+    public record Reaction(long target, long hash) {}
+
+    /** The readable message with a serial, which may have expired. Null also for a change. */
+    @Nullable
+    Original original(long serial) {
+        byte[] row = serial < head.firstReadable() ? null : state.get(originalKey(serial));
+        return row == null ? null : Original.read(row);
+    }
+
+    /** The {@link Original}s in a range, newest first. */
+    public Cursor originals(long first, long last) {
+        long from = Math.max(first, head.firstReadable());
+        return state.descending(originalKey(from), originalKey(Math.max(from, last + 1)));
+    }
+
+    /** A readable message's edits and appends after a serial, in order. */
+    public List<Located> revisions(long target, long after) {
+        return list(
+                state.ascending(byTarget(target, REVISIONS, after + 1), byTarget(target, REVISIONS, -1)),
+                Integer.MAX_VALUE);
+    }
+
+    /** Any change that names a reaction which a readable message has. */
+    public Located anyReaction(long target, long hash) {
+        Located found = first(state.ascending(byTarget(target, hash, 0), byTarget(target, hash, -1)));
+        if (found == null) {
+            throw new StateBrokenException(
+                    "serial " + target + " of " + head.channel() + " has a total without a reaction");
+        }
+        return found;
+    }
+
+    /** The change that added a user's reaction to a readable message; null if there is none or it was taken back. */
+    @Nullable
+    Located reaction(Label of) {
+        Located last = first(state.descending(
+                byUser(of.user(), of.target(), of.reaction(), 0), byUser(of.user(), of.target(), of.reaction(), -1)));
+        return last != null && last.label().kind() == ChangeKind.CHANGE_KIND_REACT ? last : null;
+    }
+
+    /** A user's reactions to the readable messages in a range. */
+    public Set<Reaction> reactions(ByteString user, long first, long last) {
+        Map<Reaction, ChangeKind> latest = new HashMap<>();
+        byte[] to = byUser(user, last + 1, 0, 0);
+        for (int skipped = SKIPS_BEFORE_SEEK; skipped == SKIPS_BEFORE_SEEK; ) {
+            try (Cursor rows = state.descending(byUser(user, first, 0, 0), to)) {
+                for (skipped = 0; skipped < SKIPS_BEFORE_SEEK && rows.next(); ) {
+                    Label label = read(rows).label();
+                    if (latest.putIfAbsent(new Reaction(label.target(), label.reaction()), label.kind()) != null) {
+                        skipped++;
+                        to = byUser(user, label.target(), label.reaction(), 0);
+                    }
+                }
+            }
+        }
+        latest.values().removeIf(kind -> kind != ChangeKind.CHANGE_KIND_REACT);
+        return latest.keySet();
+    }
+
+    /** The change that set a user's read marker. */
+    @Nullable
+    Located marker(ByteString user) {
+        return first(state.descending(byUser(user, 0, 0, head.firstReadable()), byUser(user, 0, 0, -1)));
+    }
+
+    /** The serial through which a user has read; 0 without a marker. */
+    public long readThrough(ByteString user) {
+        Located marker = user.isEmpty() ? null : marker(user);
+        return marker == null ? 0 : marker.label().target();
+    }
+
+    /** The readable changes of any serial, edits and appends first. */
+    List<Located> changes(long target, int max) {
+        List<Located> found = new ArrayList<>();
+        for (byte[] from = byTarget(target, REVISIONS, head.firstReadable()); from != null; ) {
+            try (Cursor rows = state.ascending(from, byTarget(target + 1, 0, 0))) {
+                from = null;
+                while (from == null && found.size() < max && rows.next()) {
+                    Located change = read(rows);
+                    if (change.serial() < head.firstReadable()) {
+                        from = byTarget(target, change.label().reaction(), head.firstReadable());
+                    } else {
+                        found.add(change);
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    byte[] originalKey(long serial) {
+        return Keys.ofChannel(Keys.ORIGINALS, head.key(), serial);
+    }
+
+    /** The rows that hold a change. A deletion has none. */
+    List<byte[]> keys(Located change) {
+        Label label = change.label();
+        long serial = change.serial();
+        return switch (label.kind()) {
+            case CHANGE_KIND_EDIT, CHANGE_KIND_APPEND -> List.of(byTarget(label.target(), REVISIONS, serial));
+            case CHANGE_KIND_REACT, CHANGE_KIND_UNREACT ->
+                List.of(
+                        byTarget(label.target(), label.reaction(), serial),
+                        byUser(label.user(), label.target(), label.reaction(), serial));
+            case CHANGE_KIND_READ -> List.of(byUser(label.user(), 0, 0, serial));
+            default -> List.of();
+        };
+    }
+
+    private byte[] byTarget(long target, long reaction, long serial) {
+        return key(Keys.CHANGES_BY_TARGET, new byte[0], target, reaction, serial);
+    }
+
+    private byte[] byUser(ByteString user, long target, long reaction, long serial) {
+        return key(Keys.CHANGES_BY_USER, Arrays.copyOf(user.toByteArray(), Label.USER_BYTES), target, reaction, serial);
+    }
+
+    private byte[] key(byte table, byte[] user, long target, long reaction, long serial) {
+        ByteBuffer rest = ByteBuffer.allocate(user.length + 3 * Long.BYTES);
+        return Keys.ofChannel(
+                table,
+                head.key(),
+                rest.put(user).putLong(target).putLong(reaction).putLong(serial).array());
+    }
+
+    private static @Nullable Located first(Cursor rows) {
+        return Iterables.getFirst(list(rows, 1), null);
+    }
+
+    private static List<Located> list(Cursor rows, int max) {
+        try (rows) {
+            List<Located> found = new ArrayList<>();
+            while (found.size() < max && rows.next()) {
+                found.add(read(rows));
+            }
+            return found;
+        }
+    }
+
+    private static Located read(Cursor at) {
+        return Located.read(new RowReader(at.value()));
+    }
+}

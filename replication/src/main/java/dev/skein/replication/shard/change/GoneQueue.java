@@ -1,0 +1,92 @@
+package dev.skein.replication.shard.change;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.primitives.Bytes;
+import dev.skein.proto.replication.v1.GoneMessage;
+import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.store.Cursor;
+import dev.skein.replication.store.StoreReader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Reads {@link Keys#GONE}: the messages whose changes must follow them, by the time from which they are gone. A row is
+ * only a reminder. The leader names it in an entry, and apply checks it. An instance belongs to one thread.
+ */
+public final class GoneQueue {
+    /** Messages named in one entry. Even the longest channel names fit. */
+    private static final int NAMED_MAX = 2_048;
+
+    private static final int NAME_AT = 1 + 2 * Long.BYTES;
+
+    /** No row has an earlier time, so no cursor passes over the tombstones of finished rows. */
+    private long fromMillis;
+
+    /** The first messages that are due by a log time. */
+    public List<GoneMessage> due(StoreReader view, long millis) {
+        return find(view, millis, NAMED_MAX, any -> true);
+    }
+
+    /** Whether a message that was gone by a log time still has readable changes. */
+    public boolean hasOrphans(StoreReader view, long millis) {
+        Progress progress = Progress.of(view);
+        return !find(view, millis, 1, gone -> !new ChangeRows(view, ChannelHead.of(view, progress, gone.getChannel()))
+                        .changes(gone.getSerial(), 1)
+                        .isEmpty())
+                .isEmpty();
+    }
+
+    private List<GoneMessage> find(StoreReader view, long millis, int max, Predicate<GoneMessage> wanted) {
+        List<GoneMessage> found = new ArrayList<>();
+        // Apply adds no row before its log time.
+        long earliest = Math.min(millis, Progress.of(view).logTime);
+        try (Cursor rows = view.ascending(
+                Keys.numbered(Keys.GONE, Math.min(fromMillis, millis)), Keys.numbered(Keys.GONE, millis + 1))) {
+            while (found.size() < max && rows.next()) {
+                GoneMessage gone = read(rows.key());
+                earliest = Math.min(earliest, gone.getDueMs());
+                if (wanted.test(gone)) {
+                    found.add(gone);
+                }
+            }
+        }
+        fromMillis = earliest;
+        return found;
+    }
+
+    static GoneMessage of(ChannelHead head, long serial, long dueMillis) {
+        return GoneMessage.newBuilder()
+                .setChannel(head.channel())
+                .setSerial(serial)
+                .setDueMs(dueMillis)
+                .build();
+    }
+
+    static void add(PendingWrites writes, GoneMessage gone) {
+        writes.put(key(gone), new byte[0]);
+    }
+
+    static void remove(PendingWrites writes, GoneMessage gone) {
+        writes.remove(key(gone));
+    }
+
+    private static byte[] key(GoneMessage gone) {
+        return Bytes.concat(
+                Keys.numbered(Keys.GONE, gone.getDueMs(), gone.getSerial()),
+                gone.getChannelBytes().toByteArray());
+    }
+
+    private static GoneMessage read(byte[] key) {
+        return GoneMessage.newBuilder()
+                .setDueMs(Keys.number(key))
+                .setSerial(ByteBuffer.wrap(key).getLong(1 + Long.BYTES))
+                .setChannel(new String(key, NAME_AT, key.length - NAME_AT, UTF_8))
+                .build();
+    }
+}

@@ -1,0 +1,86 @@
+package dev.skein.replication.shard.channel;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import dev.skein.proto.client.v1.Change;
+import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.replication.shard.row.MessageFields;
+import dev.skein.replication.shard.row.RowReader;
+import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.wire.Authors;
+import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.ChannelKey;
+
+/**
+ * What a posting says about one message in a namespace with changes. Apply cannot read the log, and decides by labels.
+ * The index is never erased, so a label holds only hashes of what users wrote.
+ *
+ * @param kind UNSPECIFIED for an original message
+ * @param user see {@link #user(ChannelKey, String)}
+ * @param target the serial that a change refers to
+ * @param reaction a hash other than 0; 0 for other kinds
+ * @param payloadBytes of an append
+ */
+public record Label(ChangeKind kind, ByteString user, long target, long reaction, int payloadBytes) {
+    public static final int USER_BYTES = 12;
+
+    /** A body that cannot be decoded is an original without an author, on every replica. */
+    public static Label of(ChannelKey channel, ByteString body) {
+        return of(channel, MessageFields.decode(body));
+    }
+
+    public static Label of(ChannelKey channel, MessageBody body) {
+        ByteString user = user(channel, Authors.user(body));
+        Change change = body.getChange();
+        ChangeKind kind = change.getKind();
+        if (!ChangeKinds.isKnown(kind) || change.getTarget() < 1) {
+            return original(user);
+        }
+        long reaction = ChangeKinds.isReaction(kind)
+                ? Hashing.sha256().hashString(change.getReaction(), UTF_8).asLong() | 1
+                : 0;
+        int bytes = kind == ChangeKind.CHANGE_KIND_APPEND ? body.getPayload().size() : 0;
+        return new Label(kind, user, change.getTarget(), reaction, bytes);
+    }
+
+    /** A hash that differs from channel to channel; empty for nobody. */
+    public static ByteString user(ChannelKey channel, String user) {
+        return user.isEmpty()
+                ? ByteString.EMPTY
+                : ByteString.copyFrom(
+                        Hashing.sha256()
+                                .hashString(channel + "\0" + user, UTF_8)
+                                .asBytes(),
+                        0,
+                        USER_BYTES);
+    }
+
+    public static Label read(RowReader row) {
+        ChangeKind kind = ChangeKind.forNumber(row.count());
+        if (kind == null) {
+            throw row.broken();
+        }
+        ByteString user = row.bytes();
+        return kind == ChangeKind.CHANGE_KIND_UNSPECIFIED
+                ? original(user)
+                : new Label(kind, user, row.number(), row.number(), row.count());
+    }
+
+    public void write(RowWriter row) {
+        row.number(kind.getNumber()).bytes(user);
+        if (isChange()) {
+            row.number(target).number(reaction).number(payloadBytes);
+        }
+    }
+
+    public boolean isChange() {
+        return kind != ChangeKind.CHANGE_KIND_UNSPECIFIED;
+    }
+
+    private static Label original(ByteString user) {
+        return new Label(ChangeKind.CHANGE_KIND_UNSPECIFIED, user, 0, 0, 0);
+    }
+}

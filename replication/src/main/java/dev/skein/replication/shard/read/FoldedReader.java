@@ -1,0 +1,226 @@
+package dev.skein.replication.shard.read;
+
+import com.google.common.cache.Cache;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.skein.proto.client.v1.FoldedHistoryRequest;
+import dev.skein.proto.client.v1.FoldedHistoryResponse;
+import dev.skein.proto.client.v1.FoldedMessage;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.client.v1.ReactionTotal;
+import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.replication.ChannelPage;
+import dev.skein.replication.ChannelQuery;
+import dev.skein.replication.TailMessage;
+import dev.skein.replication.shard.change.ChangeRows;
+import dev.skein.replication.shard.change.Located;
+import dev.skein.replication.shard.change.Original;
+import dev.skein.replication.shard.channel.ChannelHead;
+import dev.skein.replication.shard.channel.Label;
+import dev.skein.replication.shard.channel.Lineage;
+import dev.skein.replication.shard.row.ErasedBody;
+import dev.skein.replication.shard.row.MessageFields;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.store.Cursor;
+import dev.skein.replication.store.StoreReader;
+import dev.skein.wire.ChannelKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one page of folded history from one view of the state. It reads one row for each message, and from the log the
+ * message, its last edit and the appends after that. Earlier edits, reactions and markers cost nothing.
+ */
+final class FoldedReader {
+    /** Expired messages and appends that a page may read. Reached: the page ends. */
+    private static final int EXTRA_READS_MAX = 2_048;
+
+    private final StoreReader view;
+    private final StoredEntries entries;
+    private final Cache<Long, String> reactionNames;
+    private final FoldedHistoryRequest request;
+    private final ChannelKey channel;
+    private final Progress progress;
+    private final ChannelHead head;
+    private final ChangeRows rows;
+    private final ByteString user;
+    private final List<FoldedMessage> newestFirst = new ArrayList<>();
+    private long bytesLeft;
+    private int extraReads;
+
+    // The slice that was read last for an original, which often holds the next one too.
+    private long sliceSerial;
+    private @Nullable LongFunction<PlacedMessage> slice;
+
+    FoldedReader(
+            StoreReader view,
+            StoredEntries entries,
+            Cache<Long, String> reactionNames,
+            ReadFoldedRequest wanted,
+            long wallMillis) {
+        this.view = view;
+        this.entries = entries;
+        this.reactionNames = reactionNames;
+        this.request = wanted.getPage();
+        this.bytesLeft = wanted.getBytesMax();
+        this.channel = ChannelKey.of(request.getChannel());
+        this.progress = Progress.of(view);
+        this.head = ChannelHead.of(view, progress, request.getChannel());
+        this.rows = new ChangeRows(view, head);
+        this.user = Label.user(channel, request.getUser());
+        progress.advanceTime(wallMillis);
+    }
+
+    FoldedHistoryResponse read() {
+        long last = request.getBefore() == 0 ? head.lastSerial : Math.min(head.lastSerial, request.getBefore() - 1);
+        long next = readLabelled(last);
+        if (next == 0) {
+            next = readUnlabelled(Math.min(last, head.firstLabelled() - 1));
+        }
+        return FoldedHistoryResponse.newBuilder()
+                .addAllMessages(Lists.reverse(newestFirst))
+                .setPosition(Lineage.position(progress.epoch(), head.lastSerial))
+                .setBefore(next < head.firstReadable() ? 0 : next + 1)
+                .setRead(rows.readThrough(user))
+                .build();
+    }
+
+    /** Returns the highest serial that the page has no space for, or 0. */
+    private long readLabelled(long last) {
+        List<Original> page = new ArrayList<>();
+        long next = 0;
+        try (Cursor originals = rows.originals(1, last)) {
+            while (next == 0 && originals.next()) {
+                Original original = Original.read(originals.value());
+                if (page.size() >= request.getLimit() || extraReads >= EXTRA_READS_MAX) {
+                    next = original.message().serial();
+                } else if (original.expiresMillis() <= progress.logTime) {
+                    extraReads++;
+                } else {
+                    page.add(original);
+                }
+            }
+        }
+        Set<ChangeRows.Reaction> own = ownReactions(page);
+        extraReads = 0;
+        for (Original original : page) {
+            if (extraReads >= EXTRA_READS_MAX || !take(fold(original, own))) {
+                return original.message().serial();
+            }
+        }
+        return next;
+    }
+
+    /** The same for the messages from before changes were enabled. */
+    private long readUnlabelled(long last) {
+        int wanted = request.getLimit() - newestFirst.size();
+        if (last < head.firstReadable() || wanted == 0) {
+            return last;
+        }
+        ChannelQuery query =
+                new ChannelQuery(request.getChannel(), last, true, wanted, bytesLeft, OptionalLong.empty());
+        ChannelPage page = new PageReader(view, entries, query, progress.logTime).read();
+        for (TailMessage message : page.messages()) {
+            if (!take(FoldedMessage.newBuilder()
+                    .setMessage(message.stored())
+                    .setVersion(message.serial())
+                    .build())) {
+                return message.serial();
+            }
+        }
+        return page.nextSerial();
+    }
+
+    private boolean take(FoldedMessage message) {
+        bytesLeft -= message.getSerializedSize();
+        return (bytesLeft >= 0 || newestFirst.isEmpty()) && newestFirst.add(message);
+    }
+
+    private Set<ChangeRows.Reaction> ownReactions(List<Original> page) {
+        return user.isEmpty()
+                        || page.stream()
+                                .allMatch(original -> original.reactions().isEmpty())
+                ? Set.of()
+                : rows.reactions(
+                        user,
+                        page.get(page.size() - 1).message().serial(),
+                        page.get(0).message().serial());
+    }
+
+    private FoldedMessage fold(Original original, Set<ChangeRows.Reaction> own) {
+        long serial = original.message().serial();
+        Located content = original.content();
+        PlacedMessage placed = readOriginal(original.message());
+        MessageBody body = decode(placed, original.message());
+        FoldedMessage.Builder folded = FoldedMessage.newBuilder().setVersion(original.version());
+        if (content.serial() != serial) {
+            body = body.toBuilder().setPayload(readChange(content).getPayload()).build();
+            folded.setEditedMs(content.timeMillis());
+        }
+        if (original.version() > content.serial()) {
+            rows.revisions(serial, content.serial())
+                    .forEach(append -> folded.addAppends(readChange(append).getPayload()));
+            extraReads += folded.getAppendsCount();
+        }
+        return folded.addAllReactions(totals(original, own))
+                .setMessage(StoredMessage.newBuilder()
+                        .setSerial(serial)
+                        .setShardSerial(placed.shardSerial())
+                        .setTimeMs(placed.timeMillis())
+                        .setProducer(placed.producer())
+                        .setSequence(placed.sequence())
+                        .setBody(body))
+                .build();
+    }
+
+    private List<ReactionTotal> totals(Original original, Set<ChangeRows.Reaction> own) {
+        long serial = original.message().serial();
+        List<ReactionTotal> totals = new ArrayList<>();
+        original.reactions()
+                .forEach((hash, users) -> totals.add(ReactionTotal.newBuilder()
+                        .setReaction(name(serial, hash))
+                        .setCount(users)
+                        .setOwn(own.contains(new ChangeRows.Reaction(serial, hash)))
+                        .build()));
+        totals.sort(Comparator.comparing(ReactionTotal::getReaction));
+        return totals;
+    }
+
+    private String name(long target, long hash) {
+        String name = reactionNames.getIfPresent(hash);
+        if (name == null) {
+            name = readChange(rows.anyReaction(target, hash)).getChange().getReaction();
+            reactionNames.put(hash, name);
+        }
+        return name;
+    }
+
+    private PlacedMessage readOriginal(Located message) {
+        if (slice == null || sliceSerial != message.slice().shardSerial()) {
+            slice = entries.messages(channel, message.run(), bytes -> {});
+            sliceSerial = message.slice().shardSerial();
+        }
+        return slice.apply(message.serial());
+    }
+
+    private MessageBody readChange(Located change) {
+        return decode(entries.messages(channel, change.run(), bytes -> {}).apply(change.serial()), change);
+    }
+
+    /** A message may have been erased since the view was taken. The caller then reads again from a new view. */
+    private MessageBody decode(PlacedMessage placed, Located message) {
+        if (ErasedBody.causeOf(placed.body()) != null) {
+            throw new EntryMissingException(message.index(), request.getChannel(), message.serial());
+        }
+        // A copy, so that the page does not keep whole entries in memory.
+        return MessageFields.decode(
+                UnsafeByteOperations.unsafeWrap(placed.body().toByteArray()));
+    }
+}

@@ -1,0 +1,181 @@
+package dev.skein.replication.shard;
+
+import static dev.skein.replication.shard.ChangingShard.change;
+import static dev.skein.replication.shard.ChangingShard.folded;
+import static dev.skein.replication.shard.ChangingShard.message;
+import static dev.skein.replication.shard.ChangingShard.unread;
+import static dev.skein.replication.shard.DeletingShard.range;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.skein.core.Limits;
+import dev.skein.proto.admin.v1.Retention;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.ShardEntry;
+import dev.skein.replication.shard.change.GoneQueue;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ChangesTest {
+    private final ChangingShard room = new ChangingShard(1);
+    private final TestShard shard = room.shard;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aConditionalEditNeedsThePresentVersion() {
+        room.send(message("ann", "a"));
+        MessageBody.Builder edit = change("ann", "edit", 1, "b");
+        edit.getChangeBuilder().setExpectedVersion(1);
+
+        assertEquals(List.of("2", "VERSION_CONFLICT"), room.sendAll(List.of(edit, edit)));
+    }
+
+    @Test
+    void aRetriedDeletionGetsItsReceiptAlthoughTheMessageIsGone() {
+        room.send(message("ann", "a"));
+        MessageBody.Builder delete = change("ann", "delete", 1, "").setMessageId("once");
+
+        assertEquals(List.of("2", "=2"), room.sendAll(List.of(delete, delete)));
+    }
+
+    @Test
+    void aChangeFromAnUnrelatedEpochIsRefused() {
+        room.send(message("ann", "a"));
+        MessageBody.Builder edit = change("ann", "edit", 1, "b");
+        edit.getChangeBuilder().setEpoch(1);
+        shard.apply(ShardEntry.newBuilder().setNewEpoch(2));
+        room.send(message("ann", "new"));
+
+        assertEquals("3", room.send(edit));
+        edit.getChangeBuilder().setTarget(2);
+        assertEquals("TARGET_NOT_FOUND", room.send(edit));
+    }
+
+    @Test
+    void deletingAMessageErasesItsEditsAppendsAndReactions() {
+        room.sendAll(List.of(message("bob", "kept"), message("ann", "secret 1")));
+        room.send(change("ann", "edit", 2, "secret 2"));
+        room.send(change("ann", "append", 2, "secret 3"));
+        room.send(change("bob", "react", 2, "secret 4"));
+
+        room.send(change("ann", "delete", 2, ""));
+        room.commands.erase(shard.now);
+
+        assertFalse(room.commands.logHolds("secret"));
+        assertEquals(List.of("1@1 kept"), folded(shard, ""));
+        assertEquals(1, room.derivedRows());
+    }
+
+    @Test
+    void limitsRefuseAChangeButNeverADeletion() {
+        room.sendAll(List.of(message("ann", ""), message("ann", "")));
+        room.sendAll(IntStream.range(0, Limits.REACTION_KINDS_MAX)
+                .mapToObj(i -> change("ann", "react", 1, "r" + i))
+                .toList());
+        room.sendAll(Collections.nCopies(Limits.REVISIONS_MAX, change("ann", "append", 1, "x")));
+        room.send(change("ann", "append", 2, "x".repeat(Limits.APPENDED_BYTES_MAX)));
+
+        assertEquals(
+                Collections.nCopies(3, "TOO_MANY_CHANGES"),
+                room.sendAll(List.of(
+                        change("bob", "react", 1, "new"),
+                        change("ann", "edit", 1, "x"),
+                        change("ann", "append", 2, "x"))));
+        room.send(change("ann", "delete", 1, ""));
+        assertFalse(room.commands.texts().contains("x"));
+        assertTrue(shard.machine.housekeeping().hasOrphans(new GoneQueue(), shard.now));
+        room.cleanUp();
+        assertEquals(3, room.commands.texts().size());
+    }
+
+    @Test
+    void aLargePurgeEndsTheSameOnAReplicaThatLoadsASnapshotInBetween() throws IOException {
+        for (int entry = 0; entry < 200; entry++) {
+            room.sendAll(Collections.nCopies(49, message("ann", "old")));
+            room.send(change("u" + entry, "react", 50L * Math.min(entry, 60) + 1, "+"));
+        }
+        room.send(message("ann", "new"));
+        room.send(change("ann", "edit", 3_001, "late"));
+        room.send(change("bob", "react", 3_001, "+"));
+        assertEquals(
+                Reason.REASON_INVALID_ARGUMENT,
+                room.commands.refusal(ShardEntry.newBuilder().setRemoval(range(2, 10_000))));
+
+        room.commands.remove(range(1, 10_000));
+        TestShard copy = room.copy(directory);
+        assertEquals("TARGET_NOT_FOUND", room.send(change("ann", "edit", 3_001, "x")));
+        assertEquals(List.of("10001@10001 new"), folded(shard, ""));
+        room.cleanUp();
+
+        room.assertFollowedBy(copy);
+        assertEquals(List.of("new"), room.commands.texts());
+        assertEquals(1, room.derivedRows());
+    }
+
+    @Test
+    void changesDoNotCountTowardsTheLimitOfMessages() {
+        shard.policy(policy -> policy.setRetention(Retention.newBuilder().setMessagesPerChannel(2)));
+        room.send(message("ann", "a"));
+        room.send(message("ann", "b"));
+        for (int user = 0; user < 10; user++) {
+            room.send(change("u" + user, "react", 1, "+"));
+        }
+        assertEquals(List.of("1@1 a +=10", "2@2 b"), folded(shard, ""));
+
+        room.send(message("ann", "c"));
+        room.cleanUp();
+
+        assertEquals(List.of("b", "c"), room.commands.texts());
+    }
+
+    @Test
+    void messagesFromBeforeTheOptionAreListedAndCountedButCannotChange() {
+        ChangingShard late = new ChangingShard(1, false);
+        late.commands.publish("a", "b");
+        assertEquals("STARTING", late.send(change("ann", "react", 1, "+")));
+        assertEquals(0, late.derivedRows());
+        late.shard.policy(policy -> policy.setChanges(true));
+        late.send(message("bob", "c"));
+
+        assertEquals("TARGET_NOT_FOUND", late.send(change("ann", "react", 1, "+")));
+        assertEquals("4", late.send(change("ann", "read", 1, "")));
+        assertEquals(List.of("1@1 a", "2@2 b", "3@3 c"), folded(late.shard, ""));
+        assertEquals(2, unread(late.shard, "ann", 10).getUnread());
+        assertEquals(3, ChangingShard.page(late.shard, "", 0, 1).getBefore());
+    }
+
+    @Test
+    void aCountSaysWhenItStoppedEarly() {
+        room.sendAll(Collections.nCopies(3, message("bob", "x")));
+
+        assertFalse(unread(shard, "ann", 3).getMore());
+        assertTrue(unread(shard, "ann", 2).getMore());
+        assertEquals(2, unread(shard, "ann", 2).getUnread());
+    }
+
+    @Test
+    void aPageReadsNeitherEarlierEditsNorMoreThanOneReactionOfAKind() {
+        room.sendAll(List.of(message("ann", "a"), change("bob", "react", 1, "+")));
+        long needed = shard.machine.appliedIndex();
+        for (int i = 0; i < 100; i++) {
+            room.sendAll(List.of(
+                    change("u" + i, "react", 1, "+"),
+                    change("ann", "edit", 1, "draft"),
+                    change("bob", "unreact", 1, "+"),
+                    change("bob", "react", 1, "+")));
+        }
+        shard.log.tailMap(needed, false).clear();
+        room.send(change("ann", "edit", 1, "final"));
+
+        assertEquals(List.of("1@403 final +=101*"), folded(shard, "bob"));
+    }
+}

@@ -1,0 +1,90 @@
+package dev.skein.server.access;
+
+import dev.skein.core.Checks;
+import dev.skein.core.text.Printable;
+import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.client.v1.Change;
+import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.server.access.token.Grant;
+import dev.skein.server.config.IssuerConfig;
+import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.Errors;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides in whose name a {@link Caller} may act in a namespace with changes, and which changes it may send. A method
+ * whose name starts with {@code may} returns null, or why not. Used on the caller's loop.
+ */
+public record ChangeRights(Caller caller) {
+
+    /** What a message with this field, which may be unset, needs on its channel. */
+    public static Permission permission(Change change) {
+        return ChangeKinds.isMarker(change) ? Permission.PERMISSION_HISTORY : Permission.PERMISSION_PUBLISH;
+    }
+
+    /** The user that a request means: the one that it names, or else the caller unless that is a service. */
+    public String user(String named) {
+        return named.isEmpty() && !isService() ? caller.user() : named;
+    }
+
+    /** Checks a read of channels for a named user, or for none. It counts towards the quota. */
+    public @Nullable Error mayRead(List<String> channels, String named) {
+        Error denied = mayActAs(named);
+        return denied == null ? caller.mayRead(channels) : denied;
+    }
+
+    private @Nullable Error mayActAs(String named) {
+        return named.isEmpty() || isService() || named.equals(caller.user()) ? null : foreign(named);
+    }
+
+    /** Checks what a change needs besides its {@link #permission}. The field may be unset. */
+    public @Nullable Error mayChange(String channel, Change change) {
+        if (change.getKind() == ChangeKind.CHANGE_KIND_UNSPECIFIED) {
+            return null;
+        }
+        if (caller.user().isEmpty()) {
+            return guest();
+        }
+        // A service can name any author, so each of its deletions is a moderator's.
+        boolean moderates = change.getModerator() || (isService() && change.getKind() == ChangeKind.CHANGE_KIND_DELETE);
+        return moderates ? caller.may(Permission.PERMISSION_DELETE, channel) : null;
+    }
+
+    /** Guests cannot be told apart, so none of them owns a message. */
+    public static Error guest() {
+        return Errors.of(Reason.REASON_PERMISSION_DENIED, Checks.text("user", "none", "a signed-in user for a change"));
+    }
+
+    /** The same for a whole message. The front end adds a user's name afterwards. */
+    @Nullable
+    Error maySend(String channel, MessageBody message) {
+        if (message.hasChange()
+                && message.getUser().isEmpty()
+                && !isService()
+                && !caller.rights().isUser()) {
+            return foreign("none");
+        }
+        Error denied = mayActAs(message.getUser());
+        return denied == null ? mayChange(channel, message.getChange()) : denied;
+    }
+
+    /** A token may be in a browser's hands, unless its issuer is declared to serve only services. */
+    private boolean isService() {
+        return !caller.rights().isUser()
+                && (caller.grant().heldBy() == IssuerConfig.Holders.SERVICES
+                        || !(caller.grant().source() instanceof Grant.Token));
+    }
+
+    private Error foreign(String named) {
+        return Errors.of(
+                Reason.REASON_PERMISSION_DENIED,
+                Checks.text(
+                        "user",
+                        Printable.excerpt(named),
+                        "the token's subject; only an API key or a service's token may act for others"));
+    }
+}

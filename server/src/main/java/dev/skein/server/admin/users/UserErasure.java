@@ -1,0 +1,306 @@
+package dev.skein.server.admin.users;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
+import dev.skein.core.Limits;
+import dev.skein.core.NodeId;
+import dev.skein.core.ShardId;
+import dev.skein.core.text.Printable;
+import dev.skein.proto.admin.v1.EraseResponse;
+import dev.skein.proto.admin.v1.EraseUserRequest;
+import dev.skein.proto.admin.v1.EraseUserResponse;
+import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.TokenRevocation;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.node.v1.DisconnectOrder;
+import dev.skein.proto.node.v1.NodeServiceGrpc;
+import dev.skein.proto.node.v1.SteerSessionsRequest;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.proto.replication.v1.EraseOnNodeRequest;
+import dev.skein.proto.replication.v1.UserErasureCursor;
+import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.FeatureGate;
+import dev.skein.server.access.Caller;
+import dev.skein.server.audit.Audit;
+import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.peer.ControlPlane;
+import dev.skein.server.peer.PeerCall;
+import dev.skein.server.peer.Reply;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One step of erasing a user. The first revokes their tokens and ends their sessions. The next ones search each shard
+ * and delete what they find. The last ones wait until the nodes have erased each namespace. Used once.
+ */
+public final class UserErasure {
+    private static final List<String> NEVER_REACHED = List.of(
+            "backups that were made before now",
+            "copies that subscribers, webhooks and consumer groups have received",
+            "dead letters whose originals retention had already removed",
+            "messages without this author, such as those that a service published without `user`",
+            "channel names, message ids, and hashes of the name and of reactions in the index",
+            "the name in the audit log, the list of revoked tokens and the nodes' own log output",
+            "the disks of removed nodes, and blocks that the file system or the device has freed");
+
+    /** Lets the revocation reach all nodes, and publishes in flight commit, before the search begins. */
+    private static final int SETTLE_MILLIS = 2_000;
+
+    private static final int POLL_MILLIS = 200;
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+    /** In the gateway's protocol: force disconnect, and do not reconnect. */
+    private static final int DISCONNECT_CODE = 3503;
+
+    /**
+     * What every erasure of a node shares.
+     *
+     * @param erase polls the physical erasure of a namespace on all nodes
+     */
+    public record Parts(
+            MessagingServices messaging,
+            ControlPlane control,
+            Audit audit,
+            Function<EraseOnNodeRequest, CompletableFuture<EraseResponse>> erase) {
+
+        /** Runs a step. The caller is null where access is not controlled. Fails with {@link ReplicationException}. */
+        public CompletableFuture<EraseUserResponse> step(EraseUserRequest request, @Nullable Caller caller) {
+            return CompletableFuture.completedFuture(request)
+                    .thenCompose(same -> new UserErasure(this, request, caller).run())
+                    .exceptionally(failure -> {
+                        throw Reply.asRefusal(failure);
+                    });
+        }
+    }
+
+    private final Parts parts;
+    private final String user;
+    private final String actor;
+    private final boolean begins;
+    private final UserErasureCursor.Builder cursor;
+    private final UserMessages messages;
+    private final List<Namespace> namespaces;
+    private final long startNanos;
+
+    private UserErasure(Parts parts, EraseUserRequest request, @Nullable Caller caller) {
+        Error denied = caller == null ? null : caller.mayEraseUsers();
+        if (denied != null) {
+            throw new ReplicationException(denied);
+        }
+        ControlState state = parts.messaging.parts().replication().control();
+        FeatureGate.require(state, FeatureLevel.COMBINED, "erasing a user");
+        int bytes = request.getUserBytes().size();
+        Checks.check(
+                bytes >= 1 && bytes <= Limits.AUTHOR_BYTES_MAX,
+                "user",
+                bytes + " bytes",
+                "1 to " + Limits.AUTHOR_BYTES_MAX);
+        this.parts = parts;
+        this.user = request.getUser();
+        this.actor = caller == null ? "" : caller.holder();
+        this.begins = request.getCursor().isEmpty();
+        this.cursor = parse(request);
+        this.messages = new UserMessages(parts.messaging, user);
+        this.namespaces = state.getNamespacesList().stream()
+                .sorted(Comparator.comparing(UserErasure::name))
+                .toList();
+        this.startNanos = parts.messaging.parts().time().nanoTime();
+    }
+
+    private static UserErasureCursor.Builder parse(EraseUserRequest request) {
+        int checksum = Hashing.crc32c().hashString(request.getUser(), UTF_8).asInt();
+        try {
+            UserErasureCursor cursor =
+                    UserErasureCursor.parseFrom(Base64.getUrlDecoder().decode(request.getCursor()));
+            if (request.getCursor().isEmpty() || (cursor.getUserChecksum() == checksum && cursor.getShard() >= 0)) {
+                return cursor.toBuilder().setUserChecksum(checksum);
+            }
+        } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
+            // Refused below.
+        }
+        throw new IllegalArgumentException(Checks.text(
+                "cursor", Printable.excerpt(request.getCursor()), "one that the erasure of this user has returned"));
+    }
+
+    private CompletableFuture<EraseUserResponse> run() {
+        if (begins) {
+            return audited("revoke tokens, end sessions", this::lockOut)
+                    .thenApply(done -> progress(SETTLE_MILLIS).build());
+        }
+        return cursor.getTicket() == 0 ? search() : erase();
+    }
+
+    private CompletableFuture<Void> lockOut() {
+        var disconnect = SteerSessionsRequest.newBuilder()
+                .setUser(user)
+                .setDisconnect(
+                        DisconnectOrder.newBuilder().setCode(DISCONNECT_CODE).setReason("force disconnect"))
+                .build();
+        Set<NodeId> nodes = new TreeSet<>(parts.messaging.shards().members());
+        nodes.addAll(parts.messaging.parts().neighbours().gateways().keySet());
+        return parts.control
+                .propose(ControlCommand.newBuilder()
+                        .setRevokeTokens(TokenRevocation.newBuilder().setSubject(user)))
+                .thenCompose(revoked -> parts.messaging
+                        .calls()
+                        .atEach(
+                                nodes,
+                                PeerCall.write(
+                                        DISCONNECT_TIMEOUT,
+                                        node -> node.call(NodeServiceGrpc.getSteerSessionsMethod(), disconnect))))
+                .thenAccept(told -> nodes.stream()
+                        .filter(node -> !told.byNode().containsKey(node.value()))
+                        .forEach(node -> cursor.addNotReached(
+                                "sessions without a token at node " + node + ", which was unreachable")));
+    }
+
+    private CompletableFuture<EraseUserResponse> search() {
+        Namespace namespace = enterNamespace();
+        if (namespace == null) {
+            cursor.clearNamespace().setTicket(ThreadLocalRandom.current().nextLong() | 1);
+            return CompletableFuture.completedFuture(progress(0).build());
+        }
+        return advance(namespace)
+                .thenComposeAsync(
+                        done -> parts.messaging.parts().time().nanoTime() - startNanos < STEP_NANOS
+                                ? search()
+                                : CompletableFuture.completedFuture(progress(0).build()),
+                        parts.messaging.loops().of(0)::execute);
+    }
+
+    private CompletableFuture<?> advance(Namespace namespace) {
+        if (namespace.getRestoring()) {
+            cursor.addNotReached(
+                    "namespace " + name(namespace) + ", which is being restored; erase the user again afterwards");
+        }
+        if (namespace.getRestoring() || cursor.getShard() >= namespace.getSpec().getShards()) {
+            leaveNamespace();
+            return CompletableFuture.completedFuture(null);
+        }
+        ShardId shard = new ShardId(name(namespace), cursor.getShard());
+        if (!cursor.hasAfter()) {
+            return messages.extent(shard)
+                    .thenAccept(extent -> cursor.setAfter(extent.getThrough()).setThrough(extent.getLastShardSerial()));
+        }
+        if (cursor.getAfter().getShardSerial() >= cursor.getThrough()) {
+            cursor.setShard(shard.number() + 1).clearAfter();
+            return CompletableFuture.completedFuture(null);
+        }
+        return messages.find(shard, cursor.getAfter())
+                .thenCompose(found -> delete(shard, found, namespace.getSpec().getChanges())
+                        .thenAccept(deleted -> passed(found, deleted)));
+    }
+
+    private CompletableFuture<Long> delete(ShardId shard, UserMessages.Found found, boolean changes) {
+        return found.messages().isEmpty()
+                ? CompletableFuture.completedFuture(0L)
+                : audited(
+                        "shard=" + shard + " messages=" + found.messages().size(),
+                        () -> messages.delete(found, changes));
+    }
+
+    private void passed(UserMessages.Found found, long deleted) {
+        cursor.setDeleted(cursor.getDeleted() + deleted).setScanned(cursor.getScanned() + found.scanned());
+        if (found.through().getEpoch() == cursor.getAfter().getEpoch()) {
+            cursor.setAfter(found.through());
+        } else {
+            // A forced recovery may have moved the shard's end.
+            cursor.clearAfter();
+        }
+    }
+
+    private CompletableFuture<EraseUserResponse> erase() {
+        Namespace namespace = enterNamespace();
+        if (namespace == null) {
+            return CompletableFuture.completedFuture(progress(0)
+                    .clearCursor()
+                    .addAllNotReached(cursor.getNotReachedList())
+                    .addAllNotReached(NEVER_REACHED)
+                    .build());
+        }
+        return parts.erase
+                .apply(EraseOnNodeRequest.newBuilder()
+                        .setTicket(cursor.getTicket())
+                        .setNamespace(name(namespace))
+                        .setUser(user)
+                        .build())
+                .thenApply(nodes -> {
+                    if (nodes.getPendingCount() == 0) {
+                        leaveNamespace();
+                    }
+                    return progress(nodes.getPendingCount() == 0 ? 0 : POLL_MILLIS)
+                            .addAllPending(nodes.getPendingList())
+                            .build();
+                });
+    }
+
+    /** The cursor's namespace, or else the next one, to which the cursor then moves. Null after the last. */
+    private @Nullable Namespace enterNamespace() {
+        Namespace next = namespaces.stream()
+                .filter(namespace -> !isPassed(namespace))
+                .findFirst()
+                .orElse(null);
+        if (next != null
+                && !(name(next).equals(cursor.getNamespace()) && next.getEpoch() == cursor.getNamespaceEpoch())) {
+            cursor.setNamespace(name(next))
+                    .setNamespaceEpoch(next.getEpoch())
+                    .clearShard()
+                    .clearAfter();
+        }
+        return next;
+    }
+
+    /** A space sorts before every character of a name. */
+    private void leaveNamespace() {
+        cursor.setNamespace(cursor.getNamespace() + " ").clearShard().clearAfter();
+    }
+
+    private boolean isPassed(Namespace namespace) {
+        return name(namespace).compareTo(cursor.getNamespace()) < 0;
+    }
+
+    private EraseUserResponse.Builder progress(int waitMillis) {
+        int all = shards(namespaces.stream());
+        return EraseUserResponse.newBuilder()
+                .setCursor(Base64.getUrlEncoder()
+                        .withoutPadding()
+                        .encodeToString(cursor.build().toByteArray()))
+                .setWaitMs(waitMillis)
+                .setDeleted(cursor.getDeleted())
+                .setScanned(cursor.getScanned())
+                .setShards(all)
+                .setShardsDone(
+                        cursor.getTicket() != 0
+                                ? all
+                                : shards(namespaces.stream().filter(this::isPassed)) + cursor.getShard());
+    }
+
+    private <T> CompletableFuture<T> audited(String details, Supplier<CompletableFuture<T>> work) {
+        return parts.audit.record(new Audit.Action(actor, "", "user.erase", user, details), work);
+    }
+
+    private static int shards(Stream<Namespace> namespaces) {
+        return namespaces.mapToInt(namespace -> namespace.getSpec().getShards()).sum();
+    }
+
+    private static String name(Namespace namespace) {
+        return namespace.getSpec().getName();
+    }
+}

@@ -1,0 +1,139 @@
+package dev.skein.server.admin.users;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.DeleteMessagesRequest;
+import dev.skein.proto.admin.v1.DeleteMessagesResponse;
+import dev.skein.proto.admin.v1.SerialRange;
+import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.proto.client.v1.PatternEvent;
+import dev.skein.proto.client.v1.PatternEvents;
+import dev.skein.proto.client.v1.PatternPosition;
+import dev.skein.proto.client.v1.Section;
+import dev.skein.proto.client.v1.StoredMessage;
+import dev.skein.proto.node.v1.ScanShardRequest;
+import dev.skein.proto.node.v1.ScanShardResponse;
+import dev.skein.replication.PublishOutcome;
+import dev.skein.server.messaging.MessagingServices;
+import dev.skein.server.messaging.publish.Publisher;
+import dev.skein.server.runtime.loop.Loop;
+import dev.skein.wire.Authors;
+import dev.skein.wire.SectionView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Finds a user's messages in a shard by reading its log, and deletes them. Thread-safe. */
+record UserMessages(MessagingServices messaging, String user) {
+    /** Deletions in progress for one erasure. Others share the node's and the shard's limits with them. */
+    private static final int FOUND_MAX = 32;
+
+    private static final int PAGE_BYTES = 1 << 20;
+    private static final int PUBLISH_MILLIS = 2_000;
+
+    /** The user's messages among so many, up to a position. */
+    record Found(List<PatternEvent> messages, long scanned, PatternPosition through) {}
+
+    /** Where the shard begins, and its last shard serial, confirmed with the leader. */
+    CompletableFuture<ScanShardResponse> extent(ShardId shard) {
+        return scan(shard, ScanShardRequest.newBuilder().setSinceMs(0));
+    }
+
+    CompletableFuture<Found> find(ShardId shard, PatternPosition after) {
+        return scan(shard, ScanShardRequest.newBuilder().setAfter(after))
+                .thenCompose(page -> messaging.readers().read(() -> filter(page)));
+    }
+
+    /** Completes with how many of them were still there. */
+    CompletableFuture<Long> delete(Found found, boolean changes) {
+        long epoch = found.through().getEpoch();
+        CompletableFuture<Long> total = CompletableFuture.completedFuture(0L);
+        for (PatternEvent event : found.messages()) {
+            boolean announced = changes && !event.getMessage().getBody().hasChange();
+            CompletableFuture<Boolean> done =
+                    announced ? deleteByChange(event, epoch) : CompletableFuture.completedFuture(false);
+            total = total.thenCombine(
+                    done.thenCompose(deleted -> deleted ? CompletableFuture.completedFuture(1L) : remove(event, epoch)),
+                    Long::sum);
+        }
+        return total;
+    }
+
+    private CompletableFuture<ScanShardResponse> scan(ShardId shard, ScanShardRequest.Builder from) {
+        from.setPattern(shard.namespace() + ":*")
+                .setShard(shard.number())
+                .setBytesMax(PAGE_BYTES)
+                .setCatchingUp(true);
+        return messaging
+                .fanout()
+                .reads()
+                .scan(shard, from.build(), messaging.loops().of(shard.hashCode()));
+    }
+
+    private Found filter(ScanShardResponse page) {
+        List<PatternEvent> found = new ArrayList<>();
+        long scanned = 0;
+        for (PatternEvent event : events(page)) {
+            StoredMessage message = event.getMessage();
+            scanned += event.hasMessage() ? 1 : 0;
+            if (Authors.user(message.getBody()).equals(user) && found.add(event) && found.size() == FOUND_MAX) {
+                return new Found(
+                        found,
+                        scanned,
+                        page.getThrough().toBuilder()
+                                .setIndex(event.getIndex())
+                                .setShardSerial(message.getShardSerial())
+                                .setTimeMs(message.getTimeMs())
+                                .build());
+            }
+        }
+        return new Found(found, scanned, page.getThrough());
+    }
+
+    /** A change also takes the message off the screens that show it. False if it was refused, for whatever reason. */
+    private CompletableFuture<Boolean> deleteByChange(PatternEvent event, long epoch) {
+        Section.Builder section = Section.newBuilder();
+        section.addChannelsBuilder()
+                .setChannel(event.getChannel())
+                .addMessagesBuilder()
+                .getChangeBuilder()
+                .setKind(ChangeKind.CHANGE_KIND_DELETE)
+                .setTarget(event.getMessage().getSerial())
+                .setEpoch(epoch)
+                .setModerator(true);
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        Loop loop = messaging.loops().of(event.getChannel().hashCode());
+        loop.execute(() -> {
+            try {
+                new Publisher(messaging.publishing(), loop)
+                        .publish(
+                                SectionView.of(section.build().toByteString()),
+                                PUBLISH_MILLIS,
+                                outcome -> done.complete(outcome instanceof PublishOutcome.Accepted));
+            } catch (InvalidProtocolBufferException impossible) {
+                done.completeExceptionally(impossible);
+            }
+        });
+        return done;
+    }
+
+    private CompletableFuture<Long> remove(PatternEvent event, long epoch) {
+        long serial = event.getMessage().getSerial();
+        return messaging
+                .deleter()
+                .delete(DeleteMessagesRequest.newBuilder()
+                        .setChannel(event.getChannel())
+                        .setEpoch(epoch)
+                        .setSerials(SerialRange.newBuilder().setFirst(serial).setLast(serial))
+                        .build())
+                .thenApply(DeleteMessagesResponse::getMessages);
+    }
+
+    private static List<PatternEvent> events(ScanShardResponse page) {
+        try {
+            return PatternEvents.parseFrom(page.getEvents()).getEventsList();
+        } catch (InvalidProtocolBufferException corrupt) {
+            throw new IllegalStateException("a stored message cannot be decoded", corrupt);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package dev.skein.server.gateway.api;
+
+import dev.skein.proto.admin.v1.EraseUserRequest;
+import dev.skein.proto.admin.v1.EraseUserResponse;
+import dev.skein.proto.admin.v1.TokenRevocation;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.server.access.Caller;
+import dev.skein.server.audit.Audit;
+import dev.skein.server.peer.ControlPlane;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+
+/** The admin calls of the server API. A storage node runs and audits them, and a gateway-only node relays them. */
+public record UserAdmin(
+        BiFunction<TokenRevocation, Caller, CompletableFuture<?>> revoke,
+        BiFunction<EraseUserRequest, Caller, CompletableFuture<EraseUserResponse>> erase) {
+
+    public static UserAdmin local(
+            ControlPlane control,
+            Audit audit,
+            BiFunction<EraseUserRequest, Caller, CompletableFuture<EraseUserResponse>> erase) {
+        return new UserAdmin(
+                (revocation, caller) -> audit.record(
+                        new Audit.Action(
+                                caller.holder(),
+                                "",
+                                "token.revoke",
+                                revocation.getSubject() + revocation.getTokenId(),
+                                "revoke_tokens"),
+                        () -> control.propose(ControlCommand.newBuilder().setRevokeTokens(revocation))),
+                erase);
+    }
+}

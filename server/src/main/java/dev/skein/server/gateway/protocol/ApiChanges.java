@@ -1,0 +1,127 @@
+package dev.skein.server.gateway.protocol;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import dev.skein.core.Checks;
+import dev.skein.core.text.Printable;
+import dev.skein.proto.client.v1.Change;
+import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.proto.client.v1.FoldedHistoryResponse;
+import dev.skein.proto.client.v1.FoldedMessage;
+import dev.skein.proto.client.v1.UnreadCount;
+import dev.skein.proto.edge.v1.ApiAppend;
+import dev.skein.proto.edge.v1.ApiChange;
+import dev.skein.proto.edge.v1.ApiFoldedHistoryResult;
+import dev.skein.proto.edge.v1.ApiPublication;
+import dev.skein.proto.edge.v1.ApiUnread;
+import dev.skein.proto.edge.v1.HookRequest;
+import dev.skein.proto.edge.v1.HookResult;
+import dev.skein.proto.edge.v1.Publication;
+import dev.skein.wire.ChangeKinds;
+import java.util.Base64;
+
+/** Changes, folded history and unread counts in the gateway's JSON. */
+public final class ApiChanges {
+    // Tags reach the application in every SDK; a new field of a publication would not.
+    private static final String KIND_TAG = "skein-edge-change";
+    private static final String TARGET_TAG = "skein-edge-target";
+    private static final String REACTION_TAG = "skein-edge-reaction";
+
+    private ApiChanges() {}
+
+    /** @throws IllegalArgumentException if the kind or the epoch is invalid */
+    public static Change parse(ApiChange change) {
+        ChangeKind kind = ChangeKinds.parse(change.getKind())
+                .orElseThrow(() -> new IllegalArgumentException(
+                        Checks.text("change.kind", Printable.excerpt(change.getKind()), ChangeKinds.WORDS)));
+        long epoch = Publications.epoch(change.getEpoch()).orElse(0);
+        Checks.check(
+                epoch != 0 || change.getEpoch().isEmpty(),
+                "change.epoch",
+                Printable.excerpt(change.getEpoch()),
+                "one that publish or history has returned");
+        return Change.newBuilder()
+                .setKind(kind)
+                .setTarget(change.getTarget())
+                .setReaction(change.getReaction())
+                .setExpectedVersion(change.getExpectedVersion())
+                .setModerator(change.getModerator())
+                .setEpoch(epoch)
+                .build();
+    }
+
+    /** What a publish hook is asked about a message, whose change may be unset. */
+    public static HookRequest.Builder forHook(String channel, ByteString data, Change change) {
+        HookRequest.Builder request =
+                HookRequest.newBuilder().setChannel(channel).setData(data);
+        return !ChangeKinds.isKnown(change.getKind())
+                ? request
+                : request.setChange(ApiChange.newBuilder()
+                        .setKind(ChangeKinds.word(change.getKind()))
+                        .setTarget(change.getTarget())
+                        .setReaction(change.getReaction())
+                        .setExpectedVersion(change.getExpectedVersion())
+                        .setModerator(change.getModerator()));
+    }
+
+    /** The part of a hook's approval that applies to a message: of a change, a hook can rewrite only the payload. */
+    public static HookResult applicable(HookResult approval, Change change) {
+        if (!ChangeKinds.isKnown(change.getKind())) {
+            return approval;
+        }
+        return HookResult.newBuilder()
+                .setData(ChangeKinds.hasPayload(change) ? approval.getData() : ByteString.EMPTY)
+                .build();
+    }
+
+    static void tag(Change change, Publication.Builder publication) {
+        publication
+                .putTags(KIND_TAG, ChangeKinds.word(change.getKind()))
+                .putTags(TARGET_TAG, Long.toString(change.getTarget()));
+        if (!change.getReaction().isEmpty()) {
+            publication.putTags(REACTION_TAG, change.getReaction());
+        }
+    }
+
+    public static ApiFoldedHistoryResult page(FoldedHistoryResponse page) {
+        long epoch = page.getPosition().getEpoch();
+        return ApiFoldedHistoryResult.newBuilder()
+                .addAllPublications(Lists.transform(page.getMessagesList(), message -> folded(message, epoch)))
+                .setOffset(page.getPosition().getSerial())
+                .setEpoch(Publications.epoch(epoch))
+                .setBefore(page.getBefore())
+                .setRead(page.getRead())
+                .build();
+    }
+
+    public static ApiUnread count(String written, UnreadCount count) {
+        return ApiUnread.newBuilder()
+                .setChannel(written)
+                .setRead(count.getRead())
+                .setUnread(count.getUnread())
+                .setMore(count.getMore())
+                .setOffset(count.getPosition().getSerial())
+                .setEpoch(Publications.epoch(count.getPosition().getEpoch()))
+                .build();
+    }
+
+    private static ApiPublication folded(FoldedMessage message, long epoch) {
+        ApiPublication.Builder folded =
+                Publications.forApi(Publications.of(message.getMessage(), epoch), Codecs.JSON).toBuilder()
+                        .setVersion(message.getVersion())
+                        .setEdited(message.getEditedMs());
+        for (ByteString append : message.getAppendsList()) {
+            byte[] data = append.toByteArray();
+            folded.addAppends(
+                    Codecs.JSON.carries(data)
+                            ? ApiAppend.newBuilder().setData(append)
+                            : ApiAppend.newBuilder()
+                                    .setB64Data(Base64.getEncoder().encodeToString(data)));
+        }
+        message.getReactionsList().forEach(total -> folded.addReactionsBuilder()
+                .setReaction(total.getReaction())
+                .setCount(total.getCount())
+                .setOwn(total.getOwn()));
+        return folded.build();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.skein.server.grpc;
+
+import dev.skein.core.Limits;
+import dev.skein.proto.client.v1.ChangesGrpc;
+import dev.skein.proto.client.v1.CountUnreadRequest;
+import dev.skein.proto.client.v1.CountUnreadResponse;
+import dev.skein.proto.client.v1.FoldedHistoryRequest;
+import dev.skein.proto.client.v1.FoldedHistoryResponse;
+import dev.skein.server.access.Caller;
+import dev.skein.server.access.ChangeRights;
+import dev.skein.server.messaging.source.FoldedReads;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+
+/** The Changes service. Thread-safe. */
+public final class ChangeCalls extends ChangesGrpc.ChangesImplBase {
+    private final UnaryCalls unary;
+    private final FoldedReads reads;
+
+    public ChangeCalls(MessagingCalls messaging, FoldedReads reads) {
+        this.unary = messaging.unary();
+        this.reads = reads;
+    }
+
+    @Override
+    public void foldedHistory(FoldedHistoryRequest request, StreamObserver<FoldedHistoryResponse> out) {
+        unary.read(
+                out,
+                caller -> new ChangeRights(caller).mayRead(List.of(request.getChannel()), request.getUser()),
+                () -> reads.page(
+                        request.toBuilder().setUser(user(request.getUser())).build(),
+                        Limits.HISTORY_PAGE_MAX,
+                        Limits.HISTORY_PAGE_BYTES_MAX));
+    }
+
+    @Override
+    public void countUnread(CountUnreadRequest request, StreamObserver<CountUnreadResponse> out) {
+        unary.read(
+                out,
+                caller -> new ChangeRights(caller).mayRead(request.getChannelsList(), request.getUser()),
+                () -> reads.unread(
+                        request.toBuilder().setUser(user(request.getUser())).build()));
+    }
+
+    private static String user(String named) {
+        Caller caller = Caller.ofCall();
+        return caller == null ? named : new ChangeRights(caller).user(named);
+    }
+}

@@ -1,0 +1,83 @@
+package dev.skein.server.messaging.publish;
+
+import com.google.protobuf.Message;
+import dev.skein.core.Checks;
+import dev.skein.core.Limits;
+import dev.skein.proto.client.v1.Change;
+import dev.skein.proto.client.v1.ChangeKind;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.wire.Authors;
+import dev.skein.wire.ChangeKinds;
+import dev.skein.wire.Errors;
+import dev.skein.wire.SectionView;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What a change must look like. Whether its target allows it is decided in apply. */
+final class ChangeCheck {
+    private ChangeCheck() {}
+
+    /** Null if nothing is wrong. */
+    static @Nullable Error problem(SectionView section, MessageBody body) {
+        try {
+            Checks.check(section.messages() == 1, "messages", section.messages(), "1 in a publish with a change");
+            Checks.check(!section.ephemeral(), "ephemeral", true, "false with a change");
+            check(body.getChange());
+            checkRest(body);
+            return null;
+        } catch (IllegalArgumentException invalid) {
+            return Errors.of(Reason.REASON_INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private static void check(Change change) {
+        ChangeKind kind = change.getKind();
+        String none = "none with " + ChangeKinds.word(kind);
+        int bytes = change.getReactionBytes().size();
+        Checks.check(ChangeKinds.isKnown(kind), "change.kind", change.getKindValue(), ChangeKinds.WORDS);
+        Checks.check(change.getTarget() >= 1, "change.target", change.getTarget(), "a serial, from 1");
+        if (ChangeKinds.isReaction(kind)) {
+            Checks.check(
+                    bytes >= 1 && bytes <= Limits.REACTION_BYTES_MAX,
+                    "change.reaction bytes",
+                    bytes,
+                    "1 to " + Limits.REACTION_BYTES_MAX);
+        } else {
+            Checks.check(bytes == 0, "change.reaction bytes", bytes, none);
+        }
+        if (!ChangeKinds.needsAuthor(kind)) {
+            Checks.check(
+                    change.getExpectedVersion() == 0, "change.expected_version", change.getExpectedVersion(), none);
+            Checks.check(!change.getModerator(), "change.moderator", true, none);
+        }
+        checkKnown(change);
+    }
+
+    private static void checkRest(MessageBody body) {
+        ChangeKind kind = body.getChange().getKind();
+        String word = ChangeKinds.word(kind);
+        Checks.check(body.getKey().isEmpty(), "key", "set", "none with a change");
+        Checks.check(body.getTtlMs() == 0, "ttl_ms", body.getTtlMs(), "none: a change expires with its message");
+        Checks.check(
+                ChangeKinds.needsAuthor(kind) || !Authors.user(body).isEmpty(), "user", "none", "a user with " + word);
+        if (!ChangeKinds.isRevision(kind)) {
+            long headers = body.getHeadersList().stream()
+                    .filter(header -> !header.getKey().equals(Authors.HEADER))
+                    .count();
+            Checks.check(
+                    body.getPayload().isEmpty(),
+                    "payload bytes",
+                    body.getPayload().size(),
+                    "none with " + word);
+            Checks.check(headers == 0, "headers", headers, "none with " + word);
+            checkKnown(body);
+        }
+    }
+
+    private static void checkKnown(Message message) {
+        Set<Integer> unknown = message.getUnknownFields().asMap().keySet();
+        Checks.check(unknown.isEmpty(), "fields of a change", unknown, "only those that this release knows");
+    }
+}

@@ -1,0 +1,171 @@
+package dev.skein.server.messaging.source;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.skein.core.Checks;
+import dev.skein.core.Limits;
+import dev.skein.core.ShardId;
+import dev.skein.proto.client.v1.CountUnreadRequest;
+import dev.skein.proto.client.v1.CountUnreadResponse;
+import dev.skein.proto.client.v1.FoldedHistoryRequest;
+import dev.skein.proto.client.v1.FoldedHistoryResponse;
+import dev.skein.proto.client.v1.Position;
+import dev.skein.proto.client.v1.UnreadCount;
+import dev.skein.proto.node.v1.NodeServiceGrpc;
+import dev.skein.proto.node.v1.ReadFoldedRequest;
+import dev.skein.proto.node.v1.ReadFoldedResponse;
+import dev.skein.proto.node.v1.ReadUnreadRequest;
+import dev.skein.proto.node.v1.ReadUnreadResponse;
+import dev.skein.replication.ReplicationException;
+import dev.skein.replication.ShardReplica;
+import dev.skein.server.peer.Peer;
+import dev.skein.server.peer.PeerCall;
+import dev.skein.server.peer.PeerCalls;
+import dev.skein.server.peer.Reply;
+import dev.skein.server.peer.locate.ShardMap;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Reads folded history and unread counts from the nearest replicas, for every front end. The caller has checked the
+ * permissions and named the user. Futures fail with {@link ReplicationException}. Thread-safe.
+ */
+public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) {
+    private static final int PAGE_DEFAULT = 50;
+
+    /** A request for more channels counts less far in each. */
+    private static final int FULLY_COUNTED_CHANNELS = 100;
+
+    public CompletableFuture<FoldedHistoryResponse> page(FoldedHistoryRequest request, int messagesMax, int bytesMax) {
+        return checked(() -> {
+            int limit = request.getLimit();
+            Checks.check(
+                    limit >= 0 && limit <= messagesMax, "limit", Integer.toUnsignedLong(limit), "1 to " + messagesMax);
+            Checks.check(request.getBefore() >= 0, "before", request.getBefore(), "a serial");
+            Checks.check(request.getIncludes() >= 0, "includes", request.getIncludes(), "a serial");
+            checkUser(request.getUser(), 0);
+            ShardMap.Located channel = locate(request.getChannel());
+            return page(
+                    channel.shard(),
+                    ReadFoldedRequest.newBuilder()
+                            .setBytesMax(bytesMax)
+                            .setPage(request.toBuilder()
+                                    .setChannel(channel.name().full())
+                                    .setLimit(limit == 0 ? PAGE_DEFAULT : limit))
+                            .build());
+        });
+    }
+
+    private CompletableFuture<FoldedHistoryResponse> page(ShardId shard, ReadFoldedRequest request) {
+        FoldedHistoryRequest wanted = request.getPage();
+        long needed = Math.max(wanted.getIncludes(), wanted.getBefore() - 1);
+        return read(shard, wanted.getLocal(), replica -> replica.readFolded(request), peer -> peer.call(
+                                NodeServiceGrpc.getReadFoldedMethod(), request, ReadFoldedResponse::getError)
+                        .thenApply(ReadFoldedResponse::getPage))
+                .thenCompose(page -> wanted.getLocal() && isBehind(page.getPosition(), needed)
+                        ? page(
+                                shard,
+                                request.toBuilder()
+                                        .setPage(wanted.toBuilder().setLocal(false))
+                                        .build())
+                        : CompletableFuture.completedFuture(page));
+    }
+
+    /** One read for each shard. */
+    public CompletableFuture<CountUnreadResponse> unread(CountUnreadRequest request) {
+        return checked(() -> {
+            int count = request.getChannelsCount();
+            Checks.check(
+                    count >= 1 && count <= Limits.UNREAD_CHANNELS_MAX,
+                    "channels",
+                    count,
+                    "1 to " + Limits.UNREAD_CHANNELS_MAX);
+            checkUser(request.getUser(), 1);
+            List<ShardMap.Located> channels =
+                    request.getChannelsList().stream().map(this::locate).toList();
+            Map<ShardId, Set<String>> byShard = new HashMap<>();
+            channels.forEach(channel -> byShard.computeIfAbsent(channel.shard(), first -> new HashSet<>())
+                    .add(channel.name().full()));
+            Map<String, UnreadCount> found = new ConcurrentHashMap<>();
+            CompletableFuture<?>[] reads = byShard.entrySet().stream()
+                    .map(each -> unread(each.getKey(), each.getValue(), request)
+                            .thenAccept(counts -> counts.forEach(one -> found.put(one.getChannel(), one))))
+                    .toArray(CompletableFuture<?>[]::new);
+            return CompletableFuture.allOf(reads).thenApply(all -> {
+                CountUnreadResponse.Builder response = CountUnreadResponse.newBuilder();
+                for (int i = 0; i < count; i++) {
+                    response.addCounts(Objects.requireNonNull(
+                                    found.get(channels.get(i).name().full()))
+                            .toBuilder()
+                            .setChannel(request.getChannels(i)));
+                }
+                return response.build();
+            });
+        });
+    }
+
+    private CompletableFuture<List<UnreadCount>> unread(ShardId shard, Set<String> channels, CountUnreadRequest all) {
+        ReadUnreadRequest request = ReadUnreadRequest.newBuilder()
+                .setChannels(all.toBuilder().clearChannels().addAllChannels(channels))
+                .setUnreadMax(Limits.UNREAD_MAX / (all.getChannelsCount() > FULLY_COUNTED_CHANNELS ? 10 : 1))
+                .build();
+        return read(shard, all.getLocal(), replica -> replica.countUnread(request), peer -> peer.call(
+                        NodeServiceGrpc.getReadUnreadMethod(), request, ReadUnreadResponse::getError)
+                .thenApply(ReadUnreadResponse::getCountsList));
+    }
+
+    private <T> CompletableFuture<T> read(
+            ShardId shard, boolean local, Function<ShardReplica, T> here, Function<Peer, CompletableFuture<T>> there) {
+        return peers.atReplica(
+                shard,
+                PeerCall.read(Duration.ofMillis(ChannelReads.TIMEOUT_MILLIS), there)
+                        .attemptTimeout(RemoteSource.CALL_TIMEOUT)
+                        .locally(() -> {
+                            ShardReplica replica = peers.locations().replicas().requireLocal(shard);
+                            CompletableFuture<Void> current =
+                                    local ? CompletableFuture.completedFuture(null) : replica.confirmRead();
+                            return current.thenCompose(confirmed -> readers.read(() -> here.apply(replica)));
+                        }));
+    }
+
+    /** A replica without an epoch has applied nothing yet. */
+    private static boolean isBehind(Position end, long serial) {
+        return end.getEpoch() == 0 || end.getSerial() < serial;
+    }
+
+    private ShardMap.Located locate(String written) {
+        ShardMap.Located channel = shards.locate(written);
+        shards.namespace(channel.name().namespace())
+                .filter(facts -> !facts.changes())
+                .ifPresent(facts -> {
+                    throw new ReplicationException(facts.changesOff());
+                });
+        return channel;
+    }
+
+    private static void checkUser(String user, int bytesMin) {
+        int bytes = user.getBytes(UTF_8).length;
+        Checks.check(
+                bytes >= bytesMin && bytes <= Limits.AUTHOR_BYTES_MAX,
+                "user",
+                bytes + " bytes",
+                "a user of 1 to " + Limits.AUTHOR_BYTES_MAX + " bytes");
+    }
+
+    private static <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> read) {
+        try {
+            return read.get();
+        } catch (IllegalArgumentException | ReplicationException refused) {
+            return CompletableFuture.failedFuture(Reply.asRefusal(refused));
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.skein.systemtests.model;
+
+import static dev.skein.systemtests.model.nodes.Calls.await;
+import static dev.skein.systemtests.model.nodes.Calls.retry;
+import static dev.skein.systemtests.model.nodes.Mismatch.expect;
+
+import dev.skein.client.Change;
+import dev.skein.client.HistoryQuery;
+import dev.skein.client.Message;
+import dev.skein.client.Receipt;
+import dev.skein.client.erasure.UserErasureReport;
+import dev.skein.systemtests.model.nodes.Calls;
+import dev.skein.systemtests.model.nodes.Nodes;
+import dev.skein.systemtests.model.readers.Disks;
+import dev.skein.systemtests.model.reference.Fold;
+import dev.skein.systemtests.model.reference.Item;
+import dev.skein.systemtests.model.reference.Model;
+import java.util.List;
+import java.util.Objects;
+
+/** The steps that change messages, and erase a user. */
+record ChangeSteps(Nodes nodes, Model model, MessageSteps messages) {
+    void change(Operation.ChangeMessage step) {
+        Fold fold = new Fold(model.channel(step.channel()), step.user());
+        List<Fold.Line> lines = fold.lines();
+        if (!model.hasChanges(step.channel()) || lines.isEmpty()) {
+            return;
+        }
+        Fold.Line line = lines.get(Math.max(0, lines.size() - 1 - step.ago()));
+        Item target = Objects.requireNonNull(fold.channel().readable().get(line.serial()));
+        Change change = changeOf(step.kind(), line);
+        boolean revises = step.kind() == Change.Kind.EDIT || step.kind() == Change.Kind.APPEND;
+        String user = revises || step.kind() == Change.Kind.DELETE ? target.user() : step.user();
+        // If a time to live and the age pass together, it is open whether the change's dead letter stays.
+        Item item = messages.changeItem(user, change, step.poison() && revises && target.expiryHour() == Item.NEVER);
+        Receipt receipt = messages.send(step.via(), step.channel(), item);
+        if (step.kind() == Change.Kind.READ && line.serial() <= fold.read()) {
+            expect(receipt.duplicate(), "receipt of a marker that moves back", receipt, "a duplicate");
+        } else {
+            messages.record(step.channel(), receipt.serial(), item);
+        }
+    }
+
+    void eraseUser(Operation.EraseUser step) {
+        nodes.awaitSettled();
+        UserErasureReport report = retry(() -> await(
+                nodes.near(step.via()).client().erasure().eraseUser(step.user(), "", Calls.TIMEOUT, progress -> {})));
+        expect(report.erased(), "erasure of " + step.user(), report, "nothing pending");
+        for (String channel : model.channels("")) {
+            follow(channel, step.user());
+        }
+        Disks.check(nodes, model);
+    }
+
+    /** The server announces the deletions in an order of its own. */
+    private void follow(String channel, String user) {
+        List<Model.Placed> erased = model.readable(channel).stream()
+                .filter(each -> each.item().user().equals(user))
+                .toList();
+        if (erased.isEmpty()) {
+            return;
+        }
+        erased.forEach(each -> model.delete(channel, each.serial(), each.serial()));
+        HistoryQuery news = HistoryQuery.oldestFirst(channel)
+                .withFrom(model.channel(channel).lastSerial() + 1)
+                .withLimit(HistoryQuery.LIMIT_MAX);
+        for (Message notice : retry(() -> await(nodes.operator().history(news))).messages()) {
+            Item item = messages.changeItem("", notice.change().orElseThrow(), false);
+            expect(
+                    erased.stream().anyMatch(each -> each.serial() == item.target()),
+                    "deletion in " + channel,
+                    item,
+                    "one of a message of " + user);
+            messages.record(channel, notice.serial(), item);
+        }
+    }
+
+    private static Change changeOf(Change.Kind kind, Fold.Line line) {
+        return switch (kind) {
+            case EDIT -> Change.edit(line.serial()).ifVersion(line.version());
+            case APPEND -> Change.append(line.serial());
+            case DELETE -> Change.delete(line.serial());
+            case READ -> Change.read(line.serial());
+            default ->
+                line.own() ? Change.unreact(line.serial(), Fold.REACTION) : Change.react(line.serial(), Fold.REACTION);
+        };
+    }
+}
