@@ -25,7 +25,8 @@ final class ReplicaErasure {
     private @Nullable Target target;
     private boolean trimsReleased;
     private final GoneQueue goneQueue = new GoneQueue();
-    private long confirmedMillis;
+    private long goneMillis;
+    private int orphanRounds;
 
     /**
      * What to erase.
@@ -118,12 +119,17 @@ final class ReplicaErasure {
         return Step.working("rewriting entries");
     }
 
-    /** Whether a message that was gone when the erasure began still has changes. */
+    /** Waits for the changes of what was gone at the start, and then for those that trimming a purge has queued. */
     private boolean hasOrphans() {
         ShardMachine machine = replica.machine();
-        confirmedMillis = confirmedMillis == 0
-                ? Math.max(machine.logTimeMillis(), replica.shard().clock().wallMillis())
-                : confirmedMillis;
-        return machine.policy().getChanges() && machine.housekeeping().hasOrphans(goneQueue, confirmedMillis);
+        for (; machine.policy().getChanges() && orphanRounds < 2; orphanRounds++, goneMillis = 0) {
+            goneMillis = goneMillis == 0
+                    ? Math.max(machine.logTimeMillis(), replica.shard().clock().wallMillis())
+                    : goneMillis;
+            if (machine.housekeeping().hasOrphans(goneQueue, goneMillis)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -111,6 +111,7 @@ final class ChangesTest {
                 room.commands.refusal(ShardEntry.newBuilder().setRemoval(range(2, 10_000))));
 
         room.commands.remove(range(1, 10_000));
+        assertTrue(shard.machine.housekeeping().hasOrphans(new GoneQueue(), shard.now));
         TestShard copy = room.copy(directory);
         assertEquals("TARGET_NOT_FOUND", room.send(change("ann", "edit", 3_001, "x")));
         assertEquals(List.of("10001@10001 new"), folded(shard, ""));
@@ -135,6 +136,15 @@ final class ChangesTest {
         room.cleanUp();
 
         assertEquals(List.of("b", "c"), room.commands.texts());
+    }
+
+    @Test
+    void readersCannotPushMessagesOutOfALimitOfBytes() {
+        shard.policy(policy -> policy.setRetention(Retention.newBuilder().setBytesPerChannel(50)));
+        room.send(message("ann", "a"));
+        IntStream.range(0, 20).forEach(user -> room.send(change("u" + user, "read", 1, "")));
+
+        assertEquals(List.of("1@1 a"), folded(shard, ""));
     }
 
     @Test

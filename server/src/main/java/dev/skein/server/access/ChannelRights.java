@@ -264,7 +264,9 @@ public final class ChannelRights {
     }
 
     private @Nullable Error messageDenial(String channel, MessageBody message) {
-        Error denied = denial(ChangeRights.permission(message.getChange()), channel);
+        // A reader who could choose a marker's id could make another's publish a duplicate. The gateway makes its own.
+        boolean choosesId = gateway == null && !message.getMessageId().isEmpty();
+        Error denied = denial(choosesId ? PERMISSION_PUBLISH : ChangeRights.permission(message.getChange()), channel);
         denied = denied == null ? new ChangeRights(caller).maySend(channel, message) : denied;
         return denied == null && checksPayloads(channel) && ChangeKinds.hasPayload(message.getChange())
                 ? rules(channel).payloadProblem(message.getPayload())

@@ -87,7 +87,7 @@ public final class ChangeApplier implements LabelListener {
                     ? new ChangeRows(writes, head).original(label.target())
                     : null;
             if (target != null) {
-                gone.addAll(index.remove(head, List.of(target.message())));
+                gone.addAll(index.remove(head, List.of(target.message()), false));
                 deleted.add(new Deleted(head.channel(), target.message()));
             }
         }
@@ -99,31 +99,33 @@ public final class ChangeApplier implements LabelListener {
         if (from > last) {
             return;
         }
-        if (first <= head.firstReadable() && last - from >= Limits.DELETED_RANGE_MAX) {
-            // The earlier runs of a purge will be trimmed, in bounded steps.
+        boolean isPurge = first <= head.firstReadable();
+        if (isPurge && last - from >= Limits.DELETED_RANGE_MAX) {
+            // The earlier runs of a purge will be trimmed, in bounded steps. Until then, this row makes erasure wait.
             from = RunCursor.at(writes, head, last - Limits.DELETED_RANGE_MAX).firstSerial();
+            GoneQueue.add(writes, GoneQueue.of(head, from - 1, progress.logTime));
         }
         List<Located> messages = new ArrayList<>();
         ReadableMessages.forEach(
                 writes, head, from, last, part -> messages.addAll(Located.of(part.run(), part.first(), part.last())));
-        gone.addAll(index.remove(head, messages));
+        gone.addAll(index.remove(head, messages, isPurge));
     }
 
     /** Replicas may differ in the rows of a purged run, so its changes are left to the leader. */
     @Override
     public void trimmed(ChannelHead head, Run run) {
-        index.remove(head, Located.of(run, run.firstSerial(), run.lastSerial()));
+        index.remove(head, Located.of(run, run.firstSerial(), run.lastSerial()), true);
     }
 
     /** Hides what the entry has deleted, and the changes of the messages that its cleanup names. Its runs must be indexed. */
     public void endEntry(@Nullable Cleanup cleanup) {
         for (Deleted each : deleted) {
-            hide(channels.head(each.channel), List.of(each.message), GapCause.GAP_CAUSE_DELETED, false);
+            hide(channels.head(each.channel), List.of(each.message), false);
         }
         deleted.clear();
-        removeChanges(gone, Limits.REVISIONS_MAX);
+        removeChanges(gone, Limits.REVISIONS_MAX, false);
         if (cleanup != null) {
-            removeChanges(cleanup.getGoneList(), Math.min(Limits.REVISIONS_MAX, cleanup.getBudget()));
+            removeChanges(cleanup.getGoneList(), Math.min(Limits.REVISIONS_MAX, cleanup.getBudget()), true);
         }
     }
 
@@ -132,12 +134,13 @@ public final class ChangeApplier implements LabelListener {
         gone.clear();
     }
 
-    private void removeChanges(List<GoneMessage> messages, int budget) {
+    private void removeChanges(List<GoneMessage> messages, int budget, boolean named) {
         int left = budget;
         for (int i = 0; i < messages.size() && left > 0; i++) {
-            left -= removeChanges(
-                    channels.head(messages.get(i).getChannel()), messages.get(i).getSerial(), left);
-            if (left > 0) {
+            ChannelHead head = channels.head(messages.get(i).getChannel());
+            long serial = messages.get(i).getSerial();
+            left -= removeChanges(head, serial, left);
+            if (left > 0 && !(named && new ChangeRows(writes, head).awaitsTrim(serial))) {
                 GoneQueue.remove(writes, messages.get(i));
             }
         }
@@ -156,29 +159,27 @@ public final class ChangeApplier implements LabelListener {
         }
         changes.sort(Comparator.comparingLong(Located::serial));
         changes.forEach(change -> index.drop(rows, change));
-        GapCause why = whyGone(head, target);
-        // Retention is the cause only of a channel's beginning.
-        GapCause cause = why == GapCause.GAP_CAUSE_DELETED ? why : GapCause.GAP_CAUSE_EXPIRED;
+        boolean byRetention = isTrimmed(head, target);
         for (int from = 0, to = 1; to <= changes.size(); to++) {
             if (to == changes.size()
                     || changes.get(to).serial() != changes.get(to - 1).serial() + 1) {
-                hide(head, changes.subList(from, to), cause, why == GapCause.GAP_CAUSE_RETENTION);
+                hide(head, changes.subList(from, to), byRetention);
                 from = to;
             }
         }
         return changes.size();
     }
 
-    private GapCause whyGone(ChannelHead head, long serial) {
-        return Gaps.overlapping(writes, head, serial, serial, 1).stream()
-                .map(HistoryGap::getCause)
-                .findAny()
-                .orElse(serial < head.firstSerial ? GapCause.GAP_CAUSE_RETENTION : GapCause.GAP_CAUSE_EXPIRED);
+    private boolean isTrimmed(ChannelHead head, long serial) {
+        return serial < head.firstSerial
+                && Gaps.overlapping(writes, head, serial, serial, 1).stream()
+                        .allMatch(gap -> gap.getCause() == GapCause.GAP_CAUSE_RETENTION);
     }
 
-    private void hide(ChannelHead head, List<Located> adjacent, GapCause cause, boolean byRetention) {
+    /** The cause is always a deletion: readers take the other causes for a loss, and start again. */
+    private void hide(ChannelHead head, List<Located> adjacent, boolean byRetention) {
         Located first = adjacent.get(0);
-        HistoryGap gap = Gaps.of(first.serial(), first.serial() + adjacent.size() - 1, cause);
+        HistoryGap gap = Gaps.of(first.serial(), first.serial() + adjacent.size() - 1, GapCause.GAP_CAUSE_DELETED);
         deletions.hideLabelled(
                 head,
                 gap,

@@ -89,15 +89,16 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
     /**
      * Removes messages, given in serial order, and undoes what they did to earlier ones.
      *
+     * @param isPurge whether all earlier messages go too
      * @return those that may leave changes behind, which it has queued
      */
-    List<GoneMessage> remove(ChannelHead head, List<Located> messages) {
+    List<GoneMessage> remove(ChannelHead head, List<Located> messages, boolean isPurge) {
         ChangeRows rows = new ChangeRows(writes, head);
         List<GoneMessage> gone = new ArrayList<>();
         Set<Long> revised = new HashSet<>();
         for (Located message : messages) {
             Label label = message.label();
-            Original target = isFolded(label) ? rows.original(label.target()) : null;
+            Original target = isFolded(label) && !isPurge ? rows.original(label.target()) : null;
             if (!label.isChange()) {
                 removeOriginal(rows, message.serial()).ifPresent(gone::add);
             } else if (target != null && ChangeKinds.isReaction(label.kind())) {
@@ -107,7 +108,7 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
                 save(rows, target);
             } else {
                 drop(rows, message);
-                if (target != null) {
+                if (target != null && !revised.contains(label.target()) && !unrevise(rows, target, message)) {
                     revised.add(label.target());
                 }
             }
@@ -138,6 +139,21 @@ public record ChangeIndex(PendingWrites writes, Progress progress) {
         GoneMessage gone = GoneQueue.of(rows.head(), serial, progress.logTime);
         GoneQueue.add(writes, gone);
         return Optional.of(gone);
+    }
+
+    /** Takes a dropped edit or append out of its message. False for the last edit, which needs all of them again. */
+    private boolean unrevise(ChangeRows rows, Original target, Located dropped) {
+        long content = target.content().serial();
+        if (dropped.serial() == content) {
+            return false;
+        }
+        target.revisions--;
+        target.appendedBytes -= dropped.serial() > content ? dropped.label().payloadBytes() : 0;
+        if (dropped.serial() == target.version) {
+            target.version = rows.version(target.message().serial());
+        }
+        save(rows, target);
+        return true;
     }
 
     private void refold(ChangeRows rows, Original original) {

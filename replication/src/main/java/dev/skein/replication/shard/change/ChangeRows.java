@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.replication.shard.channel.ChannelHead;
 import dev.skein.replication.shard.channel.Label;
+import dev.skein.replication.shard.channel.RunCursor;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.StateBrokenException;
@@ -51,6 +52,19 @@ public record ChangeRows(StoreReader state, ChannelHead head) {
         return list(
                 state.ascending(byTarget(target, REVISIONS, after + 1), byTarget(target, REVISIONS, -1)),
                 Integer.MAX_VALUE);
+    }
+
+    /** The serial of a readable message's last edit or append, or else its own. */
+    long version(long target) {
+        Located last = first(state.descending(byTarget(target, REVISIONS, 0), byTarget(target, REVISIONS, -1)));
+        return last == null ? target : last.serial();
+    }
+
+    /** Whether a serial's run is purged and not yet trimmed, so that its messages may not be queued yet. */
+    boolean awaitsTrim(long serial) {
+        return head.retains(serial)
+                && serial < head.firstReadable()
+                && RunCursor.at(state, head, serial).lastSerial() < head.firstReadable();
     }
 
     /** Any change that names a reaction which a readable message has. */

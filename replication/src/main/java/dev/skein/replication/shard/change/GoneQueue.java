@@ -33,12 +33,13 @@ public final class GoneQueue {
         return find(view, millis, NAMED_MAX, any -> true);
     }
 
-    /** Whether a message that was gone by a log time still has readable changes. */
+    /** Whether a message that was gone by a log time may still have readable changes. */
     public boolean hasOrphans(StoreReader view, long millis) {
         Progress progress = Progress.of(view);
-        return !find(view, millis, 1, gone -> !new ChangeRows(view, ChannelHead.of(view, progress, gone.getChannel()))
-                        .changes(gone.getSerial(), 1)
-                        .isEmpty())
+        return !find(view, millis, 1, gone -> {
+                    ChangeRows rows = new ChangeRows(view, ChannelHead.of(view, progress, gone.getChannel()));
+                    return !rows.changes(gone.getSerial(), 1).isEmpty() || rows.awaitsTrim(gone.getSerial());
+                })
                 .isEmpty();
     }
 

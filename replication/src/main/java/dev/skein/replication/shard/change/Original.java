@@ -16,7 +16,7 @@ public final class Original {
     private final Map<Long, Long> reactions = new TreeMap<>();
 
     private @Nullable Located edit;
-    private long version;
+    long version;
 
     /** Edits and appends. */
     int revisions;

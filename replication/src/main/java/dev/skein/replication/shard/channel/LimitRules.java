@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * <p>From feature level 7 on, only readable messages count. In a channel without gaps and times to live, those are all
  * retained ones. Any other channel keeps a {@link Tally}, which grows in bounded steps. It never counts too much, so
  * trimming by an unfinished tally is late but never wrong. An empty tally is therefore a valid start for data of an
- * earlier level, a restore, a new policy or a large deletion. Changes count as bytes, but not as messages.
+ * earlier level, a restore, a new policy or a large deletion. Changes count only as bytes, and read markers not at all.
  */
 public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits limits) {
 
@@ -154,6 +154,6 @@ public record LimitRules(StoreReader state, ShardPolicy policy, ChannelLimits li
     }
 
     private long bytes(Stretch stretch) {
-        return limits.bytesMax() == 0 ? 0 : stretch.run().bytes(stretch.first(), stretch.last());
+        return limits.bytesMax() == 0 ? 0 : stretch.bytes();
     }
 }

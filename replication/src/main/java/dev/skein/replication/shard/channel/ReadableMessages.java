@@ -1,5 +1,6 @@
 package dev.skein.replication.shard.channel;
 
+import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.store.StoreReader;
 import java.util.ArrayList;
@@ -39,6 +40,19 @@ public final class ReadableMessages {
                             .filter(serial -> !labels.get((int) (serial - run.firstSerial()))
                                     .isChange())
                             .count();
+        }
+
+        /** Of their bodies, without read markers: readers must not push messages out. */
+        long bytes() {
+            List<Label> labels = run.details().labels();
+            return labels.isEmpty()
+                    ? run.bytes(first, last)
+                    : LongStream.rangeClosed(first, last)
+                            .filter(serial -> labels.get((int) (serial - run.firstSerial()))
+                                            .kind()
+                                    != ChangeKind.CHANGE_KIND_READ)
+                            .map(serial -> run.bytes(serial, serial))
+                            .sum();
         }
 
         /** Splits it into parts whose messages expire together. */

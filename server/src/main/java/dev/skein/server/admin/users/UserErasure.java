@@ -25,6 +25,7 @@ import dev.skein.proto.replication.v1.EraseOnNodeRequest;
 import dev.skein.proto.replication.v1.UserErasureCursor;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
+import dev.skein.replication.control.RevocationRules;
 import dev.skein.server.access.Caller;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.messaging.MessagingServices;
@@ -54,7 +55,9 @@ public final class UserErasure {
             "backups that were made before now",
             "copies that subscribers, webhooks and consumer groups have received",
             "dead letters whose originals retention had already removed",
-            "messages without this author, such as those that a service published without `user`",
+            "messages that name no author: from services, deletion notices, and gRPC without changes or a hook",
+            "edits that the user made as a moderator, until their messages are deleted",
+            "namespaces deleted in the last 10 minutes, which nodes erase by themselves",
             "channel names, message ids, and hashes of the name and of reactions in the index",
             "the name in the audit log, the list of revoked tokens and the nodes' own log output",
             "the disks of removed nodes, and blocks that the file system or the device has freed");
@@ -155,10 +158,7 @@ public final class UserErasure {
                 .build();
         Set<NodeId> nodes = new TreeSet<>(parts.messaging.shards().members());
         nodes.addAll(parts.messaging.parts().neighbours().gateways().keySet());
-        return parts.control
-                .propose(ControlCommand.newBuilder()
-                        .setRevokeTokens(TokenRevocation.newBuilder().setSubject(user)))
-                .thenCompose(revoked -> parts.messaging
+        return revoke().thenCompose(revoked -> parts.messaging
                         .calls()
                         .atEach(
                                 nodes,
@@ -169,6 +169,16 @@ public final class UserErasure {
                         .filter(node -> !told.byNode().containsKey(node.value()))
                         .forEach(node -> cursor.addNotReached(
                                 "sessions without a token at node " + node + ", which was unreachable")));
+    }
+
+    private CompletableFuture<Void> revoke() {
+        TokenRevocation all = TokenRevocation.newBuilder().setSubject(user).build();
+        String problem = RevocationRules.problem(all);
+        if (problem != null) {
+            cursor.addNotReached("tokens, which cannot be revoked for this name: " + problem);
+            return CompletableFuture.completedFuture(null);
+        }
+        return parts.control.propose(ControlCommand.newBuilder().setRevokeTokens(all));
     }
 
     private CompletableFuture<EraseUserResponse> search() {

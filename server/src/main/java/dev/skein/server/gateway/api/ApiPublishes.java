@@ -170,7 +170,7 @@ final class ApiPublishes {
         if (request.hasChange()) {
             body.setChange(ApiChanges.parse(request.getChange()));
         }
-        if (!request.getSkipHistory()) {
+        if (!request.getSkipHistory() && !ChangeKinds.isMarker(body.getChange())) {
             // One of its own lets it be sent again while a leader changes.
             body.setMessageId(
                     request.getIdempotencyKey().isEmpty() ? UUID.randomUUID().toString() : request.getIdempotencyKey());
