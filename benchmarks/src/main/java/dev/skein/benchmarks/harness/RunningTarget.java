@@ -1,5 +1,6 @@
 package dev.skein.benchmarks.harness;
 
+import dev.skein.client.SkeinClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +84,11 @@ public interface RunningTarget extends AutoCloseable {
         }
         client.close();
         throw new UnsupportedOperationException("no rooms");
+    }
+
+    /** For what only Skein does. */
+    default SkeinClient connectSkein() {
+        throw new UnsupportedOperationException("not Skein");
     }
 
     /** Has every replica take a snapshot, and returns how many did; 0 if the system has no such request. */

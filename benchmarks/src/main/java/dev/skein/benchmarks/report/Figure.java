@@ -23,6 +23,12 @@ public enum Figure {
     P99_BY_QUIET("p99ByQuiet", "p99/without", 2, false),
     EXPIRY_SECONDS("expirySeconds", "expiry s", 0, false),
     PAGE_BY_PUBLISH("pageByPublish", "page/publish", 2, false),
+    /** The median time of a folded page by that of a plain one. */
+    FOLDED_BY_PLAIN("foldedByPlain", "folded/plain", 2, false),
+    /** The same with ten times the changes, with very many reactions, and with appends, each by that folded page. */
+    TENFOLD_BY_FOLDED("tenfoldByFolded", "10x/folded", 2, false),
+    POPULAR_BY_FOLDED("popularByFolded", "popular/folded", 2, false),
+    STREAMING_BY_FOLDED("streamingByFolded", "streaming/folded", 2, false),
     /** Bytes that all servers read, from files and sockets, for each byte of payload in a page. */
     BYTES_READ("bytesReadPerPayloadByte", "read/B", 1, false),
     /** Snapshots of replicas that the workload requested, and that were taken during the run. */

@@ -105,6 +105,11 @@ final class RunningSkein implements RunningGateways {
                 .build());
     }
 
+    @Override
+    public SkeinClient connectSkein() {
+        return builder().build();
+    }
+
     private SkeinClientBuilder builder() {
         return builder(endpoints);
     }

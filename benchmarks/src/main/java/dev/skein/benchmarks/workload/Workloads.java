@@ -22,6 +22,7 @@ public final class Workloads {
             new Channels(),
             new Rooms(),
             new Pages(),
+            new FoldedPages(),
             new MassExpiry(),
             Throughput.slowDisk(),
             new Overload(),
