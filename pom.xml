@@ -32,7 +32,6 @@
     <module>system-tests</module>
     <module>benchmarks</module>
     <module>testkit</module>
-    <module>examples/chat</module>
     <module>examples/spring-boot</module>
     <!-- Last, because it checks the classes of all others. -->
     <module>compatibility</module>

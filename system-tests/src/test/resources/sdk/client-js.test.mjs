@@ -145,3 +145,55 @@ test('a webhook is verified and names the author', async (t) => {
   assert.deepEqual([text, author.user, author.info], ['"é"', 'ann', '{"name":"ANN"}']);
   assert.throws(() => verifyWebhook(webhookSecret, request.headers, `${body} `), { code: 101 });
 });
+
+const inRooms = (t, user, region) => connect(t, user, {
+  region, token: () => signer.connectionToken({ user, allow: { 'rooms:*': allow['default:*'] } }),
+});
+
+test('a refused change does not disturb the messages behind it', async (t) => {
+  const [ann, bob] = [inRooms(t, 'ann', 'us'), inRooms(t, 'bob', 'eu')];
+  const { serial } = await ann.publish('rooms:a', 'a');
+  const room = await bob.openRoom('rooms:a', { user: 'bob' });
+
+  const outcomes = await Promise.allSettled([
+    room.edit(serial, 'mine'), room.react(serial, '+'), room.react(99, '+'), room.react(serial, '+'), room.send('b'),
+    room.edit(3, 'c', { expectedVersion: 2 }), room.append(3, 'd', { expectedVersion: 3 }), room.markRead(serial),
+  ]);
+
+  const results = outcomes.map(({ value, reason }) => value?.serial ?? reason?.code);
+  assert.deepEqual(results, [193, 2, 192, 2, 3, 194, 4, undefined]);
+  await eventually(() => room.read === serial);
+  assert.deepEqual(room.messages, (await api.foldedHistory('rooms:a', { user: 'bob' })).messages);
+  assert.deepEqual((await bob.unread(['rooms:a', 'rooms:none'])).map(({ read }) => read), [1, 0]);
+  assert.equal((await api.unread('ann', ['rooms:a']))[0].count, 1);
+});
+
+test('a late reader gets the text so far, then the rest, also in a page that it loads later', async (t) => {
+  const { serial: target } = await api.publish('rooms:b', 0, { user: 'bot' });
+  await api.publish('rooms:b', 'newer');
+  const ann = inRooms(t, 'ann', 'eu');
+  let opening;
+  let sent = 0;
+  let loaded = false;
+  for (let left = 10; left > 0; left -= loaded ? 1 : 0) {
+    await api.change('rooms:b', { kind: 'append', target }, { data: ++sent, user: 'bot' });
+    opening ??= ann.openRoom('rooms:b', { user: 'ann', limit: 1 })
+      .then((room) => room.loadOlder().then(() => room)).finally(() => (loaded = true));
+  }
+  const room = await opening;
+
+  await eventually(() => room.messages[0].appends.at(-1) === sent);
+  assert.deepEqual(room.messages[0].appends, Array.from({ length: sent }, (_, i) => i + 1));
+});
+
+test('erasing a user takes their messages out of an open room', async (t) => {
+  await api.publish('rooms:c', 'gone', { user: 'zoe' });
+  const room = await inRooms(t, 'ann', 'us').openRoom('rooms:c', { user: 'ann' });
+  await eventually(() => room.messages.length === 1);
+
+  let last = (await api.eraseUser('zoe').next()).value;
+  for await (last of api.eraseUser('zoe', last.cursor));
+
+  assert.match(last.notReached.join(), /backups/);
+  await eventually(() => room.messages.length === 0);
+});

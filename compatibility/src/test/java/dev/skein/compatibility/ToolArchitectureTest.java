@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The rules of {@code ArchitectureTest} that also bind the modules which are built after it. */
 class ToolArchitectureTest {
     private static final List<String> MODULES =
-            List.of("system-tests", "benchmarks", "testkit", "compatibility", "examples/chat", "examples/spring-boot");
+            List.of("system-tests", "benchmarks", "testkit", "compatibility", "examples/spring-boot");
 
     @Test
     void theToolsHaveNoCycleAndUseNoInternalsOfReplication() {

@@ -1,5 +1,10 @@
 package dev.skein.local.command;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.skein.core.Checks;
+import dev.skein.core.text.TextFiles;
 import dev.skein.local.launch.ClusterDirectory;
 import dev.skein.local.launch.ClusterPlan;
 import dev.skein.local.launch.ClusterState;
@@ -9,9 +14,11 @@ import dev.skein.local.launch.NamespacePlan;
 import dev.skein.local.launch.NodeLaunch;
 import dev.skein.local.process.Ports;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -31,6 +38,7 @@ final class UpCommand implements Callable<Integer> {
     private static final List<String> REGIONS = List.of("us", "eu", "ap");
     private static final int ZONES = 3;
     private static final int SHARDS = 24;
+    private static final int CONFIG_BYTES_MAX = 1 << 20;
 
     /** The first node's client port is then the one that clients try by default. */
     private static final int STANDARD_PORT = 7_196;
@@ -68,6 +76,12 @@ final class UpCommand implements Callable<Integer> {
 
     @Option(names = "--java-opt", paramLabel = "FLAG", description = "One more JVM flag for every node; repeatable.")
     private @Nullable List<String> javaOptions;
+
+    @Option(
+            names = "--node-config",
+            paramLabel = "FILE",
+            description = "YAML with more keys for the node: part of every node, such as access and edge.hooks.")
+    private @Nullable Path nodeConfig;
 
     @Option(
             names = "--node-main",
@@ -141,7 +155,25 @@ final class UpCommand implements Callable<Integer> {
 
     private NodeLaunch launch(NodeLaunch from) {
         NodeLaunch launch = heapMegabytes == null ? from : from.withHeapMegabytes(heapMegabytes);
+        launch = nodeConfig == null ? launch : launch.withNodeSettings(settings(nodeConfig));
         launch = nodeMain == null ? launch : launch.withMain(nodeMain);
         return javaOptions == null ? launch : launch.withMoreJvmFlags(javaOptions);
+    }
+
+    private static Map<String, Object> settings(Path file) {
+        try {
+            Map<String, Object> keys =
+                    new YAMLMapper().readValue(TextFiles.read(file, CONFIG_BYTES_MAX), new TypeReference<>() {});
+            Checks.check(keys != null && !keys.containsValue(null), "--node-config", file, "keys that have values");
+            return keys;
+        } catch (JsonProcessingException malformed) {
+            // The parser's text would quote the file, which may hold secrets.
+            String line = malformed.getLocation() == null
+                    ? ""
+                    : ", line " + malformed.getLocation().getLineNr();
+            throw new IllegalArgumentException(Checks.text("--node-config", file + line, "a YAML mapping"), malformed);
+        } catch (IOException unreadable) {
+            throw new IllegalArgumentException("--node-config: " + unreadable.getMessage(), unreadable);
+        }
     }
 }

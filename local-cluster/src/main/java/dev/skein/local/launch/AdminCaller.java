@@ -1,5 +1,8 @@
 package dev.skein.local.launch;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.skein.core.text.TextFiles;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.DrainRequest;
 import dev.skein.proto.admin.v1.DrainResponse;
@@ -11,23 +14,43 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Asks one node's Admin service, past the WAN emulator. */
 final class AdminCaller implements AutoCloseable {
 
     private static final long TIMEOUT_SECONDS = 3;
+    private static final int KEY_BYTES_MAX = 4_096;
     private static final int ANSWER_BYTES_MAX = 16 << 20;
 
     private final ManagedChannel channel;
 
     AdminCaller(String endpoint) {
+        this(endpoint, new Metadata());
+    }
+
+    /** With the cluster's own credential, if its nodes control access. */
+    AdminCaller(String endpoint, ClusterPlan plan) throws IOException {
+        this(
+                endpoint,
+                credential(new ObjectMapper()
+                        .<JsonNode>valueToTree(plan.launch().nodeSettings())
+                        .path("access")));
+    }
+
+    private AdminCaller(String endpoint, Metadata headers) {
         this.channel = NettyChannelBuilder.forTarget(endpoint)
                 .proxyDetector(address -> null)
                 .maxInboundMessageSize(ANSWER_BYTES_MAX)
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .usePlaintext()
                 .build();
     }
@@ -50,6 +73,21 @@ final class AdminCaller implements AutoCloseable {
                 return next.newCall(method, options.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
             }
         });
+    }
+
+    /** The root key, or else the first configured key that the client port accepts. */
+    private static Metadata credential(JsonNode access) throws IOException {
+        Optional<String> key = access.has("rootKey")
+                ? Optional.of(TextFiles.read(Path.of(access.get("rootKey").asText()), KEY_BYTES_MAX))
+                : access.path("apiKeys")
+                        .valueStream()
+                        .filter(each -> each.path("clientPort").asBoolean())
+                        .map(each -> each.path("key").asText())
+                        .findFirst();
+        Metadata headers = new Metadata();
+        key.ifPresent(secret -> headers.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "apikey " + secret.strip()));
+        return headers;
     }
 
     private AdminGrpc.AdminBlockingStub stub() {

@@ -40,7 +40,8 @@ public final class AnyNode {
         String last = "no node is up";
         do {
             for (NodeRecord node : order(directory.require())) {
-                try (AdminCaller caller = new AdminCaller(node.client())) {
+                try (AdminCaller caller =
+                        new AdminCaller(node.client(), directory.require().plan())) {
                     return request.apply(caller.channel(CALL_TIMEOUT));
                 } catch (StatusRuntimeException e) {
                     if (!TRANSIENT.contains(e.getStatus().getCode())) {

@@ -169,8 +169,18 @@ public final class Layout {
                     "edge",
                     Map.of("listen", node.edge(), "origins", List.of("http://127.0.0.1:*", "http://localhost:*")));
         }
-        part.putAll(state.plan().launch().nodeSettings());
+        state.plan().launch().nodeSettings().forEach((key, value) -> part.merge(key, value, Layout::overlay));
         return part;
+    }
+
+    /** Settings for {@code edge} keep each node's own address. */
+    private static Object overlay(Object standard, Object given) {
+        if (standard instanceof Map<?, ?> keys && given instanceof Map<?, ?> more) {
+            Map<Object, Object> all = new LinkedHashMap<>(keys);
+            all.putAll(more);
+            return all;
+        }
+        return given;
     }
 
     private static WanPlan wanPlan(ClusterState state) {

@@ -336,7 +336,7 @@ public final class LocalCluster implements AutoCloseable {
     public Optional<StatusResponse> statusOf(String node, boolean shards) throws IOException {
         for (NodeRecord record : records(List.of(node))) {
             if (record.isServing()) {
-                try (AdminCaller admin = new AdminCaller(record.client())) {
+                try (AdminCaller admin = new AdminCaller(record.client(), state().plan())) {
                     return Optional.of(admin.status(shards));
                 } catch (StatusRuntimeException e) {
                     LOG.debug("no status from {}: {}", node, e.getStatus());

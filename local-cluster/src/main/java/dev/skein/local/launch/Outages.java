@@ -101,7 +101,8 @@ final class Outages {
 
     private void drain(List<NodeRecord> nodes, boolean undo) throws IOException {
         for (NodeRecord node : nodes) {
-            try (AdminCaller admin = new AdminCaller(node.client())) {
+            try (AdminCaller admin =
+                    new AdminCaller(node.client(), directory.require().plan())) {
                 var answer = admin.drain(undo);
                 progress.say("  " + node.id() + (undo ? " is no longer drained" : " drains") + ": "
                         + answer.getShardsLed() + " shards led, " + answer.getSessions() + " sessions");

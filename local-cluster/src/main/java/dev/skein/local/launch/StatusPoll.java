@@ -30,7 +30,7 @@ final class StatusPoll {
         order.sort(Comparator.comparing(state::isPartitioned).thenComparing(NodeRecord::gateway));
         String last = "no node is up";
         for (NodeRecord node : order) {
-            try (AdminCaller admin = new AdminCaller(node.client())) {
+            try (AdminCaller admin = new AdminCaller(node.client(), state.plan())) {
                 return admin.status(shards);
             } catch (StatusRuntimeException e) {
                 last = node.id() + ": " + e.getStatus();

@@ -22,10 +22,13 @@ import java.util.Objects;
 record ChangeSteps(Nodes nodes, Model model, MessageSteps messages) {
     void change(Operation.ChangeMessage step) {
         Fold fold = new Fold(model.channel(step.channel()), step.user());
-        List<Fold.Line> lines = fold.lines();
-        if (!model.hasChanges(step.channel()) || lines.isEmpty()) {
+        if (!model.hasChanges(step.channel())) {
             return;
         }
+        if (fold.lines().isEmpty()) {
+            messages.publish(new Operation.Publish(step.via(), step.channel(), 3, "", step.ago(), false));
+        }
+        List<Fold.Line> lines = fold.lines();
         Fold.Line line = lines.get(Math.max(0, lines.size() - 1 - step.ago()));
         Item target = Objects.requireNonNull(fold.channel().readable().get(line.serial()));
         Change change = changeOf(step.kind(), line);

@@ -46,7 +46,7 @@ final class Generator {
         offer(1, () -> new Operation.ReplaceNode(pick(Site.VOTERS)));
         choices.addAll(Collections.nCopies(random.nextInt(4), this::outage));
         if (changes) {
-            offer(36, this::change);
+            offer(24, this::change);
             offer(2, () -> new Operation.EraseUser(site(), pick(Fold.USERS)));
         }
     }

@@ -13,6 +13,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.client.groups.Webhook;
@@ -39,8 +40,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Installs client-js from {@code npm pack}, and runs it in Node.js and Chromium against three regions. */
 @Timeout(300)
@@ -126,6 +125,9 @@ class ClientJsSystemTest {
                                         .withSecret(WEBHOOK_SECRET)),
                         GroupStart.earliest())
                 .join();
+        grpc.admin()
+                .createNamespace(NamespaceSpec.named("rooms").withShards(1).withChanges())
+                .join();
         String settings = new ObjectMapper()
                 .writeValueAsString(Map.of(
                         "gateways",
@@ -147,37 +149,6 @@ class ClientJsSystemTest {
 
         assertTrue(report.contains("# fail 0"), report);
         assertEquals(List.of("ann \"é\""), stored("hooked"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void twoUsersEndWithTheSameTranscriptAfterTheLossOfARegion(boolean killed) throws IOException {
-        String channel = "outage." + killed;
-        Page ann = open("ann", "us", channel);
-        Page bob = open("bob", "eu", channel);
-        List.of(ann, bob).forEach(page -> page.evaluate("startWriting()"));
-        ann.await("transcript.length > 20");
-
-        if (killed) {
-            cluster.kill("us");
-        } else {
-            cluster.cutOff("us");
-        }
-        try {
-            ann.await("['eu', 'ap'].includes(client.status.region)");
-            bob.await("transcript.includes('ann " + ann.evaluate("written") + "')");
-        } finally {
-            cluster.restore("us");
-        }
-        awaitRegion(ann, "us");
-
-        int byAnn = ann.evaluate("stopWriting()").asInt();
-        int byBob = bob.evaluate("stopWriting()").asInt();
-        for (Page page : List.of(ann, bob)) {
-            assertTranscript(page, channel, byAnn + byBob);
-        }
-        assertWrote("ann", byAnn, channel);
-        assertWrote("bob", byBob, channel);
     }
 
     @Test

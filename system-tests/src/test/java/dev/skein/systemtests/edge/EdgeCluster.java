@@ -103,9 +103,4 @@ final class EdgeCluster implements AutoCloseable {
             });
         }
     }
-
-    /** Cuts a region off from the others. Browsers still reach it. */
-    void cutOff(String region) throws IOException {
-        processes.partition(PlaceName.region(region));
-    }
 }

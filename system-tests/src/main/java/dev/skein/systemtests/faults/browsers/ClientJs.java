@@ -19,9 +19,17 @@ public final class ClientJs {
 
     /** Returns the directory. */
     public static Path build(Path directory) throws IOException, InterruptedException {
+        install("client-js", SOURCES, directory);
+        run(directory, "npm", "run", "build");
+        return directory;
+    }
+
+    /** Copies the files of one of the checkout's npm packages, and installs its dependencies. */
+    public static void install(String name, List<String> sources, Path directory)
+            throws IOException, InterruptedException {
         // Tests run in their module's directory.
-        Path checkout = Path.of(System.getenv().getOrDefault("SKEIN_ROOT", ".."), "client-js");
-        for (String source : SOURCES) {
+        Path checkout = Path.of(System.getenv().getOrDefault("SKEIN_ROOT", ".."), name);
+        for (String source : sources) {
             try (Stream<Path> files = Files.walk(checkout.resolve(source))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     Path copy = directory.resolve(checkout.relativize(file));
@@ -31,8 +39,6 @@ public final class ClientJs {
             }
         }
         run(directory, "npm", "ci", "--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund");
-        run(directory, "npm", "run", "build");
-        return directory;
     }
 
     /** Returns a command's output, or throws it if the command fails. */

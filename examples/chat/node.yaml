@@ -1,0 +1,12 @@
+# What the chat needs in the `node:` part of every Skein node.
+access:
+  # With `holders: users`, private rooms and the hook also apply at the gRPC port.
+  tokens: {secret: '${SKEIN_TOKEN_SECRET}', audience: skein, holders: users}
+  apiKeys:
+    - {name: operator, key: '${SKEIN_OPERATOR_KEY}', clientPort: true}
+    - {name: backend, key: '${SKEIN_API_KEY}', allow: ['publish=chat:*']}
+edge:
+  hooks:
+    - {event: publish, endpoint: 'http://127.0.0.1:${PORT}/hooks/publish', channels: 'chat:*'}
+webhooks:
+  allow: ['http://127.0.0.1:${PORT}/hooks/']

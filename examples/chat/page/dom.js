@@ -1,0 +1,28 @@
+export const byId = (id) => document.getElementById(id);
+
+/** Children that are strings become text nodes, so what users write is never markup. */
+export function element(tag, properties, ...children) {
+  const node = Object.assign(document.createElement(tag), properties);
+  node.append(...children.filter(Boolean));
+  return node;
+}
+
+export function showError({ message, outcomeUnknown }) {
+  const textContent = outcomeUnknown ? `This may or may not have been sent: ${message}` : message;
+  Object.assign(byId('error'), { textContent, hidden: false, onclick: hideError });
+}
+
+export function hideError() {
+  byId('error').hidden = true;
+}
+
+/** Runs an action after a delay, once for all calls in between. */
+export function coalesced(delayMs, action) {
+  let timer;
+  return () => {
+    timer ??= setTimeout(() => {
+      timer = undefined;
+      action();
+    }, delayMs);
+  };
+}

@@ -1,0 +1,27 @@
+// The publish hook. The gateway asks it about every message, edit and reaction of a user, and stores what it returns.
+// It has no side effects, so it need not authenticate the gateway. One that has some should check `staticHeaders`.
+import { REACTIONS, TEXT_LENGTH_MAX } from '../rules.js';
+
+/** Codes from 400 to 1999 belong to the application, and reach the browser with their text. */
+const refusal = (message) => ({ error: { code: 1_000, message } });
+const approval = (data) => ({ result: { data } });
+
+export function review({ data, change, ephemeral }) {
+  if (ephemeral) return approval({ typing: true });
+  switch (change?.kind) {
+    case undefined:
+    case 'edit':
+      return reviewText(typeof data?.text === 'string' ? data.text.trim() : '');
+    case 'append':
+      return refusal('Only the bot can append.');
+    case 'react':
+      return REACTIONS.includes(change.reaction) ? approval() : refusal('This reaction is not available.');
+    default:
+      return approval();
+  }
+}
+
+function reviewText(text) {
+  if (text === '' || text.length > TEXT_LENGTH_MAX) return refusal(`Write 1 to ${TEXT_LENGTH_MAX} characters.`);
+  return approval({ text: text.replace(/\b(darn|heck)\b/gi, '****') });
+}
