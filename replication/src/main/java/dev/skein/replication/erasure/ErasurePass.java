@@ -30,6 +30,7 @@ final class ErasurePass {
     private final String user;
     private final Map<String, ReplicaErasure> erasures = new HashMap<>();
     private @Nullable CompletableFuture<Void> control;
+    private @Nullable CompletableFuture<Void> storeRewrite;
 
     // What is left of each phase; null before it has begun.
     private @Nullable Set<String> groups;
@@ -60,6 +61,13 @@ final class ErasurePass {
         return new ErasurePass(site, scope, Optional.empty(), needsControl, user);
     }
 
+    /** A pass that only waits until the store's files are rewritten. */
+    static ErasurePass ofStore(ErasureSite site, CompletableFuture<Void> rewrite) {
+        ErasurePass pass = hurried(site, group -> false, false, "");
+        pass.storeRewrite = rewrite;
+        return pass;
+    }
+
     /** Empty once the pass is finished. */
     List<PendingErasure> pending() {
         return pending;
@@ -84,6 +92,12 @@ final class ErasurePass {
 
     /** Does a bounded piece of work. Returns whether the next can follow at once. */
     boolean step() {
+        if (storeRewrite != null) {
+            pending = storeRewrite.isDone()
+                    ? List.of()
+                    : List.of(ofNode("compacting the store, which waits for free disk space and for running backups"));
+            return false;
+        }
         if (needsControl && !isControlConfirmed()) {
             pending = List.of(ofNode("waiting for the control group's leader"));
             return false;

@@ -17,6 +17,7 @@ import dev.skein.replication.nodelog.RecordCopies;
 import dev.skein.replication.nodelog.datadir.NodeStorage;
 import dev.skein.replication.nodelog.segmented.SegmentedNodeLog;
 import dev.skein.replication.shard.ShardMachine;
+import dev.skein.replication.store.StoreRewrites;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -41,6 +42,7 @@ public final class NodeEraser implements AutoCloseable {
     private final ErasureSite site;
     private final ScheduledPasses scheduled;
     private final HurriedPasses hurried;
+    private final StoreRewrites rewrites;
     private final Thread thread;
     private volatile boolean closed;
 
@@ -49,7 +51,9 @@ public final class NodeEraser implements AutoCloseable {
             NodeStorage storage,
             SegmentedNodeLog log,
             DiskFitness disk,
-            ControlGroup control) {
+            ControlGroup control,
+            StoreRewrites rewrites) {
+        this.rewrites = rewrites;
         this.log = log;
         this.storage = storage;
         this.disk = disk;
@@ -96,8 +100,10 @@ public final class NodeEraser implements AutoCloseable {
         }
         List<PendingErasure> pending = hurried.poll(
                 request,
-                () -> ErasurePass.hurried(
-                        site, group -> covers(request, group), !request.hasShard(), request.getUser()));
+                () -> request.getNamespace().isEmpty()
+                        ? ErasurePass.ofStore(site, rewrites.request())
+                        : ErasurePass.hurried(
+                                site, group -> covers(request, group), !request.hasShard(), request.getUser()));
         LockSupport.unpark(thread);
         return pending;
     }

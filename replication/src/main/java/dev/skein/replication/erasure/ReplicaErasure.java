@@ -69,11 +69,7 @@ final class ReplicaErasure {
             target = newTarget();
             trimsReleased = false;
         }
-        Step step = target.release() == 0 ? Step.DONE : work(target);
-        if (step.isDone() && !user.isEmpty()) {
-            replica.machine().erasure().compactPresence();
-        }
-        return step;
+        return target.release() == 0 ? Step.DONE : work(target);
     }
 
     private boolean isConfirmed() {

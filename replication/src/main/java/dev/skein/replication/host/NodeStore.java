@@ -6,6 +6,7 @@ import dev.skein.replication.nodelog.ScrubResult;
 import dev.skein.replication.store.RocksStore;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreException;
+import dev.skein.replication.store.StoreRewrites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ final class NodeStore implements AutoCloseable, Scrubber.Files {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStore.class);
 
     private final Path directory;
+    private final StoreRewrites rewrites = new StoreRewrites();
     private volatile RocksStore present;
 
     private NodeStore(Path directory, RocksStore present) {
@@ -56,6 +58,10 @@ final class NodeStore implements AutoCloseable, Scrubber.Files {
     /** The store until it is made anew. */
     RocksStore present() {
         return present;
+    }
+
+    StoreRewrites rewrites() {
+        return rewrites;
     }
 
     ShardStore of(ShardId shard) {

@@ -273,7 +273,12 @@ final class RunningNode {
 
     private NodeEraser startEraser(ControlGroup group, JRaftRuntime present) {
         NodeEraser started = new NodeEraser(
-                config, storage, requireNonNull(nodeLog, "node log"), requireNonNull(disk, "disk watch"), group);
+                config,
+                storage,
+                requireNonNull(nodeLog, "node log"),
+                requireNonNull(disk, "disk watch"),
+                group,
+                requireNonNull(store, "store").rewrites());
         requireNonNull(scrubber, "scrubber").ask(started.redacting(new PeerRecords(present.links(), this::sources)));
         started.start();
         eraser = started;

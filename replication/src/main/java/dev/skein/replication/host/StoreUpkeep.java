@@ -58,6 +58,7 @@ final class StoreUpkeep implements Runnable {
                 flushAgainNanos = restAfter(present::flush, FLUSH_REST);
                 flushedLogBytes = written;
             }
+            store.rewrites().serve(present, disk::hasRoomToMakeRoom);
             boolean due = !disk.hasRoom() || time.nanoTime() - compactAgainNanos >= 0;
             if (due && present.compactedBytes().stream().anyMatch(disk::hasRoomToMakeRoom)) {
                 compactAgainNanos = restAfter(present::compact, COMPACTION_REST);

@@ -170,12 +170,6 @@ final class GatheringShardStore implements ShardStore {
     }
 
     @Override
-    public void compact(byte[] from, byte[] to) {
-        flush();
-        store.compact(from, to);
-    }
-
-    @Override
     public synchronized StoreView view() {
         return new View();
     }

@@ -3,7 +3,6 @@ package dev.skein.replication.store;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -100,20 +99,6 @@ final class RocksShardStore implements ShardStore {
             db.flush(wait);
         } catch (RocksDBException e) {
             throw failures.of("flush failed", e);
-        } finally {
-            gate.leave();
-        }
-    }
-
-    @Override
-    public void compact(byte[] from, byte[] to) {
-        gate.enter();
-        try (CompactRangeOptions all = new CompactRangeOptions()) {
-            all.setExclusiveManualCompaction(false)
-                    .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
-            db.compactRange(db.getDefaultColumnFamily(), prefixed(from), prefixed(to), all);
-        } catch (RocksDBException e) {
-            throw failures.of("compaction failed", e);
         } finally {
             gate.leave();
         }

@@ -178,6 +178,17 @@ public final class RocksStore implements AutoCloseable {
         });
     }
 
+    /** RocksDB's number of the last write. */
+    long sequence() {
+        return inside(db::getLatestSequenceNumber);
+    }
+
+    /** Whether a view is open that does not see all writes up to a {@link #sequence}. */
+    boolean hasViewBefore(long sequence) {
+        long oldest = inside(() -> db.getLongProperty("rocksdb.oldest-snapshot-sequence"));
+        return oldest != 0 && oldest < sequence;
+    }
+
     /** Of one shard; fewer shards gather more each. */
     private long gatheredBytesMax() {
         long share = GATHERED_BYTES / Math.max(gathering.size(), 1);

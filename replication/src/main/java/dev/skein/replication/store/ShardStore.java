@@ -24,9 +24,6 @@ public interface ShardStore extends StoreReader {
     /** Makes everything written so far survive a crash; blocks for the disk. A store in memory has nothing to do. */
     default void persist() {}
 
-    /** Rewrites the files of a range without its removed rows, except those that an open view sees. Blocks. */
-    default void compact(byte[] from, byte[] to) {}
-
     /** The rows as they are now. */
     StoreView view();
 }

@@ -91,7 +91,7 @@ public final class ErasureService extends ErasureGrpc.ErasureImplBase {
     private CompletableFuture<EraseResponse> poll(EraseOnNodeRequest request) {
         ControlState state = replication.control();
         CompletableFuture<EraseResponse> own = askAll(state, request);
-        return letters.isNeeded() ? withLetters(state, request, own) : own;
+        return letters.isNeeded() && !request.getNamespace().isEmpty() ? withLetters(state, request, own) : own;
     }
 
     /** Erases the shards that have held the namespace's dead letters, once those have followed their originals. */

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.cli.SkeinCli;
+import dev.skein.client.Change;
+import dev.skein.client.OutgoingMessage;
+import dev.skein.client.SkeinClient;
 import dev.skein.server.SkeinServer;
 import java.io.File;
 import java.io.IOException;
@@ -18,6 +21,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +63,37 @@ class ErasureCommandIT {
         assertTrue(contains(data, "third-secret"));
         skein(0, "namespaces delete default --yes --wait");
         assertFalse(contains(data, "third-secret"));
+    }
+
+    @Test
+    void erasingAUserResumesWhenEveryNodeIsBack(@TempDir Path data) throws IOException {
+        SmallConfig config = new SmallConfig(data, "a", "b", "c");
+        nodes.addAll(config.startFounders());
+        eventually(() -> skein(0, "namespaces create chat --shards 1 --changes"));
+        try (SkeinClient client = SkeinClient.builder()
+                .endpoints(nodes.get(0).clientAddress().toString())
+                .build()) {
+            Stream.of(
+                            OutgoingMessage.of("draft-secret").withUser("ann"),
+                            OutgoingMessage.of("answer").withUser("bob"),
+                            OutgoingMessage.of("final-secret").withUser("ann").withChange(Change.edit(1)),
+                            OutgoingMessage.ofChange(Change.react(2, "nod-secret"))
+                                    .withUser("ann"))
+                    .forEach(message -> client.publish("chat:room", message).join());
+        }
+        String folded = skein(0, "history chat:room --folded --json");
+        assertTrue(folded.matches("(?s).*answer.*nod-secret.*final-secret.*") && !folded.contains("draft"), folded);
+        eventually(() -> assertTrue(contains(data.resolve("n2"), "nod-secret")));
+
+        nodes.remove(2).closeAtOnce();
+        String stopped = skein(1, "erase-user ann --yes --wait-timeout 1s");
+        Matcher resume = Pattern.compile("--resume \\S+").matcher(stopped);
+        assertTrue(stopped.contains("n2: unreachable") && resume.find(), stopped);
+
+        nodes.add(config.start(2, "c"));
+        assertTrue(skein(0, "erase-user ann --yes " + resume.group()).contains("erased on every node"));
+        assertFalse(contains(data, "-secret"));
+        assertTrue(skein(0, "history chat:room --folded").contains("answer"));
     }
 
     private static boolean contains(Path path, String text) {

@@ -133,12 +133,6 @@ public final class Erasure {
         return true;
     }
 
-    /** Drops former members from the store's files. Blocks for the disk. */
-    public void compactPresence() {
-        store.compact(Keys.start(Keys.MEMBERS), Keys.end(Keys.MEMBERS));
-        store.compact(Keys.start(Keys.MEMBER_USERS), Keys.end(Keys.MEMBER_USERS));
-    }
-
     static Cursor tasks(StoreReader view, long from) {
         return view.ascending(Keys.numbered(Keys.ERASURES, from), Keys.end(Keys.ERASURES));
     }

@@ -236,27 +236,29 @@ public final class UserErasure {
         }
     }
 
+    /** After the last namespace, each node compacts its store, which holds the rows of former members. */
     private CompletableFuture<EraseUserResponse> erase() {
         Namespace namespace = enterNamespace();
-        if (namespace == null) {
-            return CompletableFuture.completedFuture(progress(0)
-                    .clearCursor()
-                    .addAllNotReached(cursor.getNotReachedList())
-                    .addAllNotReached(NEVER_REACHED)
-                    .build());
-        }
         return parts.erase
                 .apply(EraseOnNodeRequest.newBuilder()
                         .setTicket(cursor.getTicket())
-                        .setNamespace(name(namespace))
+                        .setNamespace(namespace == null ? "" : name(namespace))
                         .setUser(user)
                         .build())
                 .thenApply(nodes -> {
-                    if (nodes.getPendingCount() == 0) {
-                        leaveNamespace();
+                    if (nodes.getPendingCount() > 0) {
+                        return progress(POLL_MILLIS)
+                                .addAllPending(nodes.getPendingList())
+                                .build();
                     }
-                    return progress(nodes.getPendingCount() == 0 ? 0 : POLL_MILLIS)
-                            .addAllPending(nodes.getPendingList())
+                    if (namespace != null) {
+                        leaveNamespace();
+                        return progress(0).build();
+                    }
+                    return progress(0)
+                            .clearCursor()
+                            .addAllNotReached(cursor.getNotReachedList())
+                            .addAllNotReached(NEVER_REACHED)
                             .build();
                 });
     }
