@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.Author;
 import dev.skein.client.Header;
 import dev.skein.client.Message;
 import dev.skein.client.Payload;
@@ -61,11 +62,25 @@ class OutputTest {
 
     @Test
     void jsonNamesTheAuthor() {
-        // A serialised ClientInfo.
+        Message plain = message(BINARY);
+        Author author = new Author("ann", "c", Payload.of("{}"), Payload.of(""));
         print(
                 StandardOutput.Kind.PIPE,
                 true,
-                message(BINARY, Header.of("skein-edge-info", "\012\003ann\022\001c\032\002{}")));
+                new Message(
+                        plain.channel(),
+                        plain.position(),
+                        1,
+                        plain.time(),
+                        false,
+                        Optional.empty(),
+                        Optional.empty(),
+                        0,
+                        List.of(),
+                        plain.payload(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(author)));
 
         String json = printed.toString(UTF_8);
         assertTrue(json.contains("\"author\":{\"user\":\"ann\",\"client\":\"c\",\"info\":\"{}\""), json);

@@ -29,6 +29,7 @@ class NamespaceBuildersTest {
                 .payload(PayloadFormat.JSON)
                 .regions(List.of("eu"))
                 .autoHome(true)
+                .changes(true)
                 .build();
 
         assertAllDiffer(NamespaceSpec.named("other"), spec);
@@ -51,6 +52,7 @@ class NamespaceBuildersTest {
                 .regions(List.of("eu"))
                 .retentionChange(RetentionChange.none().withLatestPerKey(true))
                 .presenceChange(PresenceChange.none().withMembersMax(3))
+                .enableChanges()
                 .build();
 
         assertAllDiffer(NamespaceChange.of("other"), change);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Fixed seeds, which together have every kind of operation. {@code scripts/model} runs fresh ones. */
 class ModelIT {
     private static final Seed LONG = new Seed(31_608, 40);
-    private static final Seed CHANGES = new Seed(8, 40);
+    private static final Seed CHANGES = new Seed(41, 40);
     private static final Seed SHORT = new Seed(553, 14);
 
     record Seed(long number, int steps) {

@@ -63,6 +63,7 @@ class WrongIdentityIT {
             "skein.admin.v1.Admin");
 
     static final Set<String> CLIENT_SERVICES = Set.of(
+            "skein.client.v1.Changes",
             "skein.client.v1.Consumers",
             "skein.client.v1.Messaging",
             "skein.client.v1.Patterns",

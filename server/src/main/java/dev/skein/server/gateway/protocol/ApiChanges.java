@@ -16,17 +16,11 @@ import dev.skein.proto.edge.v1.ApiPublication;
 import dev.skein.proto.edge.v1.ApiUnread;
 import dev.skein.proto.edge.v1.HookRequest;
 import dev.skein.proto.edge.v1.HookResult;
-import dev.skein.proto.edge.v1.Publication;
 import dev.skein.wire.ChangeKinds;
 import java.util.Base64;
 
 /** Changes, folded history and unread counts in the gateway's JSON. */
 public final class ApiChanges {
-    // Tags reach the application in every SDK; a new field of a publication would not.
-    private static final String KIND_TAG = "skein-edge-change";
-    private static final String TARGET_TAG = "skein-edge-target";
-    private static final String REACTION_TAG = "skein-edge-reaction";
-
     private ApiChanges() {}
 
     /** @throws IllegalArgumentException if the kind or the epoch is invalid */
@@ -72,15 +66,6 @@ public final class ApiChanges {
         return HookResult.newBuilder()
                 .setData(ChangeKinds.hasPayload(change) ? approval.getData() : ByteString.EMPTY)
                 .build();
-    }
-
-    static void tag(Change change, Publication.Builder publication) {
-        publication
-                .putTags(KIND_TAG, ChangeKinds.word(change.getKind()))
-                .putTags(TARGET_TAG, Long.toString(change.getTarget()));
-        if (!change.getReaction().isEmpty()) {
-            publication.putTags(REACTION_TAG, change.getReaction());
-        }
     }
 
     public static ApiFoldedHistoryResult page(FoldedHistoryResponse page) {

@@ -24,6 +24,11 @@ public final class Publications {
     /** A JSON client cannot receive an empty payload. */
     private static final ByteString NO_PAYLOAD = ByteString.copyFromUtf8("{}");
 
+    // Tags reach the application in every SDK; a new field of a publication would not.
+    private static final String KIND_TAG = "skein-edge-change";
+    private static final String TARGET_TAG = "skein-edge-target";
+    private static final String REACTION_TAG = "skein-edge-reaction";
+
     private Publications() {}
 
     /** A publication; all headers but the publisher's are its tags. */
@@ -43,7 +48,7 @@ public final class Publications {
             publication.getInfoBuilder().setUser(stored.getBody().getUser());
         }
         if (stored.getBody().hasChange()) {
-            ApiChanges.tag(stored.getBody().getChange(), publication);
+            tag(stored.getBody().getChange(), publication);
         }
         if (stored.getSerial() == 1) {
             publication.setEpoch(epoch(epoch));
@@ -159,5 +164,14 @@ public final class Publications {
     /** Why messages will never come, as clients without an SDK are told. */
     public static String word(GapCause cause) {
         return cause.name().substring("GAP_CAUSE_".length()).toLowerCase(Locale.ROOT);
+    }
+
+    private static void tag(Change change, Publication.Builder publication) {
+        publication
+                .putTags(KIND_TAG, ChangeKinds.word(change.getKind()))
+                .putTags(TARGET_TAG, Long.toString(change.getTarget()));
+        if (!change.getReaction().isEmpty()) {
+            publication.putTags(REACTION_TAG, change.getReaction());
+        }
     }
 }

@@ -32,7 +32,7 @@ class BodyCheckTest {
         MessageBody body = full();
         assertNull(wrong(body.toByteString()));
         assertNull(wrong(ByteString.EMPTY));
-        assertNull(wrong(body.toByteString().concat(bytes(0x32, 1, 'x')).concat(bytes(0x38, 7))));
+        assertNull(wrong(body.toByteString().concat(bytes(0x72, 1, 'x')).concat(bytes(0x78, 7))));
     }
 
     @Test
@@ -81,8 +81,8 @@ class BodyCheckTest {
                 bytes(0x20),
                 bytes(0x20, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01),
                 bytes(0x02, 0),
-                bytes(0x34),
-                bytes(0x33, 0x34),
+                bytes(0x74),
+                bytes(0x73, 0x74),
                 field(2, bytes(0x0A, 9, 'k')))) {
             Error error = wrong(malformed);
             assertNotNull(error, malformed::toString);
