@@ -106,6 +106,7 @@ public final class FixtureWriter {
         FixtureRemovals removals = new FixtureRemovals(cluster, client, fixture.backup());
         FixtureGroups groups = new FixtureGroups(cluster, client);
         FixtureCombinations combinations = new FixtureCombinations(fixture, cluster, client, groups);
+        FixtureChanges changes = new FixtureChanges(cluster, client);
         cluster.awaitFeatureLevel();
         createNamespace();
         createJsonNamespace();
@@ -117,6 +118,7 @@ public final class FixtureWriter {
         removals.writeErased();
         groups.writeToSnapshot();
         combinations.write(FixtureGroups.EARLY);
+        changes.writeToSnapshot();
         traffic.large("chat:files", 120);
         traffic.conversation();
         enter("ada", "chat:lobby", "chat:garden");
@@ -139,6 +141,7 @@ public final class FixtureWriter {
         topology.writeToLog();
         groups.writeToLog();
         combinations.write(FixtureGroups.LATE);
+        changes.writeToLog();
         node.admin()
                 .alterNamespace(AlterNamespaceRequest.newBuilder()
                         .setName("aged")

@@ -28,7 +28,11 @@ import dev.skein.proto.admin.v1.Region;
 import dev.skein.proto.admin.v1.TokenRevocation;
 import dev.skein.proto.admin.v1.TopologyGrpc;
 import dev.skein.proto.admin.v1.WebhookSpec;
+import dev.skein.proto.client.v1.ChangesGrpc;
 import dev.skein.proto.client.v1.ChannelMember;
+import dev.skein.proto.client.v1.CountUnreadRequest;
+import dev.skein.proto.client.v1.FoldedHistoryRequest;
+import dev.skein.proto.client.v1.FoldedMessage;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.client.v1.HistoryRequest;
 import dev.skein.proto.client.v1.HistoryResponse;
@@ -135,6 +139,9 @@ final class ObservedState {
         }
         for (String channel : channels(node, spec)) {
             history(channel);
+            if (spec.getChanges()) {
+                FixtureChanges.USERS.forEach(user -> folded(channel, user));
+            }
             if (spec.getPresence().getEnabled()) {
                 members(channel);
             }
@@ -219,6 +226,45 @@ final class ObservedState {
         if (!body.getKey().isEmpty()) {
             add("message key", channel, message.getSerial(), body.getKey());
         }
+        if (!body.getUser().isEmpty()) {
+            var change = body.getChange();
+            add(
+                    "message user",
+                    channel,
+                    message.getSerial(),
+                    body.getUser(),
+                    change.getKind(),
+                    change.getTarget(),
+                    change.getReaction());
+        }
+    }
+
+    private void folded(String channel, String user) {
+        var changes = ChangesGrpc.newBlockingStub(node.channel());
+        FoldedHistoryRequest request = FoldedHistoryRequest.newBuilder()
+                .setChannel(channel)
+                .setUser(user)
+                .build();
+        for (FoldedMessage each : changes.foldedHistory(request).getMessagesList()) {
+            long serial = each.getMessage().getSerial();
+            add(
+                    "folded",
+                    channel,
+                    serial,
+                    each.getVersion(),
+                    each.getEditedMs(),
+                    text(each.getMessage().getBody().getPayload()),
+                    each.getAppendsList().stream().map(ObservedState::text).toList());
+            each.getReactionsList()
+                    .forEach(total -> add(
+                            "reaction", channel, serial, total.getReaction(), total.getCount(), user, total.getOwn()));
+        }
+        var count = changes.countUnread(CountUnreadRequest.newBuilder()
+                        .addChannels(channel)
+                        .setUser(user)
+                        .build())
+                .getCounts(0);
+        add("unread", channel, user, count.getRead(), count.getUnread());
     }
 
     /** Whether each position of the backup's source resumes in a restored namespace. */
