@@ -30,6 +30,8 @@ export interface Entry {
 interface Attempt {
   readonly entry: Entry;
   readonly bytes: number;
+  /** It was sent while an earlier message was unanswered, and may have overtaken that. */
+  readonly pipelined: boolean;
   outcome?: Receipt | SkeinError;
 }
 
@@ -122,7 +124,7 @@ export class Lane {
         return;
       }
       const change = entry.message.change && toWireChange(entry.message.change);
-      const attempt: Attempt = { entry, bytes: sizeOf(data) };
+      const attempt: Attempt = { entry, bytes: sizeOf(data), pipelined: entry.message !== first };
       bytes += attempt.bytes;
       this.#attempts.push(attempt);
       void send({ channel, data, change, producer, sequence, confirmed: first.sequence - 1 })
@@ -162,7 +164,13 @@ export class Lane {
   }
 
   #refused(error: SkeinError): void {
+    const overtook = error.code === ErrorCode.outOfSequence && this.#attempts[0]?.pipelined === true;
     this.#abandonAttempts();
+    if (overtook) {
+      this.owner.save();
+      this.resume();
+      return;
+    }
     this.#window = error.code === ErrorCode.tooManyRequests ? 1 : this.#window;
     if (error.code === ErrorCode.outOfSequence && !this.entries[0]?.inDoubt) {
       // The shard has forgotten an idle producer.

@@ -56,6 +56,9 @@ async function simulate(timers, seed, refusals) {
     if (chance(0.05) || chance(refusals)) {
       throw refusals > 0 && chance(0.5) ? { code: 1_000 } : { code: 111 };
     }
+    if (chance(0.2)) {
+      await turn(); // The next request overtakes this one.
+    }
     const receipt = shard.take(request);
     if (chance(0.3)) {
       await turn();

@@ -16,6 +16,11 @@
   window.shows = (text) => window.transcript().some((line) => line.includes(text));
   window.written = 0;
   window.writing = false;
+  // The page clears an error with the next message.
+  window.errors = [];
+  new MutationObserver((changes) => {
+    window.errors.push(...changes.flatMap(({ addedNodes }) => [...addedNodes].map((node) => node.textContent)));
+  }).observe(document.querySelector('#error'), { childList: true });
 
   setInterval(() => {
     if (window.writing) window.say(`m${window.written++}`);

@@ -121,6 +121,20 @@ class ReservedMethodsIT {
     }
 
     @Test
+    void aReadMarkerDoesNotOvertakeAMessageThatWaitsForTheHook() {
+        EdgeClient ann = connect(cluster.storage, "ann");
+        String command = "{'id':10%1$d,'rpc':{'method':'skein.publish','data':"
+                + "{'channel':'hooked:marked','producer':'0123456789abcdef','sequence':%1$d,%2$s}}}";
+
+        ann.send(json(command.formatted(1, "'data':'a'") + "\n"
+                + command.formatted(2, "'change':{'kind':'read','target':1}")));
+
+        JsonNode marker = ann.await(reply -> reply.path("id").asInt() == 102);
+        assertEquals(2, marker.at("/rpc/data/offset").asInt(), marker::toString);
+        assertEquals(1, cluster.backend.asked("publish", "hooked:marked").size());
+    }
+
+    @Test
     void aHookIsToldOfAnEphemeralMessage() {
         EdgeClient ann = connect(cluster.storage, "ann");
         assertEquals(0, code(call(ann, "publish", "{'channel':'hooked:typing','data':1,'ephemeral':true}")));

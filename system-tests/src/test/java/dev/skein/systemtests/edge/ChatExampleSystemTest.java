@@ -91,6 +91,8 @@ class ChatExampleSystemTest {
         String answer =
                 IntStream.rangeClosed(1, COUNTED).mapToObj(String::valueOf).collect(Collectors.joining(" "));
         eventually(SETTLING, () -> {
+            List.of(ann, bob)
+                    .forEach(page -> assertEquals("[]", page.evaluate("errors").toString()));
             List<String> folded = chat.folded("chat:" + room);
             written.forEach((user, count) -> assertEquals(expected(count), textsOf(user, folded)));
             assertEquals(List.of(answer), textsOf("bot", folded));
@@ -98,13 +100,7 @@ class ChatExampleSystemTest {
             assertEquals(folded, transcript(bob));
         });
         assertEquals(answer, appended("chat:" + room));
-        for (Page page : List.of(ann, bob)) {
-            assertEquals(
-                    "",
-                    page.evaluate("document.querySelector('#error').textContent")
-                            .asText());
-            page.assertNoProblems();
-        }
+        List.of(ann, bob).forEach(Page::assertNoProblems);
     }
 
     @Test

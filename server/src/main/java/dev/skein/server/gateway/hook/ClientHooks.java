@@ -6,6 +6,7 @@ import dev.skein.core.Checks;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.edge.v1.ConnectRequest;
 import dev.skein.proto.edge.v1.HookRequest;
+import dev.skein.proto.edge.v1.HookResult;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.config.HookConfig;
 import dev.skein.server.config.HookConfig.Event;
@@ -55,6 +56,7 @@ public final class ClientHooks {
         private final Consumer<HookOutcome> then;
         private @Nullable CompletableFuture<HookOutcome> outcome;
         private boolean cancelled;
+        private boolean onlyWaits;
 
         private Call(Hook hook, HookRequest.Builder request, long sinceNanos, Consumer<HookOutcome> then) {
             this.hook = hook;
@@ -130,6 +132,14 @@ public final class ClientHooks {
         ask(hook, message.setUser(user).setChannel(spelling(message.getChannel())), then);
     }
 
+    /** Runs a task after the outcomes of the channel's earlier events and before those of later ones. Asks nothing. */
+    public void inTurn(Hook hook, String channel, Runnable task) {
+        Call call = new Call(
+                hook, HookRequest.newBuilder().setChannel(spelling(channel)), time.nanoTime(), outcome -> task.run());
+        call.onlyWaits = true;
+        enqueue(call);
+    }
+
     /** Drops a call's outcome. One that is in flight counts against the client's limit until it ends. */
     public void cancel(Call call) {
         call.cancelled = true;
@@ -167,7 +177,10 @@ public final class ClientHooks {
     }
 
     private Call ask(Hook hook, HookRequest.Builder request, Consumer<HookOutcome> then) {
-        Call call = new Call(hook, request, time.nanoTime(), then);
+        return enqueue(new Call(hook, request, time.nanoTime(), then));
+    }
+
+    private Call enqueue(Call call) {
         if (!closed) {
             calls.add(call);
             startNext();
@@ -193,6 +206,9 @@ public final class ClientHooks {
     }
 
     private CompletableFuture<HookOutcome> send(Call call) {
+        if (call.onlyWaits) {
+            return CompletableFuture.completedFuture(new HookOutcome.Approved(HookResult.getDefaultInstance(), false));
+        }
         HookConfig.Format format = call.hook.config().format();
         HookRequest.Builder request = call.request;
         ByteString data = request.getData();

@@ -89,8 +89,12 @@ final class Asking {
             Hook hook = ChannelRules.isUser(session.credential().caller())
                     ? parts.hooks().ofChannel(Event.PUBLISH, request.channel())
                     : null;
-            if (hook == null || ChangeKinds.isMarker(request.change())) {
+            if (hook == null) {
                 lineOf(request).add(request, null);
+            } else if (ChangeKinds.isMarker(request.change())) {
+                // The hook does not see a marker, but it must not overtake the sequences that wait there.
+                session.client().hooks().inTurn(hook, request.channel(), () -> lineOf(request)
+                        .add(request, null));
             } else {
                 moderate(hook, request);
             }

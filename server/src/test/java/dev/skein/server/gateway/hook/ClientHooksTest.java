@@ -115,6 +115,21 @@ class ClientHooksTest {
     }
 
     @Test
+    void aTaskKeepsItsPlaceAmongAChannelsEventsWithoutARequest() {
+        List<Integer> outcomesBefore = new ArrayList<>();
+        publish("a", "1");
+        client.inTurn(
+                backend.hooks.ofChannel(Event.PUBLISH, "a"), "default:a", () -> outcomesBefore.add(outcomes.size()));
+        publish("a", "2");
+        loop.run();
+        backend.respond("{}");
+        loop.run();
+
+        assertEquals(List.of(1), outcomesBefore);
+        assertEquals("2", sentData());
+    }
+
+    @Test
     void aChannelsEventsGoOneAtATimeAndDelayNoOtherChannel() {
         publish("a", "1");
         publish("default:a", "2");
