@@ -16,7 +16,7 @@
   window.shows = (text) => window.transcript().some((line) => line.includes(text));
   window.written = 0;
   window.writing = false;
-  // The page clears an error with the next message.
+  // The page shows only the last error.
   window.errors = [];
   new MutationObserver((changes) => {
     window.errors.push(...changes.flatMap(({ addedNodes }) => [...addedNodes].map((node) => node.textContent)));

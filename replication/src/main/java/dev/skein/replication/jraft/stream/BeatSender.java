@@ -5,8 +5,10 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Ticks;
 import dev.skein.proto.replication.v1.LinkFrame;
+import dev.skein.replication.disk.DiskFitness;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -16,39 +18,46 @@ final class BeatSender {
 
     private static final RaftMessage BEAT = new RaftMessage(LinkFrame.Kind.BEAT, "", ByteString.EMPTY);
 
-    private final LinkSetup setup;
+    private final ScheduledExecutorService timer;
+    private final DiskFitness disk;
     private final Beats beats;
     private final BiConsumer<RaftMessage, InvokeCallback> stream;
 
     // Guarded by the monitor.
     private long intervalNanos = Long.MAX_VALUE;
 
-    BeatSender(LinkSetup setup, Beats beats, BiConsumer<RaftMessage, InvokeCallback> stream) {
-        this.setup = setup;
+    BeatSender(
+            ScheduledExecutorService timer,
+            DiskFitness disk,
+            Beats beats,
+            BiConsumer<RaftMessage, InvokeCallback> stream) {
+        this.timer = timer;
+        this.disk = disk;
         this.beats = beats;
         this.stream = stream;
     }
 
-    /** A group with this heartbeat interval has begun to sleep. */
+    /**
+     * A group with this heartbeat interval has begun to sleep. The first beat leaves at once: the follower holds the
+     * response to the last heartbeat, and two intervals without a response can be a whole election timeout.
+     */
     synchronized void sendEvery(long nanos) {
         if (nanos < intervalNanos) {
             intervalNanos = nanos;
-            schedule(nanos);
+            schedule(nanos, 0);
         }
     }
 
-    private void schedule(long nanos) {
+    private void schedule(long nanos, long delayNanos) {
         try {
-            setup.threads()
-                    .timer
-                    .schedule(() -> due(nanos), Ticks.untilNextNanos(nanos, Ticks.nanos()), TimeUnit.NANOSECONDS);
+            timer.schedule(() -> due(nanos), delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
             // The links are closed.
         }
     }
 
     private void due(long nanos) {
-        if (continues(nanos) && setup.disk().mayLead()) {
+        if (continues(nanos) && disk.mayLead()) {
             stream.accept(BEAT, new Acknowledgement(beats, System.nanoTime()));
         }
     }
@@ -62,7 +71,7 @@ final class BeatSender {
             intervalNanos = Long.MAX_VALUE;
             return false;
         }
-        schedule(nanos);
+        schedule(nanos, Ticks.untilNextNanos(nanos, Ticks.nanos()));
         return true;
     }
 

@@ -101,7 +101,7 @@ public final class OutgoingStream implements ClientResponseObserver<LinkFrames, 
         this.metrics = metrics;
         this.owner = owner;
         this.calls = new PendingCalls(peer.value(), setup.threads().control, setup.answerTimes());
-        this.beatSender = new BeatSender(setup, beats, this::probe);
+        this.beatSender = new BeatSender(setup.threads().timer, setup.disk(), beats, this::probe);
         this.startedNanos = time.nanoTime();
         this.heardNanos = startedNanos;
         this.reachedNanos = startedNanos;
