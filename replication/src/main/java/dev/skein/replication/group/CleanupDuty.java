@@ -57,10 +57,12 @@ final class CleanupDuty {
     /** Log time of the last check for expiry. */
     private long checkedMillis;
 
+    private long pausedSinceMillis;
     private boolean expiryProposed;
     private int channelEntries;
     private long shardSerial;
     private long backlogSinceMillis;
+    private long sweepStartedMillis;
 
     CleanupDuty(ShardId shard, ShardMachine machine, Proposer proposer) {
         this.staggerMillis = shard.number() * STAGGER_STEP_MILLIS % STAGGER_MILLIS;
@@ -91,11 +93,11 @@ final class CleanupDuty {
         List<ShardEntry> round = new ArrayList<>();
         for (int i = 0; i < entries; i++) {
             ShardEntry.Builder entry = ShardEntry.newBuilder().setTimeMs(now);
-            if (i < expiryEntries && ageMillis() > 0 && ageMillis() < now) {
-                entry.setTrimBeforeMs(now - ageMillis());
-            }
             if (bounded) {
                 entry.setCleanup(cleanup(due, i, entries).setBudget(budget));
+            }
+            if (i < expiryEntries && ageMillis() > 0 && ageMillis() < now) {
+                expire(entry, i == 0, now);
             }
             round.add(entry.build());
         }
@@ -125,6 +127,15 @@ final class CleanupDuty {
                 && gone(horizon).isEmpty();
     }
 
+    private void expire(ShardEntry.Builder entry, boolean firstOfRound, long now) {
+        if (machine.featureLevel() < FeatureLevel.COMBINED) {
+            entry.setTrimBeforeMs(now - ageMillis());
+        } else if (firstOfRound && !machine.housekeeping().isSweeping() && messagesExpiredSince() <= now) {
+            entry.getCleanupBuilder().setExpiryWatermark(machine.housekeeping().nextWatermark(now - ageMillis()));
+            sweepStartedMillis = now;
+        }
+    }
+
     private List<GoneMessage> gone(long millis) {
         return machine.policy().getChanges() ? machine.housekeeping().gone(goneQueue, millis) : List.of();
     }
@@ -145,7 +156,7 @@ final class CleanupDuty {
 
     /** Entries that expired messages, ids and producers need now. */
     private int expiryEntries(long now) {
-        boolean paused = now - checkedMillis < PAUSE_MILLIS;
+        boolean paused = now - pausedSinceMillis < PAUSE_MILLIS;
         if (paused && !expiryProposed) {
             return 0;
         }
@@ -154,6 +165,9 @@ final class CleanupDuty {
         expiryProposed = leftOver || (!paused && since <= now);
         if (expiryProposed || !paused) {
             checkedMillis = now;
+        }
+        if (!paused) {
+            pausedSinceMillis = now;
         }
         if (!leftOver) {
             backlogSinceMillis = now;
@@ -165,8 +179,17 @@ final class CleanupDuty {
     /** The log time at which the oldest expired state became due. Ids and producers are left to traffic at first. */
     private long expiredSince() {
         long rows = later(machine.housekeeping().nextExpiryMillis(), PAUSE_MILLIS);
+        return Math.min(rows, messagesExpiredSince());
+    }
+
+    /** What expires after a sweep has started waits for a pause, so that the next sweep finds more runs per channel. */
+    private long messagesExpiredSince() {
         long oldest = ageMillis() > 0 ? machine.oldestRetainedMillis().orElse(NEVER) : NEVER;
-        return Math.min(rows, later(later(oldest, 1), Math.max(0, ageMillis())));
+        long since = later(later(oldest, 1), Math.max(0, ageMillis()));
+        if (machine.housekeeping().isSweeping()) {
+            return Math.min(since, checkedMillis);
+        }
+        return since > sweepStartedMillis ? Math.max(since, sweepStartedMillis + PAUSE_MILLIS) : since;
     }
 
     private long ageMillis() {

@@ -3,6 +3,7 @@ package dev.skein.replication.shard;
 import dev.skein.proto.replication.v1.GoneMessage;
 import dev.skein.replication.shard.change.GoneQueue;
 import dev.skein.replication.shard.channel.ChannelLimits;
+import dev.skein.replication.shard.channel.Expiry;
 import dev.skein.replication.shard.row.LoadGuard;
 import dev.skein.replication.store.ShardStore;
 import dev.skein.replication.store.StoreView;
@@ -25,6 +26,7 @@ public final class Housekeeping {
     private boolean paused;
     private boolean wanted;
     private boolean hasGaps;
+    private boolean sweeping;
     private long restoredAgeMillis;
     private long importedSerial;
     private long nextExpiryMillis = Long.MAX_VALUE;
@@ -72,6 +74,18 @@ public final class Housekeeping {
     /** No message id expires and no producer can be removed before this log time. */
     public synchronized long nextExpiryMillis() {
         return nextExpiryMillis;
+    }
+
+    /** Whether a sweep of {@link Expiry} needs further entries. */
+    public synchronized boolean isSweeping() {
+        return sweeping;
+    }
+
+    /** See {@link Expiry#nextWatermark}. */
+    public long nextWatermark(long beforeMillis) {
+        try (StoreView view = view()) {
+            return Expiry.nextWatermark(view, beforeMillis);
+        }
     }
 
     /** Moves left-over channels to a backlog while it has space. True if some were dropped: a scan must find them. */
@@ -130,6 +144,7 @@ public final class Housekeeping {
     synchronized void show(ShardState present) {
         state = present;
         hasGaps = present.progress.hasGaps;
+        sweeping = present.progress.expiryWatermark != 0;
         restoredAgeMillis = ChannelLimits.restoredAgeMillis(present.progress);
         importedSerial = present.progress.importedSerial;
         nextExpiryMillis = present.nextExpiryMillis();

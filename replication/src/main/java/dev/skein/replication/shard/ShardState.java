@@ -22,6 +22,7 @@ import dev.skein.replication.shard.channel.ChannelLimits;
 import dev.skein.replication.shard.channel.ChannelTable;
 import dev.skein.replication.shard.channel.DeadEntries;
 import dev.skein.replication.shard.channel.Deletions;
+import dev.skein.replication.shard.channel.Expiry;
 import dev.skein.replication.shard.channel.Gaps;
 import dev.skein.replication.shard.channel.RestoredRuns;
 import dev.skein.replication.shard.channel.Retention;
@@ -87,6 +88,7 @@ final class ShardState {
     private final MessageIdWindow ids;
     private final DeadEntries dead;
     private final Retention retention;
+    private final Expiry expiry;
     private final SectionApplier sections;
     private final ErasureJournal journal;
     private final Deletions deletions;
@@ -118,6 +120,7 @@ final class ShardState {
         dead = new DeadEntries(writes, progress, channels);
         journal = new ErasureJournal(writes, progress);
         retention = new Retention(writes, progress, channels, dead, totals, journal);
+        expiry = new Expiry(writes, progress, channels, retention);
         deletions = new Deletions(writes, progress, channels, retention, dead, journal);
         removals = new RecentRemovals(writes, progress);
         consumers = new ConsumerTable(writes, progress);
@@ -366,8 +369,9 @@ final class ShardState {
     private void cleanUp(EntryView entry) {
         Cleanup cleanup = entry.cleanup();
         long budget = cleanup == null ? 0 : Integer.toUnsignedLong(cleanup.getBudget());
-        retention.trimOlder(entry.trimBeforeMillis(), cleanup == null ? Long.MAX_VALUE : budget);
+        expiry.trimOlder(entry.trimBeforeMillis(), cleanup == null ? Long.MAX_VALUE : budget);
         if (cleanup != null) {
+            expiry.sweep(cleanup.getExpiryWatermark(), budget);
             retention.enforce(cleanup.getTrimChannelsList(), budget);
             retention.forget(cleanup.getForgetChannelsList());
         }

@@ -106,8 +106,41 @@ final class CleanupDutyTest {
     }
 
     @Test
-    void aBacklogOfOldMessagesGoesAtBothLevels() {
-        for (int level : new int[] {INITIAL, BOUNDED_STATE}) {
+    void aNewLeaderFinishesASweepAfterRetentionWasSwitchedOff() {
+        shard.policy(FeatureLevel.COMBINED, Retention.newBuilder().setAgeMs(60_000));
+        publish(2_000);
+        shard.run(LedShard.TICK_MILLIS);
+        shard.skip(120_000);
+        publish(1);
+        shard.run(LedShard.TICK_MILLIS);
+        assertTrue(shard.machine.housekeeping().isSweeping());
+
+        shard.policy(FeatureLevel.COMBINED, Retention.newBuilder());
+        shard.restart();
+        shard.run(1_000);
+
+        assertEquals(1, retained(ROOM));
+        assertEquals(1, shard.rows().get('E'));
+        assertProposesNothing();
+    }
+
+    @Test
+    void underSteadyTrafficEachSweepCoversAWholePause() {
+        shard.policy(FeatureLevel.COMBINED, Retention.newBuilder().setAgeMs(2_000));
+        int sweeps = 0;
+        for (long millis = 0; millis < 30_000; millis += LedShard.TICK_MILLIS) {
+            publish(50);
+            int before = shard.rows().get('E');
+            shard.run(LedShard.TICK_MILLIS);
+            sweeps += shard.rows().get('E') < before ? 1 : 0;
+            assertTrue(retained(ROOM) <= 50 * 8_000 / LedShard.TICK_MILLIS, "at " + millis);
+        }
+        assertEquals(5, sweeps);
+    }
+
+    @Test
+    void aBacklogOfOldMessagesGoesAtEveryLevel() {
+        for (int level : new int[] {INITIAL, BOUNDED_STATE, FeatureLevel.COMBINED}) {
             shard.policy(level, Retention.newBuilder());
             publish(3 * CleanupDuty.BUDGET);
             shard.skip(Duration.ofHours(1).toMillis());

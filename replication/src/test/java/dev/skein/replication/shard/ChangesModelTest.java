@@ -12,7 +12,6 @@ import dev.skein.proto.client.v1.Change;
 import dev.skein.proto.client.v1.ChangeKind;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.UnreadCount;
-import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.TailMessage;
 import dev.skein.wire.ChangeKinds;
@@ -85,7 +84,7 @@ final class ChangesModelTest {
         switch (random.nextInt(25)) {
             case 0, 1 -> room.commands.remove(range(recent, recent + random.nextInt(3)));
             case 2 -> room.commands.remove(range(1, Math.max(1, recent - 20)));
-            case 3 -> shard.apply(ShardEntry.newBuilder().setTrimBeforeMs(shard.now - 300));
+            case 3 -> shard.apply(TestShard.expiry(shard.machine, shard.now - 300));
             case 4, 5 -> room.cleanUpOnce(1 + random.nextInt(4));
             default -> publish(random, last);
         }

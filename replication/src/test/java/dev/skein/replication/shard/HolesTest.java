@@ -8,7 +8,6 @@ import dev.skein.core.ChannelPattern;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
-import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ScanEvent;
 import dev.skein.replication.ShardScanner;
 import dev.skein.replication.shard.row.Keys;
@@ -53,7 +52,7 @@ class HolesTest {
 
     @Test
     void expiryPassesHoles() {
-        shard.apply(ShardEntry.newBuilder().setTrimBeforeMs(shard.now));
+        shard.apply(TestShard.expiry(shard.machine, shard.now));
 
         assertEquals(List.of("edit 600"), docs.texts());
         assertEquals(0, rows(Keys.HOLES));

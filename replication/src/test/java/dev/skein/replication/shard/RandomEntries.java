@@ -84,6 +84,10 @@ public final class RandomEntries {
             cleanup.addTrimChannels("default:c" + random.nextInt(CHANNELS));
             cleanup.addForgetChannels("default:c" + random.nextInt(CHANNELS));
         }
+        if (entries > postingsFrom && random.nextBoolean()) {
+            cleanup.setExpiryWatermark(Math.max(0, entries - random.nextInt(20)))
+                    .setBudget(random.nextInt(8));
+        }
         return cleanup.build();
     }
 

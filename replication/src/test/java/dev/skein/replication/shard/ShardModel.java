@@ -8,7 +8,10 @@ import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.proto.replication.v1.ShardPolicy;
+import dev.skein.wire.ChannelHash;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +30,9 @@ final class ShardModel {
     private long time;
     private long shardSerial;
     private long trimBefore;
+    private int watermark;
     private int floor;
+    private int withoutPostings;
 
     /** The runs of each entry: their channels and last serials. */
     private final List<Map<Channel, Integer>> runs = new ArrayList<>();
@@ -45,6 +50,7 @@ final class ShardModel {
             outcomes.add(apply(section));
         }
         runs.add(new HashMap<>());
+        withoutPostings += policy.getFeatureLevel() < FeatureLevel.COMBINED ? 1 : 0;
         for (Channel channel : channels.values()) {
             endEntry(channel, before.getOrDefault(channel, 0));
         }
@@ -64,6 +70,9 @@ final class ShardModel {
     private void cleanUp(ShardEntry entry) {
         long budget = entry.hasCleanup() ? entry.getCleanup().getBudget() : Long.MAX_VALUE;
         trimOlderThan(Math.min(entry.getTrimBeforeMs(), time), budget);
+        if (entry.hasCleanup() && policy.getFeatureLevel() >= FeatureLevel.COMBINED) {
+            sweep((int) entry.getCleanup().getExpiryWatermark(), budget);
+        }
         for (String name : entry.getCleanup().getTrimChannelsList()) {
             budget -= trimSurplus(channel(name), budget);
         }
@@ -337,5 +346,42 @@ final class ShardModel {
                     .mapToLong(message -> message.body().size())
                     .sum();
         }
+    }
+
+    /** Old entries go whole and in log order, the others by the hash of each run's channel. */
+    private void sweep(int proposed, long budget) {
+        watermark = watermark == 0 ? Math.min(proposed, runs.size()) : watermark;
+        List<Map<Channel, Integer>> expired = runs.subList(0, Math.max(0, watermark - 1));
+        long left = budget;
+        for (int i = 0; i < Math.min(withoutPostings, expired.size()) && left > 0; i++) {
+            for (Map.Entry<Channel, Integer> run : expired.get(i).entrySet()) {
+                if (run.getValue() >= run.getKey().first) {
+                    run.getKey().dropRun();
+                    left--;
+                }
+            }
+        }
+        if (left <= 0) {
+            return;
+        }
+        for (String name : channels.keySet().stream()
+                .sorted(Comparator.comparing(ShardModel::hash))
+                .toList()) {
+            Channel channel = channels.get(name);
+            for (Map<Channel, Integer> entry : expired) {
+                if (entry.getOrDefault(channel, 0) >= channel.first) {
+                    if (left-- == 0) {
+                        return;
+                    }
+                    channel.dropRun();
+                }
+            }
+        }
+        watermark = 0;
+    }
+
+    private static long hash(String name) {
+        byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+        return Integer.toUnsignedLong(ChannelHash.checksum(bytes, 0, bytes.length));
     }
 }

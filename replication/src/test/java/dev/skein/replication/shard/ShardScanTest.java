@@ -150,7 +150,7 @@ class ShardScanTest {
         ShardPosition seen = scanner().end();
         shard.publish(to("default:busy", "y"));
         shard.now += 1_000;
-        shard.apply(ShardEntry.newBuilder().setTrimBeforeMs(shard.now));
+        shard.apply(TestShard.expiry(shard.machine, shard.now));
         assertEquals(List.of(), describe(scanAll(ROOMS, seen, 10)));
         assertEquals(List.of("3 trimmed"), describe(scanAll(ROOMS, ShardPosition.START, 10)));
     }
@@ -186,7 +186,7 @@ class ShardScanTest {
         assertEquals(List.of("b", "c"), describe(scanAll(ALL, scanner().seek(second), 10)));
         assertEquals(List.of("c"), describe(scanAll(ALL, scanner().seek(second + 1), 10)));
         assertEquals(scanner().end(), scanner().seek(Long.MAX_VALUE));
-        shard.apply(ShardEntry.newBuilder().setTrimBeforeMs(second));
+        shard.apply(TestShard.expiry(shard.machine, second));
         assertEquals(List.of("b", "c"), describe(scanAll(ALL, scanner().seek(0), 10)));
     }
 
@@ -274,7 +274,7 @@ class ShardScanTest {
             commands.remove(
                     DeletingShard.range(first, Math.min(last, first + 2)).setChannel(channel));
         } else if (kind == 1) {
-            shard.apply(ShardEntry.newBuilder().setTrimBeforeMs(shard.now - 30));
+            shard.apply(TestShard.expiry(shard.machine, shard.now - 30));
         } else {
             publishRandomly(random);
         }

@@ -3,12 +3,14 @@ package dev.skein.replication.shard;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.Receipt;
 import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.replication.v1.Cleanup;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
 import dev.skein.proto.replication.v1.ShardEntry;
@@ -152,6 +154,16 @@ public final class TestShard {
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** The entry with which a leader removes the messages before a time. */
+    public static ShardEntry.Builder expiry(ShardMachine machine, long beforeMillis) {
+        return machine.featureLevel() < FeatureLevel.COMBINED
+                ? ShardEntry.newBuilder().setTrimBeforeMs(beforeMillis)
+                : ShardEntry.newBuilder()
+                        .setCleanup(Cleanup.newBuilder()
+                                .setBudget(Integer.MAX_VALUE)
+                                .setExpiryWatermark(machine.housekeeping().nextWatermark(beforeMillis)));
     }
 
     static ByteString producer(int number) {

@@ -18,6 +18,7 @@ import dev.skein.replication.ShardExport;
 import dev.skein.replication.shard.ChannelBacklog;
 import dev.skein.replication.shard.CommandOutcome;
 import dev.skein.replication.shard.ImportEntries;
+import dev.skein.replication.shard.TestShard;
 import dev.skein.replication.shard.row.Keys;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -224,10 +225,10 @@ final class DeletionWorld implements TimeSource {
     private boolean cleanUp() {
         ChannelBacklog.Due due = new ChannelBacklog(leader().machine.housekeeping()).step(policy, now);
         trimmedBefore = policy.getRetention().getAgeMs() == 0 ? 0 : now - AGE_MILLIS;
-        ShardEntry.Builder entry = ShardEntry.newBuilder().setTrimBeforeMs(trimmedBefore);
+        ShardEntry.Builder entry = TestShard.expiry(leader().machine, trimmedBefore);
         entry.getCleanupBuilder().setBudget(1 + random.nextInt(100)).addAllTrimChannels(due.trim());
         commit(entry);
-        return !due.isEmpty();
+        return !due.isEmpty() || leader().machine.housekeeping().isSweeping();
     }
 
     private void recover() {

@@ -6,7 +6,6 @@ import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.wire.ByteRange;
-import dev.skein.wire.ChannelKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +31,7 @@ public record EntryRuns(long timeMillis, List<Name> runs) {
      */
     public record Name(ByteRange name, long firstSerial, @Nullable Posting posting) {
 
-        private static Name of(PostingRow.Linked linked) {
+        static Name of(PostingRow.Linked linked) {
             return new Name(linked.channel(), linked.posting().firstSerial(), linked.posting());
         }
 
@@ -94,15 +93,6 @@ public record EntryRuns(long timeMillis, List<Name> runs) {
             }
         }
         return false;
-    }
-
-    /** The channel of each run. */
-    ChannelKey[] channels() {
-        ChannelKey[] keys = new ChannelKey[runs.size()];
-        for (int i = 0; i < keys.length; i++) {
-            keys[i] = ChannelKey.of(runs.get(i).name());
-        }
-        return keys;
     }
 
     public static EntryRuns read(byte[] row) {

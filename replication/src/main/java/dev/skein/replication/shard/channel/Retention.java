@@ -13,11 +13,11 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Takes messages away, whole runs from the oldest on. By count and bytes: when their channel gets a message, and so that at least
- * what the policy grants stays. By age: in log order, when an entry says before which time. Each entry pays for a bounded
+ * what the policy grants stays. By age: as {@link Expiry} directs. Each entry pays for a bounded
  * amount; what is left over goes with the next ones. Owned by the apply thread.
  *
  * <p>At level 1 dead rows of {@link Keys#ENTRIES} count towards that amount ({@link #sweep}, {@link #glean}). From
- * level 2 on only retained runs count ({@link #trimOlder}), so replicas may differ in the dead rows that they hold.
+ * level 2 on only retained runs count ({@link Expiry}), so replicas may differ in the dead rows that they hold.
  */
 public final class Retention {
 
@@ -209,33 +209,6 @@ public final class Retention {
         return runs;
     }
 
-    /**
-     * Level 2: removes runs older than a time, in log order and entry by entry. A time in the future means now.
-     *
-     * @param runsMax no further entry is begun once so many retained runs were removed
-     */
-    public void trimOlder(long trimBeforeMillis, long runsMax) {
-        long before = Math.min(trimBeforeMillis, progress.logTime);
-        if (before <= 0) {
-            return;
-        }
-        byte[] from = Keys.numbered(Keys.ENTRIES, progress.trimmedBelow);
-        try (Cursor entries = writes.ascending(from, Keys.end(Keys.ENTRIES))) {
-            for (long runs = 0; runs < runsMax && entries.next(); ) {
-                EntryRuns entry = EntryRuns.read(entries.value());
-                if (entry.timeMillis() >= before) {
-                    return;
-                }
-                ChannelHead[] heads = channels.heads(entry.channels());
-                for (int i = 0; i < heads.length; i++) {
-                    runs += trimIfRetained(heads[i], entry.runs().get(i)) ? 1 : 0;
-                }
-                writes.remove(entries.key());
-                progress.trimmedBelow = Keys.number(entries.key()) + 1;
-            }
-        }
-    }
-
     /** Notes that everything older is to go. A time in the future means now. */
     public void ageOut(long trimBeforeMillis) {
         long before = Math.min(trimBeforeMillis, progress.logTime);
@@ -292,7 +265,7 @@ public final class Retention {
     }
 
     /** For a run of the oldest entry. */
-    private boolean trimIfRetained(ChannelHead head, EntryRuns.Name name) {
+    boolean trimIfRetained(ChannelHead head, EntryRuns.Name name) {
         if (!head.retains(name.firstSerial())) {
             return false;
         }

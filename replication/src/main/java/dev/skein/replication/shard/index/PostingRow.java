@@ -88,7 +88,7 @@ public final class PostingRow {
         }
     }
 
-    int count() {
+    public int count() {
         return count;
     }
 

@@ -45,27 +45,28 @@ final class SegmentUpkeep {
 
     /** Seals the oldest entries that are in no segment. */
     void seal(Progress progress) {
-        Sealer sealer = new Sealer();
+        SortedPostings postings = new SortedPostings();
         long through = progress.index;
         long from = Math.max(list.sealedIndex + 1, progress.trimmedBelow);
         try (Cursor rows = store.ascending(
                 Keys.numbered(Keys.ENTRIES, from), Keys.numbered(Keys.ENTRIES, Math.max(from, through + 1)))) {
             for (int seen = 0; rows.next(); seen++) {
-                if (seen >= 4 * limits.sealEntries() || sealer.postings() >= 2 * limits.sealMessages()) {
+                if (seen >= 4 * limits.sealEntries() || postings.size() >= 2 * limits.sealMessages()) {
                     through = Keys.number(rows.key()) - 1;
                     break;
                 }
                 byte[] row = rows.value();
                 if (PostingRow.hasPostings(row)) {
-                    sealer.add(new PostingRow(row));
+                    postings.add(new PostingRow(row));
                 }
             }
         }
         SegmentWriter segment = new SegmentWriter(list.nextId++, limits.blockBytes(), writes);
-        sealer.writeTo(segment);
+        postings.sort();
+        new Sealer().write(postings, segment);
         list.add(segment.finish(through));
         list.sealedIndex = through;
-        list.sealedSerial = through == progress.index ? progress.shardSerial : list.sealedSerial + sealer.postings();
+        list.sealedSerial = through == progress.index ? progress.shardSerial : list.sealedSerial + postings.size();
         commit();
     }
 

@@ -62,8 +62,11 @@ final class ScanReader {
         this.pattern = pattern;
         this.page = page;
         this.index = new IndexedRuns(view);
-        this.allIntact =
-                progress.erases() && !ChannelLimits.thinsLog(progress) && !entries.mayHoldErased && !hasErasures(view);
+        this.allIntact = progress.erases()
+                && !ChannelLimits.thinsLog(progress)
+                && progress.expiryWatermark == 0
+                && !entries.mayHoldErased
+                && !hasErasures(view);
     }
 
     /** Whether the log may still hold bodies that a former limit by count or bytes has trimmed. */

@@ -27,6 +27,9 @@ public final class Progress {
     public long trimBefore;
     /** No entry below this index has a retained message: where the sweep by age goes on. */
     public long trimmedBelow;
+
+    /** The entries below this index have expired, and their channels are being trimmed; 0 between such sweeps. */
+    public long expiryWatermark;
     /** No entry below this index has a remembered message id. */
     public long idsForgottenBelow;
     /** The highest serial of any channel that was forgotten. A channel without a head continues above it. */
@@ -95,7 +98,8 @@ public final class Progress {
                 .number(trimmedBelow)
                 .number(idsForgottenBelow)
                 .bytes(policy.toByteString());
-        boolean extended = hasGaps || removals != 0 || importedThrough != 0 || !ancestors.isEmpty();
+        boolean extended =
+                hasGaps || removals != 0 || importedThrough != 0 || !ancestors.isEmpty() || expiryWatermark != 0;
         if (isBounded() || extended) {
             row.number(serialFloor).number(floorTime).number(uncheckedFrom);
         }
@@ -109,8 +113,11 @@ public final class Progress {
         row.number(hasGaps ? 1 : 0).number(removals).number(importedThrough).number(importedSerial);
         row.number(era).number(ancestors.size());
         ancestors.forEach(each -> row.fixed(each.epoch()).number(each.era()).number(each.serialFloor()));
-        if (ancestors.stream().anyMatch(Ancestor::hasEnd)) {
+        if (expiryWatermark != 0 || ancestors.stream().anyMatch(Ancestor::hasEnd)) {
             ancestors.forEach(each -> row.signed(each.endIndex()).signed(each.endShardSerial()));
+        }
+        if (expiryWatermark != 0) {
+            row.number(expiryWatermark);
         }
     }
 
@@ -128,6 +135,7 @@ public final class Progress {
             read.replaceAll(each -> each.endingAt(reader.signed(), reader.signed()));
         }
         ancestors = List.copyOf(read);
+        expiryWatermark = reader.hasMore() ? reader.number() : 0;
     }
 
     public AppliedPoint point() {

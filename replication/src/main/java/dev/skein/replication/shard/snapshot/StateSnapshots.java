@@ -69,7 +69,7 @@ public final class StateSnapshots {
     /** Whether retention may ever have removed a message. */
     public boolean mayHaveTrimmed() {
         Progress progress = Progress.of(store);
-        return progress.trimmedBelow > 0 || ChannelLimits.thinsLog(progress);
+        return progress.trimmedBelow > 0 || progress.expiryWatermark > 0 || ChannelLimits.thinsLog(progress);
     }
 
     /** Deletes the index files that only earlier snapshots needed. Blocks for the disk. */

@@ -37,7 +37,7 @@ final class ConsumingShard {
     final TestShard shard = new TestShard(new InMemoryShardStore());
 
     ConsumingShard() {
-        this(FeatureLevel.CONSUMER_GROUPS, Retention.newBuilder());
+        this(FeatureLevel.COMBINED, Retention.newBuilder());
     }
 
     ConsumingShard(int level, Retention.Builder retention) {
@@ -116,7 +116,7 @@ final class ConsumingShard {
     /** Retention by age removes all messages before a time. */
     void trimBefore(long millis) {
         shard.now = Math.max(shard.now, millis);
-        apply(ShardEntry.newBuilder().setTrimBeforeMs(millis));
+        apply(TestShard.expiry(shard.machine, millis));
     }
 
     List<Optional<Error>> apply(ShardEntry.Builder entry) {

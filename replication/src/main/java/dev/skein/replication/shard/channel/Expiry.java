@@ -1,0 +1,189 @@
+package dev.skein.replication.shard.channel;
+
+import dev.skein.core.FeatureLevel;
+import dev.skein.replication.shard.index.PostingRow;
+import dev.skein.replication.shard.index.SortedPostings;
+import dev.skein.replication.shard.row.Keys;
+import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.store.Cursor;
+import dev.skein.replication.store.StoreReader;
+import dev.skein.wire.ByteRange;
+import dev.skein.wire.ChannelKey;
+import java.lang.ref.SoftReference;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Retention by age. From feature level 7 on, the leader commits a watermark, and a sweep trims the entries below it
+ * channel by channel, so that each head is read and written once. Lower levels trim in log order.
+ *
+ * <p>Only retained runs count towards a budget. A sweep therefore needs no stored position: after a restart it sorts
+ * the entries again, and passes over what it has trimmed. Owned by the apply thread.
+ */
+public final class Expiry {
+
+    // The size of a sweep. It holds about 4 MiB, and sorting it or deleting its rows takes some milliseconds.
+
+    private static final int SWEEP_RUNS_MAX = 65_536;
+    private static final int SWEEP_ENTRIES_MAX = 4_096;
+
+    /** The heads of this many runs are looked up together. */
+    private static final int CHUNK_RUNS = 256;
+
+    private final PendingWrites writes;
+    private final Progress progress;
+    private final ChannelTable channels;
+    private final Retention retention;
+
+    /** Soft, because a thousand shards can sweep at the same time. */
+    private SoftReference<Sweep> cached = new SoftReference<>(null);
+
+    public Expiry(PendingWrites writes, Progress progress, ChannelTable channels, Retention retention) {
+        this.writes = writes;
+        this.progress = progress;
+        this.channels = channels;
+        this.retention = retention;
+    }
+
+    /** The watermark of the next sweep over the entries before a log time; 0 if there are none. */
+    public static long nextWatermark(StoreReader view, long beforeMillis) {
+        long watermark = 0;
+        try (Cursor rows = entries(view, Progress.of(view), Long.MAX_VALUE)) {
+            for (int entries = 0, runs = 0;
+                    entries < SWEEP_ENTRIES_MAX && runs < SWEEP_RUNS_MAX && rows.next();
+                    entries++) {
+                byte[] row = rows.value();
+                if (EntryRuns.timeMillis(row) >= beforeMillis) {
+                    break;
+                }
+                runs += PostingRow.hasPostings(row)
+                        ? new PostingRow(row).count()
+                        : EntryRuns.read(row).runs().size();
+                watermark = Keys.number(rows.key()) + 1;
+            }
+        }
+        return watermark;
+    }
+
+    /** Trims whole entries before a log time, in log order, until {@code runsMax} runs are gone. */
+    public void trimOlder(long beforeMillis, long runsMax) {
+        long before = Math.min(beforeMillis, progress.logTime);
+        if (before > 0) {
+            trimInLogOrder(Long.MAX_VALUE, row -> EntryRuns.timeMillis(row) < before, runsMax);
+        }
+    }
+
+    /**
+     * Continues the sweep by about {@code runsMax} runs.
+     *
+     * @param watermark starts a sweep if none is under way; 0 starts none
+     */
+    public void sweep(long watermark, long runsMax) {
+        if (progress.expiryWatermark == 0 && watermark > 0 && progress.hasLevel(FeatureLevel.COMBINED)) {
+            progress.expiryWatermark = Math.min(watermark, progress.index);
+        }
+        if (progress.expiryWatermark == 0 || runsMax == 0) {
+            return;
+        }
+        long left = runsMax;
+        Sweep sweep = cached.get();
+        if (sweep == null) {
+            // Entries from below level 7 have no postings. They precede all others.
+            left -= trimInLogOrder(progress.expiryWatermark, row -> !PostingRow.hasPostings(row), left);
+            if (left <= 0) {
+                return;
+            }
+            sweep = new Sweep();
+            cached = new SoftReference<>(sweep);
+        }
+        if (sweep.advance(left)) {
+            sweep.rowKeys.forEach(writes::remove);
+            progress.trimmedBelow = Math.max(progress.trimmedBelow, progress.expiryWatermark);
+            progress.expiryWatermark = 0;
+            cached.clear();
+        }
+    }
+
+    /** Returns the number of trimmed runs. */
+    private long trimInLogOrder(long below, Predicate<byte[]> due, long runsMax) {
+        long runs = 0;
+        try (Cursor rows = entries(writes, progress, below)) {
+            while (runs < runsMax && rows.next()) {
+                byte[] row = rows.value();
+                if (!due.test(row)) {
+                    break;
+                }
+                List<EntryRuns.Name> names = EntryRuns.read(row).runs();
+                ChannelHead[] heads = headsOf(names);
+                for (int i = 0; i < heads.length; i++) {
+                    runs += retention.trimIfRetained(heads[i], names.get(i)) ? 1 : 0;
+                }
+                writes.remove(rows.key());
+                progress.trimmedBelow = Keys.number(rows.key()) + 1;
+            }
+        }
+        return runs;
+    }
+
+    private ChannelHead[] headsOf(List<EntryRuns.Name> runs) {
+        ChannelKey[] keys = new ChannelKey[runs.size()];
+        for (int i = 0; i < keys.length; i++) {
+            ByteRange name = runs.get(i).name();
+            keys[i] = i > 0 && isSame(name, runs.get(i - 1).name()) ? keys[i - 1] : ChannelKey.of(name);
+        }
+        return channels.heads(keys);
+    }
+
+    private static boolean isSame(ByteRange one, ByteRange other) {
+        return Arrays.equals(one.array(), one.from(), one.to(), other.array(), other.from(), other.to());
+    }
+
+    private static Cursor entries(StoreReader store, Progress progress, long below) {
+        return store.ascending(
+                Keys.numbered(Keys.ENTRIES, Math.min(progress.trimmedBelow, below)),
+                Keys.numbered(Keys.ENTRIES, below));
+    }
+
+    /** The postings below the watermark, and how many of them are done. */
+    private final class Sweep {
+        final List<byte[]> rowKeys = new ArrayList<>();
+        private final SortedPostings postings = new SortedPostings();
+        private int position;
+
+        Sweep() {
+            try (Cursor rows = entries(writes, progress, progress.expiryWatermark)) {
+                while (rows.next()) {
+                    rowKeys.add(rows.key());
+                    postings.add(new PostingRow(rows.value()));
+                }
+            }
+            postings.sort();
+        }
+
+        /** Returns whether no retained run is left. */
+        boolean advance(long runsMax) {
+            for (long left = runsMax; position < postings.size(); ) {
+                List<EntryRuns.Name> runs = nextChunk();
+                ChannelHead[] heads = headsOf(runs);
+                for (int i = 0; i < heads.length; i++, position++) {
+                    if (left == 0 && heads[i].retains(runs.get(i).firstSerial())) {
+                        return false;
+                    }
+                    left -= retention.trimIfRetained(heads[i], runs.get(i)) ? 1 : 0;
+                }
+            }
+            return true;
+        }
+
+        private List<EntryRuns.Name> nextChunk() {
+            List<EntryRuns.Name> runs = new ArrayList<>(CHUNK_RUNS);
+            for (int i = position; i < Math.min(postings.size(), position + CHUNK_RUNS); i++) {
+                runs.add(EntryRuns.Name.of(postings.get(i)));
+            }
+            return runs;
+        }
+    }
+}
