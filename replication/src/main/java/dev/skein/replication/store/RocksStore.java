@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
@@ -64,11 +65,17 @@ public final class RocksStore implements AutoCloseable {
     /** A smaller store is not worth a compaction. */
     private static final long COMPACTED_BYTES_MIN = 256 << 10;
 
+    private static final double LIVE_SHARE_MAX = 0.6;
+
+    /** The live share is estimated again once the deletions have changed by one part in this many. */
+    private static final int RESAMPLE_RATIO = 32;
+
     /** The compaction under way, so that closing can cancel it. */
     private final List<CompactRangeOptions> compactions = Collections.synchronizedList(new ArrayList<>());
 
     private volatile boolean droppedShard;
     private volatile boolean closing;
+    private volatile @Nullable Sample sample;
 
     private RocksStore(RocksOptions options, RocksDB db) {
         this.options = options;
@@ -132,7 +139,7 @@ public final class RocksStore implements AutoCloseable {
         return inside(() -> db.getLongProperty("rocksdb.live-sst-files-size"));
     }
 
-    /** About the bytes that a compaction would write; empty unless it would free at least half of the store. */
+    /** About the bytes that a compaction would write; empty unless it would free about half of the store. */
     public OptionalLong compactedBytes() {
         long bytes = 0;
         long rows = 0;
@@ -146,8 +153,7 @@ public final class RocksStore implements AutoCloseable {
         long headBytes = gathering.values().stream()
                 .mapToLong(GatheringShardStore::cachedHeadBytes)
                 .sum();
-        long keptBytes = 2 * headBytes < bytes ? headBytes : 0;
-        if (keptBytes > 0) {
+        if (2 * headBytes < bytes) {
             rows = Math.max(
                     deletions + 1,
                     rows
@@ -156,15 +162,26 @@ public final class RocksStore implements AutoCloseable {
                                     .sum());
         }
         // A deletion is a row itself, and makes one more useless.
-        boolean worthIt = bytes >= COMPACTED_BYTES_MIN && (3 * deletions >= rows || droppedShard);
-        return worthIt
-                ? OptionalLong.of(keptBytes + (long) ((bytes - keptBytes) * Math.max(0, 1 - 2.0 * deletions / rows)))
+        if (bytes < COMPACTED_BYTES_MIN || (3 * deletions < rows && !droppedShard)) {
+            return OptionalLong.empty();
+        }
+        // Counts alone mislead: a deletion may be of a small row, or of one that an earlier compaction has dropped.
+        Sample known = sample;
+        if (known == null || Math.abs(deletions - known.deletions) > known.deletions / RESAMPLE_RATIO) {
+            known = new Sample(deletions, inside(new LiveShare(db)::estimate));
+            sample = known;
+        }
+        return droppedShard || known.liveShare <= LIVE_SHARE_MAX
+                ? OptionalLong.of((long) (bytes * known.liveShare))
                 : OptionalLong.empty();
     }
+
+    private record Sample(long deletions, double liveShare) {}
 
     /** Rewrites all table files without deleted rows. Blocks until that is done or the store closes. */
     public void compact() {
         droppedShard = false;
+        sample = null;
         inside(() -> {
             try (CompactRangeOptions all = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
                 compactions.add(all);
@@ -207,6 +224,7 @@ public final class RocksStore implements AutoCloseable {
                     batch.delete(numberKey(shard));
                     batch.deleteRange(prefix(number), prefix(number + 1));
                     db.write(options.writes, batch);
+                    sample = null;
                 }
             }
             return null;
