@@ -9,6 +9,7 @@ import dev.skein.benchmarks.harness.Waiting;
 import dev.skein.benchmarks.system.RestartableSkein;
 import dev.skein.benchmarks.workload.Publisher;
 import dev.skein.local.launch.NodeRecord;
+import dev.skein.local.process.Gauges;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -10,6 +10,7 @@ import dev.skein.benchmarks.system.RestartableSkein;
 import dev.skein.client.BlockingClient;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.Retention;
+import dev.skein.local.process.Gauges;
 import dev.skein.replication.DiskRules;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -14,6 +14,7 @@ import dev.skein.client.SkeinClient;
 import dev.skein.client.SkeinException;
 import dev.skein.client.admin.ClusterStatus;
 import dev.skein.local.launch.NodeRecord;
+import dev.skein.local.process.Gauges;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -90,6 +91,9 @@ final class History {
 
     private Costs costsAt(long messages, Publisher publisher) throws IOException {
         publisher.fillTo(messages, acked -> run.say(text("%,d of %,d messages", acked, messages)));
+        // Snapshots hold the sections that were last in flight, whose number is random. A few more messages confirm
+        // them.
+        publisher.trickle(32 * Clusters.SHARDS);
         run.say(text("measuring at %,d messages", publisher.acked()));
         double heap = run.plan().has(Part.HEAP) ? average(Gauges::liveHeapBytes) : 0;
         Recovery recovery = run.plan().has(Part.CRASH) ? crash() : new Recovery(0, 0);

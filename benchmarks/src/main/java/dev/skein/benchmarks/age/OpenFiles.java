@@ -3,6 +3,7 @@ package dev.skein.benchmarks.age;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.benchmarks.age.Finding.Growth;
 import dev.skein.core.TimeSource;
+import dev.skein.local.process.Gauges;
 import dev.skein.replication.nodelog.FsyncMode;
 import dev.skein.replication.nodelog.GroupLog;
 import dev.skein.replication.nodelog.LogRecord;

@@ -8,6 +8,7 @@ import dev.skein.benchmarks.age.Finding.Verdict;
 import dev.skein.benchmarks.harness.ServerProcess;
 import dev.skein.benchmarks.harness.Waiting;
 import dev.skein.benchmarks.system.SkeinTarget;
+import dev.skein.local.process.Gauges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package dev.skein.benchmarks.age;
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.local.process.Gauges;
 import dev.skein.replication.nodelog.NodeLogConfig;
 import dev.skein.replication.nodelog.StorageId;
 import dev.skein.replication.nodelog.segmented.SegmentedNodeLog;

@@ -17,6 +17,7 @@ import dev.skein.client.SkeinException;
 import dev.skein.client.admin.ClusterStatus;
 import dev.skein.core.FileTree;
 import dev.skein.local.launch.NodeRecord;
+import dev.skein.local.process.Gauges;
 import dev.skein.local.wan.Cut;
 import dev.skein.local.wan.WanRemote;
 import java.io.IOException;

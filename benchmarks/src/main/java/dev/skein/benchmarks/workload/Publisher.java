@@ -31,7 +31,16 @@ public final class Publisher implements AutoCloseable {
      * @param progress told the count now and then
      */
     public void fillTo(long messages, LongConsumer progress) throws IOException {
-        load.go(0);
+        fillTo(messages, 0, progress);
+    }
+
+    /** Publishes these messages over a second, so that few are in flight at the end. */
+    public void trickle(int messages) throws IOException {
+        fillTo(acked() + messages, messages, acked -> {});
+    }
+
+    private void fillTo(long messages, int perSecond, LongConsumer progress) throws IOException {
+        load.go(perSecond);
         long lastNanos = System.nanoTime();
         long last = acked();
         while (!Waiting.within(REPORT_EVERY, () -> acks.sentCount() - failed() >= messages)) {

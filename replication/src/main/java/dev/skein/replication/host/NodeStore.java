@@ -36,7 +36,7 @@ final class NodeStore implements AutoCloseable, Scrubber.Files {
 
     private static RocksStore openOrRenew(Path directory) {
         try {
-            return RocksStore.open(directory);
+            return RocksStore.openPaused(directory);
         } catch (StoreException failed) {
             if (!failed.damaged()) {
                 throw failed;

@@ -4,6 +4,7 @@ import dev.skein.core.TimeSource;
 import dev.skein.replication.disk.DiskWatch;
 import dev.skein.replication.nodelog.segmented.SegmentedNodeLog;
 import dev.skein.replication.store.RocksStore;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,12 @@ final class StoreUpkeep implements Runnable {
 
     private static final int COMPACTION_REST = 10;
 
+    /**
+     * A crash discards the running compactions, and the largest reads the whole store. They wait this long after a start,
+     * so that elections, replay and reconnecting clients have the disk and the processors.
+     */
+    private static final Duration START_PAUSE = Duration.ofSeconds(30);
+
     private final NodeStore store;
     private final SegmentedNodeLog log;
     private final LongSupplier snapshotBytesMax;
@@ -34,6 +41,7 @@ final class StoreUpkeep implements Runnable {
     private long flushedLogBytes;
     private long flushAgainNanos;
     private long compactAgainNanos;
+    private boolean paused = true;
 
     StoreUpkeep(NodeStore store, SegmentedNodeLog log, LongSupplier snapshotBytesMax, DiskWatch disk, TimeSource time) {
         this.store = store;
@@ -42,13 +50,17 @@ final class StoreUpkeep implements Runnable {
         this.disk = disk;
         this.time = time;
         this.flushAgainNanos = time.nanoTime();
-        this.compactAgainNanos = flushAgainNanos;
+        this.compactAgainNanos = flushAgainNanos + START_PAUSE.toNanos();
     }
 
     @Override
     public void run() {
         try {
             RocksStore present = store.present();
+            if (paused && (time.nanoTime() - compactAgainNanos >= 0 || present.hasCompactionBacklog())) {
+                present.resumeCompactions();
+                paused = false;
+            }
             disk.reserve(present.bytesOnDisk()
                     + log.indexBytesOnDisk()
                     + (1L + NodeThreads.STORAGE_THREADS) * snapshotBytesMax.getAsLong());

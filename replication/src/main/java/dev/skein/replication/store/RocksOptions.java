@@ -56,7 +56,7 @@ final class RocksOptions implements AutoCloseable {
     private static final int RUNS_MERGED = 6;
 
     /** Above this RocksDB merges the newest runs whatever their sizes, and so the same rows after each flush. */
-    private static final int RUNS_MAX = 24;
+    static final int RUNS_MAX = 24;
 
     /** Of a write buffer: a Bloom filter that spares most lookups the search through it. */
     private static final double WRITE_BUFFER_FILTER_SHARE = 0.02;

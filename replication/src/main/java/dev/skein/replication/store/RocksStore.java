@@ -88,17 +88,23 @@ public final class RocksStore implements AutoCloseable {
      * @throws StoreException when it can't be opened; {@link StoreException#damaged()} tells whether it would help to delete the directory
      */
     public static RocksStore open(Path directory) {
-        return open(directory, RocksOptions.BLOCK_CACHE_BYTES);
+        return open(directory, RocksOptions.BLOCK_CACHE_BYTES, false);
+    }
+
+    /** Like {@link #open}, but RocksDB starts no compaction before {@link #resumeCompactions}. */
+    public static RocksStore openPaused(Path directory) {
+        return open(directory, RocksOptions.BLOCK_CACHE_BYTES, true);
     }
 
     /** The same with a small block cache, for one table that is reached through {@link #rows}. */
     public static RocksStore openSmall(Path directory) {
-        return open(directory, RocksOptions.SMALL_BLOCK_CACHE_BYTES);
+        return open(directory, RocksOptions.SMALL_BLOCK_CACHE_BYTES, false);
     }
 
-    private static RocksStore open(Path directory, long blockCacheBytes) {
+    private static RocksStore open(Path directory, long blockCacheBytes, boolean paused) {
         loadLibrary();
         RocksOptions options = new RocksOptions(blockCacheBytes);
+        options.options.setDisableAutoCompactions(paused);
         try {
             Files.createDirectories(directory);
             return new RocksStore(options, RocksDB.open(options.options, directory.toString()));
@@ -132,6 +138,18 @@ public final class RocksStore implements AutoCloseable {
     /** The rows of a store that has no shards. Writes are not gathered. */
     public ShardStore rows() {
         return new RocksShardStore(new RocksCursor.Source(db, gate, failures), options, batches, 1);
+    }
+
+    public void resumeCompactions() {
+        inside(() -> {
+            db.enableAutoCompaction(List.of(db.getDefaultColumnFamily()));
+            return null;
+        });
+    }
+
+    /** Whether so many files wait for a compaction that reads slow down. */
+    public boolean hasCompactionBacklog() {
+        return Integer.parseInt(inside(() -> db.getProperty("rocksdb.num-files-at-level0"))) > RocksOptions.RUNS_MAX;
     }
 
     /** Bytes of the table files. A compaction may need as many again. */

@@ -1,6 +1,9 @@
 package dev.skein.replication.store;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.primitives.Ints;
 import java.nio.file.Path;
@@ -34,5 +37,20 @@ final class StoreCompactionIT {
         List<byte[]> keys = rows.mapToObj(Ints::toByteArray).toList();
         store.rows().write(change -> keys.forEach(key -> change.accept(key, value)));
         store.flush();
+    }
+
+    @Test
+    void aPausedStoreReportsItsBacklogAndCatchesUp(@TempDir Path directory) {
+        try (RocksStore store = RocksStore.openPaused(directory)) {
+            for (int file = 0; file <= RocksOptions.RUNS_MAX; file++) {
+                assertFalse(store.hasCompactionBacklog());
+                write(store, IntStream.range(0, 2), new byte[1]);
+            }
+            assertTrue(store.hasCompactionBacklog());
+
+            store.resumeCompactions();
+
+            eventually(() -> assertFalse(store.hasCompactionBacklog()));
+        }
     }
 }

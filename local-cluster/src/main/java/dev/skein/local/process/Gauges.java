@@ -1,4 +1,4 @@
-package dev.skein.benchmarks.age;
+package dev.skein.local.process;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Measures processes and directories from outside, on Linux. */
-final class Gauges {
+public final class Gauges {
 
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
     private static final Pattern READ_CHARACTERS = Pattern.compile("rchar: (\\d+)");
@@ -20,30 +20,30 @@ final class Gauges {
     private Gauges() {}
 
     /** Bytes of reachable objects. The class histogram begins with a full collection. */
-    static long liveHeapBytes(long pid) throws IOException {
+    public static long liveHeapBytes(long pid) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         return number(HISTOGRAM_TOTAL, output(List.of(jcmd, Long.toString(pid), "GC.class_histogram")));
     }
 
     /** Bytes that the process has read since it started, from files and sockets, cached or not. */
-    static long bytesRead(long pid) throws IOException {
+    public static long bytesRead(long pid) throws IOException {
         return number(READ_CHARACTERS, Files.readString(Path.of("/proc", Long.toString(pid), "io")));
     }
 
-    static long openFiles(long pid) throws IOException {
+    public static long openFiles(long pid) throws IOException {
         try (Stream<Path> descriptors = Files.list(Path.of("/proc", Long.toString(pid), "fd"))) {
             return descriptors.count();
         }
     }
 
     /** Allocated blocks, which Java cannot see. Sparse files and hard links count as what they occupy. */
-    static long diskBytes(Path directory) throws IOException {
+    public static long diskBytes(Path directory) throws IOException {
         return number(
                 DU_TOTAL, output(List.of("du", "--summarize", "--total", "--block-size=1", directory.toString())));
     }
 
     /** Bytes of the files of each shard's newest snapshot. */
-    static long snapshotBytes(Path dataDirectory) throws IOException {
+    public static long snapshotBytes(Path dataDirectory) throws IOException {
         long bytes = 0;
         for (Path group : list(dataDirectory.resolve("groups"))) {
             Path newest = list(group.resolve("snapshot")).stream()
@@ -55,6 +55,13 @@ final class Gauges {
             }
         }
         return bytes;
+    }
+
+    /** A number of {@code /proc/PID/status}, such as {@code Threads}, or {@code VmRSS} in KiB. */
+    public static long status(long pid, String field) throws IOException {
+        return number(
+                Pattern.compile(field + ":\\s+(\\d+)"),
+                Files.readString(Path.of("/proc", Long.toString(pid), "status")));
     }
 
     private static long index(Path snapshot) {
