@@ -66,6 +66,7 @@ final class ModelNode {
     void drain() {
         ServerFrame frame = ServerFrame.newBuilder()
                 .setGoAway(GoAway.newBuilder()
+                        .setStillServes(true)
                         .setReason(Errors.of(Reason.REASON_DRAINING, "drains"))
                         .setSlotMs(world.random().nextInt(300))
                         .setDeadlineMs(2_000))

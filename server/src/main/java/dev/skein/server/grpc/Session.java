@@ -173,6 +173,7 @@ final class Session extends ClientStream {
                         .setReason(reason)
                         .setSlotMs((int) redirect.slotMillis())
                         .setDeadlineMs((int) deadlineMillis)
+                        .setStillServes(!redirect.urgent())
                         .addAllEndpoints(redirect.endpoints())));
         loop.schedule(deadlineMillis, () -> fail(reason));
     }

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * a backoff with full jitter. A lost session, if it had held for a while, is replaced without any delay.
  *
  * <p>A move (the server asked for it, or another region has become better) works the same way beside the attached stream, which is left only
- * when the new one is welcomed. A client that is well served where it is also requires a prompt response to a ping: a
+ * when the new one is welcomed, or serves (see {@link SessionMachine#handOver}).
+ * A client that is well served where it is also requires a prompt response to a ping: a
  * node that has just started is slow, and would pause the session for seconds while it resumes the subscriptions.
  *
  * <p>When the attached node's heartbeat is overdue, a standby stream to another node is opened. It takes over if the
@@ -109,6 +110,9 @@ public final class AttachMachine implements Dialer.Events {
 
     /** The attached node has sent GoAway. */
     private boolean askedToLeave;
+
+    /** What that GoAway said of the attached stream. */
+    private boolean stillServes;
 
     /** Where the last move looked. */
     private Supplier<List<String>> moveOrder = List::of;
@@ -244,6 +248,8 @@ public final class AttachMachine implements Dialer.Events {
                 observer.refreshed(link, frame.getRefreshed().getCredentialExpiresInMs());
             }
             session.onFrame(frame);
+        } else if (session.isLeaving(link)) {
+            session.onOldStream(frame);
         } else if (standby != null && standby.link == link) {
             if (frame.hasGoAway()) {
                 refuse(link, Reason.DRAINING, link.endpoint() + ": the node asked this client to use another one");
@@ -267,6 +273,8 @@ public final class AttachMachine implements Dialer.Events {
         if (attached != null && attached.link == link) {
             boolean held = timers.nanoTime() - attached.sinceNanos >= HELD_LONG_ENOUGH.toNanos();
             lost(attached, cause, held);
+        } else if (session.isLeaving(link)) {
+            session.finishHandover();
         } else if (attempts.containsKey(link)) {
             failed(link, cause);
         }
@@ -461,14 +469,19 @@ public final class AttachMachine implements Dialer.Events {
         attempts.remove(link).cancel();
         endRound();
         Attached before = attached;
+        boolean overlaps = mayStay() || (before != null && askedToLeave && stillServes);
         moving = false;
         askedToLeave = false;
         clusterId = welcome.getClusterId();
         book.worked(link.endpoint());
         attached = new Attached(link, welcome, timers.nanoTime());
-        session.attached(link, welcome, this::prepareStandby, () -> silent(link));
-        if (before != null) {
-            before.link.close();
+        if (overlaps) {
+            session.handOver(link, welcome, this::prepareStandby, () -> silent(link));
+        } else {
+            session.attached(link, welcome, this::prepareStandby, () -> silent(link));
+            if (before != null) {
+                before.link.close();
+            }
         }
         observer.attached(link, welcome);
     }
@@ -540,6 +553,7 @@ public final class AttachMachine implements Dialer.Events {
 
     private void goAway(GoAway goAway) {
         askedToLeave = true;
+        stillServes = goAway.getStillServes();
         Attached told = attached;
         List<String> first = List.copyOf(goAway.getEndpointsList());
         timers.in(Duration.ofMillis(goAway.getSlotMs()), () -> {

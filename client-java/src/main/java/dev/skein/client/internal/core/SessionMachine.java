@@ -4,6 +4,7 @@ import dev.skein.client.SkeinException;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.proto.client.v1.Welcome;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -15,12 +16,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionMachine {
 
+    /** Below the time after which a server ends a stream that it has sent GoAway. */
+    private static final Duration HANDOVER_MAX = Duration.ofSeconds(3);
+
     private final Timers timers;
     private final PublishDesk publishes;
     private final SubscriptionTable subscriptions;
     private @Nullable LeaderSessions leaders;
     private @Nullable SessionLink link;
     private @Nullable Heartbeat heartbeat;
+    private @Nullable Handover handover;
+
+    /** The stream that is being left, and the new stream's Welcome. */
+    private record Handover(SessionLink old, Welcome welcome, Timers.Timer deadline) {}
 
     /**
      * A session without a stream yet.
@@ -55,18 +63,74 @@ public final class SessionMachine {
         if (this.link != null) {
             detached();
         }
-        this.link = link;
-        this.heartbeat = new Heartbeat(
+        watch(link, welcome, overdue, silent);
+        subscriptions.attached(this::send);
+        startPublishing(welcome);
+    }
+
+    /**
+     * Like {@link #attached}, but the present stream still serves. It carries the publishes and keeps delivering until the
+     * subscriptions have caught up on the new one, which takes a node that has just started a while. Then it is closed.
+     */
+    void handOver(SessionLink next, Welcome welcome, Runnable overdue, Runnable silent) {
+        finishHandover();
+        handover = new Handover(link, welcome, timers.in(HANDOVER_MAX, this::finishHandover));
+        heartbeat.stop();
+        watch(next, welcome, overdue, silent);
+        subscriptions.handOver(this::send);
+        if (!subscriptions.needsOldStream()) {
+            finishHandover();
+        }
+    }
+
+    boolean isLeaving(SessionLink stream) {
+        return handover != null && handover.old == stream;
+    }
+
+    void onOldStream(ServerFrame frame) {
+        if (frame.hasReceipts()) {
+            publishes.answered(frame.getReceipts());
+        } else if (frame.hasMessages()) {
+            subscriptions.onOldStream(frame.getMessages());
+        }
+    }
+
+    void finishHandover() {
+        if (handover != null) {
+            Welcome welcome = handover.welcome;
+            stopPublishing();
+            startPublishing(welcome);
+        }
+    }
+
+    private void watch(SessionLink stream, Welcome welcome, Runnable overdue, Runnable silent) {
+        link = stream;
+        heartbeat = new Heartbeat(
                 timers,
-                ping -> link.send(ClientFrame.newBuilder().setPing(ping).build()),
+                ping -> stream.send(ClientFrame.newBuilder().setPing(ping).build()),
                 Heartbeat.interval(welcome.getHeartbeatMs()),
                 overdue,
                 silent);
+    }
+
+    private void startPublishing(Welcome welcome) {
         if (leaders != null) {
             leaders.attached(welcome);
         }
-        subscriptions.attached(this::send);
         publishes.attached(this::sendSection, welcome.getLimits());
+    }
+
+    private void stopPublishing() {
+        if (handover != null) {
+            handover.deadline.cancel();
+            handover.old.close();
+            handover = null;
+            subscriptions.leaveOldStream();
+        }
+        if (leaders != null) {
+            leaders.detached();
+        }
+        publishes.detached();
     }
 
     /** Gives a stream whose heartbeat has timed out the longer timeout of a new one. */
@@ -90,11 +154,8 @@ public final class SessionMachine {
         }
         heartbeat = null;
         link = null;
-        if (leaders != null) {
-            leaders.detached();
-        }
         subscriptions.detached();
-        publishes.detached();
+        stopPublishing();
     }
 
     /** A frame of the attached stream. */
@@ -109,7 +170,12 @@ public final class SessionMachine {
         }
         switch (frame.getFrameCase()) {
             case RECEIPTS -> publishes.answered(frame.getReceipts());
-            case SUBSCRIBED, MESSAGES, CAUGHT_UP, GAP, SUBSCRIPTION_CLOSED -> subscriptions.onFrame(frame);
+            case SUBSCRIBED, MESSAGES, CAUGHT_UP, GAP, SUBSCRIPTION_CLOSED -> {
+                subscriptions.onFrame(frame);
+                if (!subscriptions.needsOldStream()) {
+                    finishHandover();
+                }
+            }
             default -> {
                 // Pong says no more than that something was heard; Welcome and GoAway belong to attaching.
             }
@@ -175,7 +241,9 @@ public final class SessionMachine {
     }
 
     private void sendSection(SectionFrame frame) {
-        if (link != null && heartbeat != null) {
+        if (handover != null) {
+            handover.old.send(frame);
+        } else if (link != null && heartbeat != null) {
             heartbeat.sent();
             link.send(frame);
         }

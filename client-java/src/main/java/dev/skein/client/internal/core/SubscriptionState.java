@@ -67,7 +67,7 @@ public final class SubscriptionState {
     private boolean caughtUpTold;
     private boolean ended;
 
-    /** Whether messages from before the start time have used up demand that was not granted again. */
+    /** Whether repeated messages, or those from before the start time, have used up demand that was not granted again. */
     private boolean skipped;
 
     private long requested;
@@ -161,6 +161,29 @@ public final class SubscriptionState {
             events.accept(inOrder);
         }
         return all ? Next.GO_ON : Next.RESTART;
+    }
+
+    /** Takes what continues the position from the stream that is being left. The new stream repeats these messages. */
+    void messagesOfOldStream(Messages frame) {
+        if (position == null || newEpoch || frame.getEpoch() != position.epoch()) {
+            return;
+        }
+        List<SubscriptionEvent> inOrder = new ArrayList<>();
+        for (StoredMessage stored :
+                frame.getMessagesList()) { // An ephemeral message has no serial by which its repetition could be
+            // dropped.
+            if (!stored.getEphemeral() && !message(frame.getEpoch(), stored, inOrder)) {
+                break;
+            }
+        }
+        if (!inOrder.isEmpty()) {
+            events.accept(inOrder);
+        }
+    }
+
+    /** Two streams together could deliver more than the application has asked for. */
+    boolean takesTwoStreams() {
+        return !options.explicitDemand();
     }
 
     Next gap(dev.skein.proto.client.v1.Gap frame) {
@@ -287,6 +310,7 @@ public final class SubscriptionState {
         }
         if (after < position.serial()) {
             counters.messagesDropped.increment();
+            skipped = true;
             return true;
         }
         Message message = readable(epoch, stored);

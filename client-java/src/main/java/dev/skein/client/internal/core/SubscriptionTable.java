@@ -5,6 +5,7 @@ import dev.skein.client.SkeinException;
 import dev.skein.core.Backoff;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.Demand;
+import dev.skein.proto.client.v1.Messages;
 import dev.skein.proto.client.v1.ServerFrame;
 import dev.skein.proto.client.v1.SubscriptionClosed;
 import dev.skein.proto.client.v1.Unsubscribe;
@@ -36,6 +37,9 @@ final class SubscriptionTable {
     private final Counters counters;
     private final Map<SubscriptionState, Entry> entries = new LinkedHashMap<>();
     private final Map<Integer, Entry> byId = new HashMap<>();
+
+    /** During a handover: the subscriptions that the old stream still feeds, by their id there. */
+    private final Map<Integer, Entry> byOldId = new HashMap<>();
 
     private @Nullable Consumer<ClientFrame> session;
     private int lastId;
@@ -76,7 +80,37 @@ final class SubscriptionTable {
         entries.values().forEach(this::start);
     }
 
+    /** Starts all subscriptions on a new stream. The old one feeds each until it has caught up there. */
+    void handOver(Consumer<ClientFrame> next) {
+        List<Entry> running = byId.values().stream()
+                .filter(entry -> entry.state.takesTwoStreams())
+                .toList();
+        running.forEach(entry -> entry.oldId = entry.id);
+        detached();
+        running.forEach(entry -> byOldId.put(entry.oldId, entry));
+        attached(next);
+    }
+
+    boolean needsOldStream() {
+        return !byOldId.isEmpty();
+    }
+
+    void leaveOldStream() {
+        byOldId.clear();
+    }
+
+    void onOldStream(Messages frame) {
+        Entry entry = byOldId.get(frame.getSubscriptionId());
+        if (entry != null) {
+            on(entry, state -> {
+                state.messagesOfOldStream(frame);
+                return SubscriptionState.Next.GO_ON;
+            });
+        }
+    }
+
     void detached() {
+        leaveOldStream();
         session = null;
         byId.clear();
         entries.values().forEach(entry -> entry.id = 0);
@@ -111,6 +145,7 @@ final class SubscriptionTable {
             case GAP -> on(frame.getGap().getSubscriptionId(), state -> state.gap(frame.getGap()));
             case CAUGHT_UP ->
                 on(frame.getCaughtUp().getSubscriptionId(), state -> {
+                    byOldId.remove(entries.get(state).oldId);
                     state.caughtUp();
                     return SubscriptionState.Next.GO_ON;
                 });
@@ -120,9 +155,12 @@ final class SubscriptionTable {
 
     private void on(int id, Function<SubscriptionState, SubscriptionState.Next> step) {
         Entry entry = byId.get(id);
-        if (entry == null) {
-            return;
+        if (entry != null) {
+            on(entry, step);
         }
+    }
+
+    private void on(Entry entry, Function<SubscriptionState, SubscriptionState.Next> step) {
         Optional<Position> before = entry.state.position();
         SubscriptionState.Next next;
         try {
@@ -140,7 +178,7 @@ final class SubscriptionTable {
                     "Restarting the subscription to {} from {}: messages came out of order (subscription id {})",
                     entry.state.channelName(),
                     entry.state.position(),
-                    id);
+                    entry.id);
             stop(entry);
         }
         follow(entry, next);
@@ -198,6 +236,7 @@ final class SubscriptionTable {
     }
 
     private void forget(Entry entry) {
+        byOldId.remove(entry.oldId);
         if (entries.remove(entry.state) != null) {
             counters.subscriptions.decrementAndGet();
         }
@@ -219,6 +258,8 @@ final class SubscriptionTable {
 
         /** In the present session; 0: not started in it. */
         private int id;
+
+        private int oldId;
 
         Entry(SubscriptionState state, Backoff backoff) {
             this.state = state;

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.client.Message;
 import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
+import dev.skein.client.SubscribeOptions;
 import dev.skein.proto.client.v1.GoAway;
 import dev.skein.proto.client.v1.NodeRoute;
 import dev.skein.proto.client.v1.Pong;
@@ -356,6 +358,97 @@ class AttachMachineTest implements AttachMachine.Observer {
         assertEquals(List.of("seed:1", "other:1", "full:1"), endpoints());
         welcome(last(), "us");
         assertEquals("attached full:1", seen.get(seen.size() - 1));
+    }
+
+    @Test
+    void aStreamThatStillServesDeliversUntilTheNextHasCaughtUp() {
+        List<Long> serials = new ArrayList<>();
+        ScriptedLink old = beginHandover(serials);
+        deliver(old, 1);
+        deliver(old, 2);
+        assertEquals(List.of(1L, 2L), serials);
+        subscribed(last());
+        deliver(last(), 1);
+        deliver(last(), 2);
+        deliver(last(), 3);
+        deliver(old, 3);
+        assertFalse(old.closed);
+
+        machine.frame(
+                last(),
+                ServerFrame.newBuilder()
+                        .setCaughtUp(dev.skein.proto.client.v1.CaughtUp.newBuilder()
+                                .setSubscriptionId(last().lastSubscribe().getSubscriptionId()))
+                        .build());
+        deliver(old, 4);
+
+        assertTrue(old.closed);
+        assertEquals(List.of(1L, 2L, 3L), serials);
+    }
+
+    @Test
+    void aHandoverEndsAlthoughASubscriptionNeverCatchesUp() {
+        ScriptedLink old = beginHandover(new ArrayList<>());
+        hold(Duration.ofSeconds(4));
+        assertTrue(old.closed);
+        assertFalse(last().closed);
+    }
+
+    @Test
+    void theOldStreamMayEndDuringAHandover() {
+        end(beginHandover(new ArrayList<>()), "stopped");
+        assertEquals(List.of("attached us:1", "attached us:2"), seen);
+    }
+
+    @Test
+    void losingTheNewStreamAlsoClosesTheOldOne() {
+        ScriptedLink old = beginHandover(new ArrayList<>());
+        end(last(), "crashed");
+        assertTrue(old.closed);
+    }
+
+    /** Returns the old stream. */
+    private ScriptedLink beginHandover(List<Long> serials) {
+        routes("us", "eu");
+        attachTo("us");
+        ScriptedLink old = last();
+        session.subscribe(new SubscriptionState(
+                Channel.parse("room"),
+                SubscribeOptions.fromSerial(1),
+                new Counters(),
+                position -> {},
+                events -> events.stream()
+                        .filter(Message.class::isInstance)
+                        .forEach(event -> serials.add(((Message) event).serial()))));
+        subscribed(old);
+        machine.frame(
+                old,
+                ServerFrame.newBuilder()
+                        .setGoAway(GoAway.newBuilder().setStillServes(true))
+                        .build());
+        clock.advance(Duration.ofMillis(1));
+        welcome(last(), "us");
+        assertFalse(old.closed);
+        return old;
+    }
+
+    private void subscribed(ScriptedLink link) {
+        ServerFrame.Builder frame = ServerFrame.newBuilder();
+        frame.getSubscribedBuilder()
+                .setSubscriptionId(link.lastSubscribe().getSubscriptionId())
+                .getPositionBuilder()
+                .setEpoch(7);
+        machine.frame(link, frame.build());
+    }
+
+    private void deliver(ScriptedLink link, long serial) {
+        ServerFrame.Builder frame = ServerFrame.newBuilder();
+        frame.getMessagesBuilder()
+                .setSubscriptionId(link.lastSubscribe().getSubscriptionId())
+                .setEpoch(7)
+                .addMessagesBuilder()
+                .setSerial(serial);
+        machine.frame(link, frame.build());
     }
 
     private void sendOn(ScriptedLink link, String endpoints) {
