@@ -6,8 +6,8 @@ import { showText, untrusted } from './text.js';
 
 const TYPING_PAUSE_MS = 200;
 
-export function channelLink(channel) {
-  return `/console/channels#${new URLSearchParams({ channel })}`;
+export function channelLink(channel, serial) {
+  return `/console/channels#${new URLSearchParams(serial ? { channel, serial } : { channel })}`;
 }
 
 export class ChannelList {

@@ -4,6 +4,7 @@ import { call, explain, sleep } from './api.js';
 import { ChannelList } from './channel-list.js';
 import { offerSignOut } from './credential.js';
 import { byId } from './dom.js';
+import { MemberList } from './members.js';
 import { MessageBrowser } from './messages.js';
 import { showText } from './text.js';
 
@@ -25,6 +26,7 @@ const namespaces = await loadNamespaces();
 offerSignOut(document.querySelector('nav'));
 
 const browser = new MessageBrowser((channel, lastSerial) => list.update(channel, lastSerial));
+const members = new MemberList();
 const linked = address().get('search') ?? address().get('channel') ?? '';
 const namespace = [linked.split(':')[0], 'default', namespaces[0]].find((name) => namespaces.includes(name));
 const list = new ChannelList(namespaces, namespace, address().get('search') ?? '');
@@ -32,7 +34,8 @@ const list = new ChannelList(namespaces, namespace, address().get('search') ?? '
 function route() {
   const channel = address().get('channel');
   list.select(channel);
-  browser.open(channel);
+  browser.open(channel, Number(address().get('serial')) || null);
+  members.open(channel);
 }
 
 window.addEventListener('hashchange', route);

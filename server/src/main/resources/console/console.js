@@ -8,6 +8,7 @@ import { showMoves } from './moves.js';
 import { Namespaces } from './namespaces.js';
 import { NodeTable } from './nodes.js';
 import { showRegions } from './regions.js';
+import { isDevelopmentNode, showWelcome } from './welcome.js';
 
 const map = new WorldMap(byId('map'));
 const namespaces = new Namespaces(byId('namespaces'));
@@ -51,7 +52,12 @@ function verdict(state) {
   if (named('degraded')) {
     return ['warn', `Not all nodes of ${named('degraded')}  are healthy`, leading];
   }
-  return ['good', `All ${count(state.regions.length, 'region')} healthy`, `${count(shards, 'shard')}, ${leading}`];
+  if (isDevelopmentNode(state)) {
+    return ['good', 'Skein is running', 'One node, for development. Send it a first message.'];
+  }
+  const [first, second] = state.regions;
+  const healthy = second ? `All ${state.regions.length} regions healthy` : `Region ${first.name} is healthy`;
+  return ['good', healthy, `${count(shards, 'shard')}, ${leading}`];
 }
 
 function showEvents(events) {
@@ -69,7 +75,11 @@ function show(state) {
   say(byId('cluster'), state.cluster);
   say(byId('node'), state.node);
   say(byId('live'), `live · ${clock(state.timeMs)}`);
-  map.show(state);
+  if (document.body.classList.toggle('development', isDevelopmentNode(state))) {
+    showWelcome(state);
+  } else {
+    map.show(state);
+  }
   showRegions(byId('regions'), state);
   nodes.show(state);
   say(byId('feature-level'), `feature level ${state.featureLevel}`);

@@ -67,6 +67,16 @@ export function clock(millis) {
   return new Date(millis).toLocaleTimeString('en-GB');
 }
 
+// 2026-01-31 10:00:00 UTC.
+export function utc(millis) {
+  return `${new Date(millis).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+}
+
+// The time of a datetime-local field, read as UTC.
+export function utcInput(field) {
+  return Date.parse(`${field.value}Z`);
+}
+
 // The class that gives a region its colour: by its place in the cluster's order.
 export function colourOf(regions, name) {
   const index = regions.findIndex((region) => region.name === name);

@@ -3,7 +3,8 @@
 import { call, explain, sleep } from './api.js';
 import { channelLink } from './channel-list.js';
 import { offerSignOut } from './credential.js';
-import { byId, count, duration, el, say } from './dom.js';
+import { byId, count, duration, el, say, utc } from './dom.js';
+import { GroupActions } from './group-actions.js';
 import { showText, untrusted } from './text.js';
 
 const REFRESH_MS = 2_000;
@@ -13,6 +14,7 @@ const BEHIND_MS = 60_000;
 
 const NONE = '–';
 
+const actions = new GroupActions(() => reporting(showDetails));
 let groups = [];
 
 const selected = () => new URLSearchParams(location.hash.slice(1)).get('group');
@@ -101,7 +103,7 @@ function settings(group) {
     ['backoff', `${span(group.backoffMinMs)} to ${span(group.backoffMaxMs)}`],
     ['dead-letter channel', group.deadLetterChannel || 'none'],
     ['webhook', group.url],
-    ['created', `${new Date(group.createdMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`],
+    ['created', utc(group.createdMs)],
   ].filter(([, value]) => value)
     .map(([name, value]) => el('div', {}, el('dt', {}, name), el('dd', {}, untrusted(value))));
 }
@@ -118,11 +120,16 @@ function workerRow({ name, node, inFlight }) {
     el('td', { class: 'wraps' }, untrusted(name)), el('td', {}, node), figure('in-flight', number(inFlight)));
 }
 
-function failingRow({ channel, serial, attempts, reason, problem }) {
-  return el('tr', {},
-    el('td', { class: 'wraps' }, el('a', { href: channelLink(channel) }, untrusted(channel))),
+function failingRow({ channel, serial, attempts, reason, problem, retryMs }) {
+  const wait = retryMs - Date.now();
+  const button = (action, label, style) =>
+    el('button', { class: `button small ${style}`, type: 'button', 'data-action': action }, label);
+  return el('tr', { 'data-channel': channel, 'data-serial': serial },
+    el('td', { class: 'wraps' }, el('a', { href: channelLink(channel, serial) }, untrusted(channel))),
     figure('serial', String(serial)), figure('attempts', number(attempts)),
-    el('td', { class: 'wraps' }, untrusted(problem ? `its dead letter is not stored: ${problem}` : reason)));
+    el('td', { class: 'wraps' }, untrusted(problem ? `its dead letter is not stored: ${problem}` : reason)),
+    el('td', {}, retryMs ? (wait < 1_000 ? 'now' : `in ${duration(wait)}`) : NONE),
+    el('td', {}, el('span', { class: 'tools' }, button('retry', 'Retry', ''), button('skip', 'Skip', 'danger'))));
 }
 
 async function showDetails() {
@@ -133,6 +140,7 @@ async function showDetails() {
   }
   byId('details').hidden = !group;
   if (group) {
+    actions.show(group);
     say(byId('group-name'), group.name);
     say(byId('worker-count'), number(group.workerCount));
     update(byId('settings'), settings(group));

@@ -1,7 +1,7 @@
-// The form that publishes, and the dialog that confirms a deletion.
+// The form that publishes.
 
 import { call, explain, Refusal } from './api.js';
-import { byId, say } from './dom.js';
+import { byId } from './dom.js';
 import { showText } from './text.js';
 
 function randomId() {
@@ -58,25 +58,4 @@ export class PublishForm {
     byId('published').className = style;
     showText(byId('published'), text);
   }
-}
-
-// Runs `action` if the operator confirms it. The dialog stays open while that fails.
-export function confirmDeletion(title, text, action) {
-  const dialog = byId('confirm');
-  const ok = byId('confirm-ok');
-  say(byId('confirm-title'), title);
-  showText(byId('confirm-text'), text);
-  showText(byId('confirm-refused'), '');
-  byId('confirm-cancel').onclick = () => dialog.close();
-  ok.onclick = async () => {
-    ok.disabled = true;
-    try {
-      await action();
-      dialog.close();
-    } catch (failure) {
-      showText(byId('confirm-refused'), explain(failure));
-    }
-    ok.disabled = false;
-  };
-  dialog.showModal();
 }

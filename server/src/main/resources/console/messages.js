@@ -1,8 +1,9 @@
 // The messages of one channel, newest first: a page of its history, to which the live tail adds.
 
 import { call, explain, Refusal, sleep, stream } from './api.js';
-import { byId, el, say } from './dom.js';
-import { confirmDeletion, PublishForm } from './message-actions.js';
+import { confirmAction } from './confirm.js';
+import { byId, el, say, utcInput } from './dom.js';
+import { PublishForm } from './message-actions.js';
 import { messageRow } from './message-row.js';
 import { showText, untrusted } from './text.js';
 
@@ -27,9 +28,31 @@ export class MessageBrowser {
       event.preventDefault();
       this.show(Number(byId('seek').value));
     };
+    byId('time-form').onsubmit = (event) => {
+      event.preventDefault();
+      this.seek(utcInput(byId('seek-time')));
+    };
   }
 
-  open(channel) {
+  // Shows the page whose top row is the first message at or after a time.
+  async seek(sinceMs) {
+    this.pause();
+    const { signal } = this.view;
+    try {
+      const { serial } = await call('seek', { channel: this.channel, sinceMs });
+      if (serial === null) {
+        throw new Refusal(404, 'No message was published at or after that time.');
+      }
+      signal.throwIfAborted();
+      this.show(serial);
+    } catch (failure) {
+      if (!signal.aborted) {
+        showText(byId('messages-problem'), explain(failure));
+      }
+    }
+  }
+
+  open(channel, serial) {
     this.pause();
     byId('confirm').close();
     this.channel = channel;
@@ -42,7 +65,7 @@ export class MessageBrowser {
       this.extent = null;
       this.rows = [];
       this.render();
-      this.show(null);
+      this.show(serial);
     }
   }
 
@@ -132,7 +155,7 @@ export class MessageBrowser {
     const { serial } = row;
     const request = { channel: this.channel, epoch: this.extent.epoch, serial };
     const text = `Readers of ${this.channel} get a gap in its place. This cannot be undone.`;
-    confirmDeletion(`Delete message #${serial}?`, text, async () => {
+    confirmAction('Delete', `Delete message #${serial}?`, text, async () => {
       await call('delete', request);
       this.replace(row, { first: serial, serial, gap: 'deleted' });
     });
@@ -142,7 +165,7 @@ export class MessageBrowser {
     const { epoch, lastSerial } = this.extent;
     const request = { channel: this.channel, epoch, before: lastSerial + 1 };
     const text = `This deletes every message of ${this.channel} up to #${lastSerial}, and cannot be undone.`;
-    confirmDeletion('Purge the channel?', text, async () => {
+    confirmAction('Delete', 'Purge the channel?', text, async () => {
       await call('purge', request);
       this.show(null);
     });

@@ -12,7 +12,8 @@ class NamespaceCard {
     this.losses = el('div', { class: 'losses' });
     this.squares = el('div', { class: 'shards', role: 'img', 'aria-label': 'leaders of the shards' });
     this.node = el('article', { class: 'card namespace', 'data-namespace': name },
-      el('header', {}, el('h3', {}, name), this.badge), this.about, this.squares,
+      el('header', {}, el('h3', {}, el('a', { href: `/console/namespaces#namespace=${name}` }, name)), this.badge),
+      this.about, this.squares,
       el('p', { class: 'label' }, 'if it were lost now'), this.losses);
     this.leaders = [];
   }

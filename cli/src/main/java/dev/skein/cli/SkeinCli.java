@@ -20,6 +20,7 @@ import dev.skein.cli.operate.PlanCommand;
 import dev.skein.cli.operate.RegionsCommand;
 import dev.skein.cli.operate.RemoveCommand;
 import dev.skein.cli.operate.RoutesCommand;
+import dev.skein.cli.operate.SafeToStopCommand;
 import dev.skein.cli.operate.StatusCommand;
 import dev.skein.cli.operate.TransferCommand;
 import dev.skein.cli.options.Arguments;
@@ -129,6 +130,7 @@ public final class SkeinCli implements Runnable {
                         AuditCommand.class,
                         StatusCommand.class,
                         RoutesCommand.class,
+                        SafeToStopCommand.class,
                         DrainCommand.class,
                         RemoveCommand.class,
                         BalancerCommand.class,

@@ -9,6 +9,8 @@ import java.nio.file.StandardOpenOption;
 /** Directory operations that survive a power failure. */
 public final class Directories {
 
+    private static final boolean WINDOWS = System.getProperty("os.name", "").startsWith("Windows");
+
     private Directories() {}
 
     /** Creates a directory and its missing parents, and syncs each into its parent. Returns the directory. */
@@ -22,8 +24,11 @@ public final class Directories {
         return directory;
     }
 
-    /** Makes the creation, renaming and deletion of files in a directory durable. */
+    /** Makes the creation, renaming and deletion of files in a directory durable. Java cannot do that on Windows. */
     public static void sync(Path directory) throws IOException {
+        if (WINDOWS) {
+            return;
+        }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

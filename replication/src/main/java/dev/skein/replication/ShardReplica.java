@@ -198,7 +198,7 @@ public interface ShardReplica {
      * @param after only those behind this one; empty: from the beginning
      * @param max at most so many
      */
-    Map<String, ChannelExtent> channels(String prefix, String after, int max);
+    Map<String, ListedChannel> channels(String prefix, String after, int max);
 
     /** Everything this replica holds, for checking: every retained message in serial order, channel by channel. */
     void dump(Consumer<DumpedMessage> rows);

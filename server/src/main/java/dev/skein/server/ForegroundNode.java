@@ -6,6 +6,7 @@ import dev.skein.server.runtime.startup.NativeLibraries;
 import dev.skein.server.runtime.startup.StartException;
 import java.io.PrintWriter;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,10 +32,15 @@ public record ForegroundNode(PrintWriter err, Consumer<SkeinServer> onReady, Run
 
     /** Returns only if the node cannot start or must stop by itself. A signal ends the process from its own thread. */
     public ExitCode run(SkeinConfig config) {
+        return run(config, UnaryOperator.identity());
+    }
+
+    /** @param listen maps the configured address of the client, metrics and gateway ports to the one that is bound */
+    public ExitCode run(SkeinConfig config, UnaryOperator<String> listen) {
         try {
             NativeLibraries.load(config);
             long stopMillis = config.node().isGateway() ? GATEWAY_STOP_MILLIS_MAX : STOP_MILLIS_MAX;
-            return waitForEnd(SkeinServer.start(config), stopMillis);
+            return waitForEnd(SkeinServer.startOn(config, listen), stopMillis);
         } catch (StartException refused) {
             err.println(refused.getMessage());
             return refused.exitCode();

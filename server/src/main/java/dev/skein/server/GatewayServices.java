@@ -1,11 +1,13 @@
 package dev.skein.server;
 
+import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.router.RouterNode;
 import dev.skein.server.admin.stateless.AdminRelay;
 import dev.skein.server.admin.stateless.ControlFollower;
 import dev.skein.server.admin.stateless.GatewayAdmin;
 import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.console.ConsoleDrain;
+import dev.skein.server.gateway.console.api.GroupAdmin;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import java.time.Duration;
@@ -52,7 +54,13 @@ final class GatewayServices implements RoleServices {
 
     @Override
     public ConsoleDrain consoleDrain() {
-        return (request, sender) -> relay.drain(request, sender.authorization(), sender.address());
+        return (request, sender) ->
+                relay.call(AdminGrpc.getDrainMethod(), request, sender.authorization(), sender.address());
+    }
+
+    @Override
+    public GroupAdmin groupAdmin() {
+        return GroupAdmin.relayed(relay);
     }
 
     @Override

@@ -18,8 +18,12 @@ import dev.skein.server.runtime.metrics.MetricsPages;
 import dev.skein.server.runtime.metrics.NamespaceGauges;
 import dev.skein.server.runtime.metrics.PrometheusText;
 import dev.skein.server.runtime.metrics.ReplicaGauges;
+import dev.skein.server.runtime.metrics.RolloutProbes;
 import dev.skein.server.runtime.startup.PortInUse;
+import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -34,12 +38,23 @@ final class ProcessMetrics {
     /** Registers the JVM's metrics; closing the result takes them out of JMX. */
     static AutoCloseable register(MetricRegistry metrics, NodeId node) {
         metrics.register("jvm.memory", new MemoryUsageGaugeSet());
+        metrics.registerGauge("jvm.memory.direct.used", ProcessMetrics::directBytes);
+        metrics.registerGauge("jvm.memory.direct.max", PlatformDependent::maxDirectMemory);
         metrics.register("jvm.gc", new GarbageCollectorMetricSet());
         metrics.register("jvm.threads", new CachedThreadStatesGaugeSet(THREAD_STATES_SECONDS, TimeUnit.SECONDS));
         JmxReporter jmx =
                 JmxReporter.forRegistry(metrics).inDomain("dev.skein." + node).build();
         jmx.start();
         return jmx;
+    }
+
+    /** Netty counts the buffers that it allocates past the JVM's own accounting. */
+    private static long directBytes() {
+        return Math.max(0, PlatformDependent.usedDirectMemory())
+                + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                        .sum();
     }
 
     private static String trouble(Replication replication) {
@@ -56,8 +71,13 @@ final class ProcessMetrics {
         metrics.registerGauge("disk.free_min_bytes", context.config().node().disk()::freeBytesMin);
         house.every(REPLICAS_MILLIS, new ReplicaGauges(metrics, replication)::refresh);
         NamespaceGauges namespaces = new NamespaceGauges(metrics, () -> view.status(false));
-        replication.onControl(state -> state.getNamespacesList()
-                .forEach(namespace -> namespaces.register(namespace.getSpec().getName())));
+        replication.onControl(state -> state.getNamespacesList().forEach(namespace -> {
+            String name = namespace.getSpec().getName();
+            namespaces.register(name);
+            if (namespace.hasBackupMs()) {
+                namespaces.registerBackupAge(name, replication::control, context.time());
+            }
+        }));
     }
 
     /**
@@ -70,9 +90,10 @@ final class ProcessMetrics {
             MetricRegistry metrics,
             Replication replication,
             Readiness readiness,
+            RolloutProbes rollout,
             Cleanup cleanup) {
-        MetricsPages.Sources sources =
-                new MetricsPages.Sources(new PrometheusText(metrics)::write, () -> trouble(replication), readiness);
+        MetricsPages.Sources sources = new MetricsPages.Sources(
+                new PrometheusText(metrics)::write, () -> trouble(replication), readiness, Optional.of(rollout));
         return address.map(at -> {
             try {
                 MetricsPages pages = cleanup.add(MetricsPages.open(Address.socket(at), sources));

@@ -17,6 +17,7 @@ import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.channel.ClientPortHooks;
 import dev.skein.server.gateway.console.Console;
 import dev.skein.server.gateway.console.api.ConsoleApi;
+import dev.skein.server.gateway.console.api.GroupAdmin;
 import dev.skein.server.gateway.hook.Hooks;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.grpc.ChangeCalls;
@@ -122,7 +123,7 @@ final class RunningMessaging implements AutoCloseable {
      * @return where it listens, with the real port
      * @throws StartException when the port is taken
      */
-    String openEdge(EdgeConfig config, Console console, Readiness readiness, UserAdmin userAdmin) {
+    String openEdge(EdgeConfig config, String address, Console console, Readiness readiness, UserAdmin userAdmin) {
         EdgeSessions sessions = gateway.orElseThrow();
         boolean showsConsole = sessions.parts().access().isPresent() || !config.isReachable();
         try {
@@ -130,7 +131,7 @@ final class RunningMessaging implements AutoCloseable {
                     ? Optional.empty()
                     : Optional.of(cleanup.add(EdgeTls.start(config.tls().get(), context.time(), context.metrics())));
             EdgePort opened = EdgePort.open(
-                    config,
+                    config.listeningOn(address),
                     tls,
                     showsConsole ? Optional.of(console) : Optional.empty(),
                     readiness,
@@ -141,15 +142,15 @@ final class RunningMessaging implements AutoCloseable {
             cleanup.add(opened);
             return Address.withPort(config.listen(), opened.port());
         } catch (IOException refused) {
-            throw PortInUse.orOther("node.edge.listen", config.listen(), refused);
+            throw PortInUse.orOther("node.edge.listen", address, refused);
         } catch (CredentialsException unusable) {
             throw new StartException(ExitCode.BAD_CONFIGURATION, unusable.getMessage(), unusable);
         }
     }
 
     /** @param blocking runs reads of local replicas */
-    ConsoleApi consoleApi(Audit audit, Executor blocking) {
-        return new ConsoleApi(services, groups, audit, blocking);
+    ConsoleApi consoleApi(GroupAdmin groupAdmin, Audit audit, Executor blocking) {
+        return new ConsoleApi(services, groups, groupAdmin, audit, blocking);
     }
 
     MessagingServices services() {

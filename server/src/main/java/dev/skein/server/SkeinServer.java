@@ -7,6 +7,7 @@ import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.Replication;
 import dev.skein.replication.host.ReplicationNode;
 import dev.skein.router.RouterNode;
+import dev.skein.server.access.AccessControl;
 import dev.skein.server.admin.Bootstrap;
 import dev.skein.server.admin.stateless.ControlFollower;
 import dev.skein.server.audit.log.AuditLog;
@@ -19,6 +20,7 @@ import dev.skein.server.cluster.health.Load;
 import dev.skein.server.cluster.health.LoopLag;
 import dev.skein.server.cluster.health.NodeFacts;
 import dev.skein.server.cluster.health.Readiness;
+import dev.skein.server.cluster.health.RolloutChecks;
 import dev.skein.server.cluster.health.Shedder;
 import dev.skein.server.cluster.status.ClusterView;
 import dev.skein.server.config.AccessConfig;
@@ -58,6 +60,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,15 +107,20 @@ public final class SkeinServer implements AutoCloseable {
      * @throws StartException when it can't start
      */
     public static SkeinServer start(SkeinConfig config) {
-        return new SkeinServer(config, TimeSource.system());
+        return start(config, TimeSource.system());
     }
 
     /** The same on other clocks than the machine's. */
     public static SkeinServer start(SkeinConfig config, TimeSource time) {
-        return new SkeinServer(config, time);
+        return new SkeinServer(config, time, UnaryOperator.identity());
     }
 
-    private SkeinServer(SkeinConfig file, TimeSource time) {
+    /** For development: the client, metrics and gateway ports listen on other addresses than the configured ones. */
+    static SkeinServer startOn(SkeinConfig config, UnaryOperator<String> listen) {
+        return new SkeinServer(config, TimeSource.system(), listen);
+    }
+
+    private SkeinServer(SkeinConfig file, TimeSource time, UnaryOperator<String> listen) {
         this.self = file.node().self();
         boolean started = false;
         try {
@@ -201,7 +209,15 @@ public final class SkeinServer implements AutoCloseable {
             metrics.registerGauge("process.rss_bytes", load::rssBytes);
             metrics.registerGauge("node.utilization", facts::utilization);
             ProcessMetrics.watch(context, replication, view, readiness, house);
-            metricsAddress = ProcessMetrics.serve(config.node().metrics(), metrics, replication, readiness, cleanup);
+            metricsAddress = ProcessMetrics.serve(
+                    config.node().metrics().map(listen),
+                    metrics,
+                    replication,
+                    readiness,
+                    new RolloutChecks(view, () -> access.control()
+                            .map(AccessControl::issuersWithoutKeys)
+                            .orElse(List.of())),
+                    cleanup);
 
             List<ServerServiceDefinition> forPeers = transport.guarded(peerServices());
             cleanup.add(GrpcPort.peer(config.node(), forPeers, loops, port -> {
@@ -227,12 +243,14 @@ public final class SkeinServer implements AutoCloseable {
                 throw failed.join();
             }
             List<ServerServiceDefinition> forClients = clientServices(shared);
-            cleanup.add(GrpcPort.client(config.node(), forClients, loops, port -> {
-                transport.protectClientPort(port);
-                access.count(port);
-                role.configure(port);
-            }));
-            edgeAddress = config.node().edge().map(edge -> openEdge(edge, view, audit, time));
+            cleanup.add(GrpcPort.client(
+                    config.node(), listen.apply(config.node().clientListen()), forClients, loops, port -> {
+                        transport.protectClientPort(port);
+                        access.count(port);
+                        role.configure(port);
+                    }));
+            edgeAddress =
+                    config.node().edge().map(edge -> openEdge(edge, listen.apply(edge.listen()), view, audit, time));
             config.node()
                     .edge()
                     .flatMap(EdgeConfig::advertised)
@@ -311,12 +329,12 @@ public final class SkeinServer implements AutoCloseable {
                 cleanup);
     }
 
-    private String openEdge(EdgeConfig edge, ClusterView view, AuditLog audit, TimeSource time) {
-        ConsoleApi api = messaging.consoleApi(audit, house.dumps());
+    private String openEdge(EdgeConfig edge, String address, ClusterView view, AuditLog audit, TimeSource time) {
+        ConsoleApi api = messaging.consoleApi(role.groupAdmin(), audit, house.dumps());
         Console console =
                 new Console(() -> view.status(true), router::members, role.consoleDrain(), api, metrics, time);
         house.every(Console.LOOK_MILLIS, console::look);
-        return messaging.openEdge(edge, console, readiness, role.userAdmin());
+        return messaging.openEdge(edge, address, console, readiness, role.userAdmin());
     }
 
     private IsolationWatch isolationWatch(TimeSource time) {

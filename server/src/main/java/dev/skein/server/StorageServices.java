@@ -27,6 +27,7 @@ import dev.skein.server.consumer.letters.LetterSurvey;
 import dev.skein.server.consumer.letters.ResidencyGuard;
 import dev.skein.server.gateway.api.UserAdmin;
 import dev.skein.server.gateway.console.ConsoleDrain;
+import dev.skein.server.gateway.console.api.GroupAdmin;
 import dev.skein.server.peer.Forwarded;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.runtime.rpc.LevelGuard;
@@ -51,6 +52,7 @@ final class StorageServices implements RoleServices {
     private final RemoteDrain drain;
     private final SurveyService survey;
     private final ErasureService erasure;
+    private final GroupsService groups;
     private final List<ServerServiceDefinition> forClients;
     private final List<ServerServiceDefinition> forPeers = new ArrayList<>();
 
@@ -79,8 +81,8 @@ final class StorageServices implements RoleServices {
                 new TopologyService(context.config().cluster().regions(), node, shared.control(), shared.view())
                         .bindService());
         List<String> webhookAllow = context.config().node().webhooks().allow();
-        clientServices.add(
-                new GroupsService(shared.groups(), shared.control(), webhookAllow, context.time()).bindService());
+        groups = new GroupsService(shared.groups(), shared.control(), webhookAllow, context.time());
+        clientServices.add(groups.bindService());
         clientServices.add(new RecoveryService(node).bindService());
         erasure = new ErasureService(node, shared.peers(), shared.messaging(), shared.control(), shared.audit());
         clientServices.add(erasure.bindService());
@@ -113,6 +115,11 @@ final class StorageServices implements RoleServices {
     @Override
     public ConsoleDrain consoleDrain() {
         return ConsoleDrain.audited(drain::drain, shared.audit());
+    }
+
+    @Override
+    public GroupAdmin groupAdmin() {
+        return GroupAdmin.local(groups, shared.audit());
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.skein.proto.admin.v1.AuditGrpc;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
+import dev.skein.proto.admin.v1.DeleteGroupRequest;
 import dev.skein.proto.admin.v1.GroupSpec;
 import dev.skein.proto.admin.v1.GroupStart;
 import dev.skein.proto.admin.v1.GroupsGrpc;
@@ -244,6 +245,49 @@ class ConsoleApiIT {
                 audited("chat:closed").stream()
                         .filter(record -> record.contains(" DENIED "))
                         .count());
+    }
+
+    @Test
+    void groupActionsWorkAndAreAuditedAtEveryKindOfNode() {
+        publish("chat:jobs", 2, "job");
+        GroupsGrpc.newBlockingStub(grpc)
+                .createGroup(CreateGroupRequest.newBuilder()
+                        .setSpec(GroupSpec.newBuilder().setName("jobs").setChannels("chat:jobs"))
+                        .build());
+        for (SkeinServer node : List.of(us, gateway)) {
+            eventually(() -> ok(node, "group", "{'name':'jobs'}"));
+            ok(node, "reset", "{'name':'jobs','to':'earliest'}");
+            assertEquals(0, ok(node, "retry", "{'name':'jobs'}").get("messages").asInt());
+            assertEquals(
+                    404,
+                    post(node, ROOT, "skip", "{'name':'jobs','channel':'chat:jobs','serial':1}")
+                            .statusCode());
+        }
+
+        eventually(() -> assertEquals(
+                2, ok(us, "group", "{'name':'jobs'}").get("lagMessages").asInt()));
+        eventually(() -> assertEquals(
+                6,
+                Stream.concat(audited("jobs").stream(), audited("chat:jobs").stream())
+                        .filter(line -> line.matches("group.(reset|retry|skip) .*"))
+                        .count()));
+        assertRefused(400, "field: sinceMs", "reset", "{'name':'jobs','to':'latest','sinceMs':1}");
+        GroupsGrpc.newBlockingStub(grpc)
+                .deleteGroup(DeleteGroupRequest.newBuilder().setName("jobs").build());
+    }
+
+    @Test
+    void seekingFindsTheFirstMessageFromATimeOn() {
+        publish("chat:timed", 2, "early");
+        long after = ok(us, "messages", "{'channel':'chat:timed'}")
+                        .findValue("timeMs")
+                        .asLong()
+                + 1;
+        String seek = "{'channel':'chat:timed','sinceMs':" + after + "}";
+        assertTrue(ok(gateway, "seek", seek).get("serial").isNull());
+        eventually(() -> assertTrue(System.currentTimeMillis() > after + 5));
+        publish("chat:timed", 2, "late");
+        assertEquals(3, ok(gateway, "seek", seek).get("serial").asInt());
     }
 
     @Test

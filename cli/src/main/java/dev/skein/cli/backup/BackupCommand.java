@@ -6,12 +6,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Creates, verifies and restores backups. */
+/** Creates, verifies, restores and prunes backups. */
 @Command(
         name = "backup",
-        description = "Creates, verifies and restores backups.",
+        description = "Creates, verifies, restores and prunes backups.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {CreateBackupCommand.class, VerifyBackupCommand.class, RestoreBackupCommand.class})
+        subcommands = {
+            CreateBackupCommand.class,
+            VerifyBackupCommand.class,
+            RestoreBackupCommand.class,
+            PruneBackupCommand.class
+        })
 public final class BackupCommand implements Runnable {
 
     @Spec
@@ -26,6 +31,7 @@ public final class BackupCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "COMMAND: none given (expected: create, verify or restore)");
+        throw new ParameterException(
+                spec.commandLine(), "COMMAND: none given (expected: create, verify, restore or prune)");
     }
 }

@@ -5,13 +5,11 @@ import dev.skein.cli.output.Output;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.BackupReport;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Adds an increment to a backup. */
 @Command(
@@ -23,8 +21,8 @@ final class CreateBackupCommand implements Runnable {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(paramLabel = "DIR", description = "A missing or empty directory, or an earlier backup of this cluster.")
-    private Path directory = Path.of("");
+    @Mixin
+    private BackupLocation location = new BackupLocation();
 
     @Option(
             names = "--namespace",
@@ -46,19 +44,25 @@ final class CreateBackupCommand implements Runnable {
     public void run() {
         Output output = cluster.output();
         ProgressLines progress = new ProgressLines(output);
+        BackupOptions options = options().withProgress(progress);
+        try (SkeinClient client = cluster.connect()) {
+            String advice =
+                    "This increment is unfinished; earlier ones are not affected. Run the command again to resume.";
+            BackupReport increment = location.use(
+                    directory -> progress.await(client.backups().create(directory, options), advice),
+                    store -> progress.await(client.backups().create(store, options), advice));
+            output.print(Increments.json(increment), Increments.table(List.of(increment)));
+        }
+    }
+
+    private BackupOptions options() {
         BackupOptions options = BackupOptions.defaults()
                 .withKeys(keys)
                 .withAllowStale(allowStale)
-                .withBytesPerSecond(rate.bytesPerSecond())
-                .withProgress(progress);
+                .withBytesPerSecond(rate.bytesPerSecond());
         for (String namespace : namespaces) {
             options = options.withNamespace(namespace);
         }
-        try (SkeinClient client = cluster.connect()) {
-            BackupReport increment = progress.await(
-                    client.backups().create(directory, options),
-                    "This increment is unfinished; earlier ones are not affected. Run the command again to resume.");
-            output.print(Increments.json(increment), Increments.table(List.of(increment)));
-        }
+        return options;
     }
 }

@@ -10,7 +10,6 @@ import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
 import dev.skein.core.Checks;
 import dev.skein.core.text.Durations;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Creates namespaces from a backup. */
 @Command(
@@ -36,8 +34,8 @@ final class RestoreBackupCommand implements Runnable {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(paramLabel = "DIR", description = "The backup.")
-    private Path directory = Path.of("");
+    @Mixin
+    private BackupLocation location = new BackupLocation();
 
     @Option(
             names = "--namespace",
@@ -97,7 +95,11 @@ final class RestoreBackupCommand implements Runnable {
         RestoreOptions options = options().withProgress(progress);
         try (SkeinClient client = cluster.connect()) {
             String advice = "The restore is unfinished. Run the command again to resume, or delete its namespaces.";
-            print(output, progress.await(client.backups().restore(directory, options), advice));
+            print(
+                    output,
+                    location.use(
+                            directory -> progress.await(client.backups().restore(directory, options), advice),
+                            store -> progress.await(client.backups().restore(store, options), advice)));
         }
     }
 

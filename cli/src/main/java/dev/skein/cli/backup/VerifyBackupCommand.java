@@ -4,11 +4,10 @@ import dev.skein.cli.output.Json;
 import dev.skein.cli.output.Output;
 import dev.skein.client.backup.BackupContents;
 import dev.skein.client.backup.offline.BackupVerifier;
-import java.nio.file.Path;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Checks a backup and lists its increments. */
@@ -21,8 +20,8 @@ final class VerifyBackupCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "DIR", description = "The backup.")
-    private Path directory = Path.of("");
+    @Mixin
+    private BackupLocation location = new BackupLocation();
 
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
@@ -38,7 +37,10 @@ final class VerifyBackupCommand implements Runnable {
     public void run() {
         Output output =
                 new Output(spec.commandLine().getOut(), spec.commandLine().getErr(), json);
-        BackupContents backup = BackupVerifier.verify(directory, new ProgressLines(output));
+        ProgressLines progress = new ProgressLines(output);
+        BackupContents backup = location.use(
+                directory -> BackupVerifier.verify(directory, progress),
+                store -> BackupVerifier.verify(store, progress));
         output.print(
                 Json.of(
                         "clusterId", backup.clusterId(),
@@ -52,7 +54,9 @@ final class VerifyBackupCommand implements Runnable {
             output.line("The backup of cluster " + backup.clusterId() + " is intact.");
         }
         if (backup.unfinished()) {
-            output.note("Increment " + (backup.increments().size() + 1) + " is unfinished. A restore ignores it.");
+            output.note("Increment "
+                    + (backup.increments().get(0).increment()
+                            + backup.increments().size()) + " is unfinished. A restore ignores it.");
         }
     }
 }

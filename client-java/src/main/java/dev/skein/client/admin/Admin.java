@@ -34,6 +34,11 @@ public interface Admin {
         throw new UnsupportedOperationException("audit");
     }
 
+    /** Whether stopping a node now would leave every shard and the control group available. */
+    default CompletableFuture<StopCheck> checkStop(String node) {
+        throw new UnsupportedOperationException("checkStop");
+    }
+
     /** All namespaces. */
     CompletableFuture<List<Namespace>> namespaces();
 

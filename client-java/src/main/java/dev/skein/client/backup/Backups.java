@@ -18,9 +18,19 @@ public interface Backups {
      */
     CompletableFuture<BackupReport> create(Path directory, BackupOptions options);
 
+    /** The same in an object store. Of two simultaneous backups, the one that finishes later fails with IN_USE. */
+    default CompletableFuture<BackupReport> create(ObjectStore store, BackupOptions options) {
+        throw new UnsupportedOperationException("object stores");
+    }
+
     /**
      * Creates namespaces from a backup. Clients see a namespace only once it is complete. Fails with ALREADY_EXISTS, and
      * changes nothing, if a name is taken. Needs the permission RESTORE.
      */
     CompletableFuture<RestoreReport> restore(Path directory, RestoreOptions options);
+
+    /** The same from an object store. */
+    default CompletableFuture<RestoreReport> restore(ObjectStore store, RestoreOptions options) {
+        throw new UnsupportedOperationException("object stores");
+    }
 }

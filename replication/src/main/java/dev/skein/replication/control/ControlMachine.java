@@ -116,6 +116,7 @@ public final class ControlMachine {
                 GroupRules.deleteAll(next, command.getDeleteNamespace().getName(), command.getTimeMs());
             }
             case FINISH_RESTORE -> NamespaceLifecycle.finishRestore(next, command.getFinishRestore());
+            case RECORD_BACKUP -> NamespaceLifecycle.recordBackup(next, command);
             case REMOVE_LOST_NODES -> LostNodes.remove(next, command);
             case CONTROL_RECOVERED -> {
                 LostNodes.controlRecovered(next);

@@ -10,6 +10,7 @@ import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.ControlStateOrBuilder;
 import dev.skein.proto.replication.v1.DeleteNamespace;
 import dev.skein.proto.replication.v1.FinishRestore;
+import dev.skein.proto.replication.v1.RecordBackup;
 import java.util.Optional;
 
 /** The rules for deleting a namespace, and for the restoring state that it may begin in. Stateless. */
@@ -90,5 +91,18 @@ public final class NamespaceLifecycle {
             }
         }
         throw refuse(Reason.REASON_UNKNOWN_NAMESPACE, Checks.text("namespace", name, "an existing namespace"));
+    }
+
+    static void recordBackup(ControlState.Builder next, ControlCommand command) {
+        RecordBackup backup = command.getRecordBackup();
+        long millis = Math.min(backup.getTimeMs(), command.getTimeMs());
+        for (int i = 0; i < next.getNamespacesCount(); i++) {
+            Namespace namespace = next.getNamespaces(i);
+            if (backup.getEpochsOrDefault(namespace.getSpec().getName(), 0) == namespace.getEpoch()) {
+                // A time in the future came from a wrong clock, and would hide the age of later backups.
+                long before = namespace.getBackupMs() > command.getTimeMs() ? 0 : namespace.getBackupMs();
+                next.getNamespacesBuilder(i).setBackupMs(Math.max(before, millis));
+            }
+        }
     }
 }

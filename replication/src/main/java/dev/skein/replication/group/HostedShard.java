@@ -21,6 +21,7 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
+import dev.skein.replication.ListedChannel;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ReplicaReport;
@@ -314,7 +315,7 @@ public final class HostedShard implements ShardReplica {
     }
 
     @Override
-    public Map<String, ChannelExtent> channels(String prefix, String after, int max) {
+    public Map<String, ListedChannel> channels(String prefix, String after, int max) {
         state.requireRunning();
         return machine.channels(prefix, after, max);
     }

@@ -18,6 +18,7 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
+import dev.skein.replication.ListedChannel;
 import dev.skein.replication.Mutation;
 import dev.skein.replication.RemovalGrace;
 import dev.skein.replication.ReplicationException;
@@ -320,7 +321,7 @@ public final class ShardMachine implements AutoCloseable {
     }
 
     /** See {@link dev.skein.replication.ShardReplica#channels}. */
-    public Map<String, ChannelExtent> channels(String prefix, String after, int max) {
+    public Map<String, ListedChannel> channels(String prefix, String after, int max) {
         return reader.channels(prefix, after, max);
     }
 

@@ -17,6 +17,7 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
+import dev.skein.replication.ListedChannel;
 import dev.skein.replication.disk.Crc32c;
 import dev.skein.replication.shard.read.EntryMissingException;
 import dev.skein.replication.shard.row.StateBrokenException;
@@ -194,8 +195,8 @@ final class ChannelReadsTest {
         for (String name : List.of("default:b", "default:b2", "default:a", "default:c", "default:b")) {
             shard.publish(to(name, "x"));
         }
-        ChannelExtent one = new ChannelExtent(TestShard.EPOCH, 1, 1);
-        ChannelExtent two = new ChannelExtent(TestShard.EPOCH, 1, 2);
+        ListedChannel one = new ListedChannel(1, 1, 3);
+        ListedChannel two = new ListedChannel(1, 2, 6);
         assertEquals(
                 Map.of("default:a", one, "default:b", two, "default:b2", one, "default:c", one),
                 shard.machine.channels("default:", "", 10));

@@ -186,6 +186,10 @@ public final class AccessControl implements AutoCloseable {
         tokens.close();
     }
 
+    public List<String> issuersWithoutKeys() {
+        return tokens.issuersWithoutKeys();
+    }
+
     /** @param clientPort whether credentials that are only for the gateway are refused */
     AccessVerdict authenticate(@Nullable String authorization, boolean clientPort) {
         try {

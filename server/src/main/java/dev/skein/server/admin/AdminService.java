@@ -7,6 +7,8 @@ import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AlterNamespaceRequest;
 import dev.skein.proto.admin.v1.ChannelSummary;
+import dev.skein.proto.admin.v1.CheckStopRequest;
+import dev.skein.proto.admin.v1.CheckStopResponse;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
 import dev.skein.proto.admin.v1.CreateNamespaceRequest;
@@ -40,7 +42,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.ControlCommand;
 import dev.skein.proto.replication.v1.ControlState;
 import dev.skein.proto.replication.v1.DeleteNamespace;
-import dev.skein.replication.ChannelExtent;
+import dev.skein.replication.ListedChannel;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.ShardReplica;
@@ -183,18 +185,24 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     public static ListChannelsResponse channels(ShardReplica replica, ListChannelsRequest request) {
         int limit = request.getLimit() <= 0 ? CHANNELS_OF_A_PAGE : Math.min(request.getLimit(), CHANNELS_OF_A_PAGE);
-        Map<String, ChannelExtent> page = replica.channels(request.getPrefix(), request.getAfter(), limit);
+        Map<String, ListedChannel> page = replica.channels(request.getPrefix(), request.getAfter(), limit);
         ListChannelsResponse.Builder response = ListChannelsResponse.newBuilder();
         page.forEach((channel, extent) -> response.addChannels(ChannelSummary.newBuilder()
                 .setChannel(channel)
                 .setFirstSerial(extent.firstSerial())
-                .setLastSerial(extent.lastSerial())));
+                .setLastSerial(extent.lastSerial())
+                .setBytes(extent.bytes())));
         return response.build();
     }
 
     @Override
     public void drain(DrainRequest request, StreamObserver<DrainResponse> caller) {
         Reply.async(caller, () -> drain.drain(request));
+    }
+
+    @Override
+    public void checkStop(CheckStopRequest request, StreamObserver<CheckStopResponse> caller) {
+        Reply.now(caller, () -> view.checkStop(request.getNode()));
     }
 
     @Override

@@ -36,12 +36,16 @@ public record EdgeConfig(
     }
 
     /**
-     * TLS 1.3.
+     * The port's TLS.
      *
      * @param files the certificate that clients see, and its key; nobody's certificates are asked for
      * @param reload how often the files are looked at
      */
-    public record Tls(CredentialFiles files, Duration reload) {}
+    public record Tls(CredentialFiles files, Duration reload, boolean allowsTls12) {}
+
+    public EdgeConfig listeningOn(String address) {
+        return new EdgeConfig(address, origins, tls, proxied, advertised, hooks, hosts, subscriptionsMax);
+    }
 
     /** Whether others than processes of this machine may reach the port. */
     public boolean isReachable() {

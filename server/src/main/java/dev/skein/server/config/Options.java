@@ -246,10 +246,13 @@ final class Options {
     static final Option<EdgeConfig.Transport> EDGE_TRANSPORT = EDGE.word("transport", EdgeConfig.Transport.PLAINTEXT)
             .byDefault("`tls` if `node.edge.tls` is set, otherwise `plaintext`")
             .help("tls: by the port itself; proxied: by a proxy before it; plaintext: on loopback only.");
-    static final Option<String> EDGE_TLS = EDGE.mapping("tls").details("TLS 1.3, independent of `node.tls`.");
+    static final Option<String> EDGE_TLS = EDGE.mapping("tls").details("Independent of `node.tls`.");
     static final Option<Path> EDGE_CERTIFICATE = EDGE_TLS.path("certificate", PEM).required()
             .comment("PEM: what clients see, and who signed it.").details("The certificate chain that clients see.");
     static final Option<Path> EDGE_KEY = EDGE_TLS.add(KEY);
+    static final Option<String> EDGE_VERSION_MIN =
+            EDGE_TLS.value("versionMin", "1.3", ValueType.text(text -> text.matches("1\\.[23]"), "1.2 or 1.3"))
+            .help("1.2 also admits older devices and proxies, with ECDHE and AEAD ciphers only.");
     static final Option<Duration> EDGE_RELOAD = EDGE_TLS.add(RELOAD);
     static final Option<String> ORIGINS = EDGE.text("origins", ORIGIN).list().byDefault("`[]`")
             .help("Allowed browser origins; other clients are not checked.")

@@ -93,6 +93,7 @@ final class PortReader {
     private static EdgeConfig.Tls edgeTls(Section section) {
         return new EdgeConfig.Tls(
                 new CredentialFiles(section.get(Options.EDGE_CERTIFICATE), section.get(Options.EDGE_KEY), null),
-                section.get(Options.EDGE_RELOAD));
+                section.get(Options.EDGE_RELOAD),
+                section.get(Options.EDGE_VERSION_MIN).equals("1.2"));
     }
 }

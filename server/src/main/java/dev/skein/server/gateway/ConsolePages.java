@@ -72,7 +72,9 @@ final class ConsolePages {
             "/console/channels",
             "channels.html",
             "/console/groups",
-            "groups.html");
+            "groups.html",
+            "/console/namespaces",
+            "namespace.html");
 
     /** What the pages load. */
     private static final Set<String> PARTS = Set.of(
@@ -99,6 +101,11 @@ final class ConsolePages {
             "message-row.js",
             "message-actions.js",
             "groups.js",
+            "group-actions.js",
+            "confirm.js",
+            "members.js",
+            "namespace.js",
+            "welcome.js",
             "chat.js",
             "centrifuge.js");
 

@@ -76,11 +76,12 @@ public final class GrpcPort implements AutoCloseable {
     /** Opens the port for clients. */
     public static GrpcPort client(
             NodeConfig node,
+            String address,
             List<ServerServiceDefinition> services,
             EventLoops loops,
             Consumer<NettyServerBuilder> protection) {
         String option = node.clientListen().equals(node.self().client()) ? "node.client" : "node.listen.client";
-        return open(option, node.clientListen(), services, loops, loops.io(), protection);
+        return open(option, address, services, loops, loops.io(), protection);
     }
 
     /**

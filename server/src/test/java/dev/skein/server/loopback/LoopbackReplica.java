@@ -11,6 +11,7 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
+import dev.skein.replication.ListedChannel;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ReplicaReport;
 import dev.skein.replication.ReplicaRole;
@@ -255,7 +256,7 @@ public final class LoopbackReplica implements ShardReplica {
     }
 
     @Override
-    public Map<String, ChannelExtent> channels(String prefix, String after, int max) {
+    public Map<String, ListedChannel> channels(String prefix, String after, int max) {
         return machine.channels(prefix, after, max);
     }
 

@@ -14,6 +14,7 @@ import dev.skein.client.admin.NamespaceSpec;
 import dev.skein.client.admin.Retention;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.RestoreOptions;
+import dev.skein.client.backup.offline.BackupPruner;
 import dev.skein.client.erasure.ErasureReport;
 import dev.skein.systemtests.model.nodes.Calls;
 import dev.skein.systemtests.model.nodes.Nodes;
@@ -143,6 +144,11 @@ final class NamespaceSteps {
                 nodes.clock().now(),
                 "later"));
         increments.add(0, new Increment(model.snapshot(), completed));
+        // Pruning must not change what any later restore returns.
+        if (increments.size() > 2) {
+            increments.remove(2);
+            BackupPruner.prune(backup, increments.get(1).completed, progress -> {});
+        }
     }
 
     void restore(Operation.Restore step) {

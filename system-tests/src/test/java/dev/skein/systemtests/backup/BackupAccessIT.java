@@ -22,6 +22,7 @@ import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.Backups;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.internal.backup.format.BackupDirectory;
+import dev.skein.client.internal.backup.format.LocalStorage;
 import dev.skein.server.SkeinServer;
 import dev.skein.server.testing.TestNodes;
 import java.io.IOException;
@@ -102,7 +103,9 @@ class BackupAccessIT {
         await(root.backups().create(backup, DEFAULT.withKeys(true)));
         await(root.admin().revokeKey(revoked.key().id()));
         await(root.backups().create(second, DEFAULT));
-        BackupDirectory.open(second).lastIncrement().readKeys(page -> assertEquals(0, page.getKeysCount()));
+        BackupDirectory.open(new LocalStorage(second))
+                .lastIncrement()
+                .readKeys(page -> assertEquals(0, page.getKeysCount()));
         RestoreOptions withKeys = RestoreOptions.defaults().withKeys(true);
         SkeinServer other = startNode("b", data);
         try {

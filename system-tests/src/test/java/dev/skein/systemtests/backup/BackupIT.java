@@ -34,8 +34,10 @@ import dev.skein.client.backup.BackupException;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.BackupProgress;
 import dev.skein.client.backup.BackupReport;
+import dev.skein.client.backup.PruneReport;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
+import dev.skein.client.backup.offline.BackupPruner;
 import dev.skein.client.backup.offline.BackupVerifier;
 import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.systemtests.cluster.RunningCluster;
@@ -161,6 +163,66 @@ class BackupIT {
         assertEquals("SUPERSEDED SUPERSEDED newer", texts(target, "gone:edited"));
         assertFalse(smallLogContains("secret-"));
         assertTrue(smallLogContains("newer"));
+    }
+
+    @Test
+    void pruningDropsWhatWasRemovedBeforeThePeriodAndKeepsTheRest() throws IOException {
+        createNamespace("pruned");
+        createNamespace("dropped");
+        createNamespace("seldom");
+        publish(source, "pruned:a", "one", "erased", "deleted-later");
+        publish(source, "seldom:a", "kept");
+        long epoch = publish(source, "dropped:a", "gone").position().epoch();
+        Stream.of("pruned", "dropped", "seldom").forEach(this::create);
+        await(source.deletions().delete(Deletion.of("pruned:a", 2)));
+        await(source.admin().deleteNamespace("dropped", epoch));
+        Instant from = await(source.backups().create(backup, only("pruned"))).time();
+        await(source.deletions().delete(Deletion.of("pruned:a", 3)));
+        publish(source, "pruned:a", "four");
+        create("pruned");
+
+        PruneReport report = BackupPruner.prune(backup, from, progress -> {});
+        publish(source, "pruned:a", "five");
+        assertEquals(1, create("pruned").messages());
+
+        assertEquals(List.of(3L, 2L), List.of((long) report.incrementsRemoved(), report.messagesRemoved()));
+        try (Stream<Path> files = Files.list(backup)) {
+            assertEquals(
+                    List.of("000004-base", "000005", "000006", "catalog", "lock"),
+                    files.map(file -> file.getFileName().toString()).sorted().toList());
+        }
+        assertEquals(2, restore(RESTORE).namespaces().size());
+        assertEquals(exact(source, "pruned:a"), exact(target, "pruned:a"));
+        assertEquals("kept", texts(target, "seldom:a"));
+        restore(RESTORE.withNamespace("pruned")
+                .withNewName("unpruned")
+                .withUntil(from)
+                .withUndoRemovals(true));
+        assertTrue(texts(target, "unpruned:a").endsWith("deleted-later"));
+        assertTrue(skein(small, 0, "backup prune --keep 0 " + backup)
+                .contains("Increments removed: 2. Messages removed: 1."));
+        skein(small, 0, "backup verify " + backup);
+    }
+
+    @Test
+    void everyNodeReportsTheAgeOfTheLastCompleteBackup() throws IOException {
+        createNamespace("watched");
+        Path file = Files.createFile(backup.resolve("occupied"));
+        assertThrows(BackupException.class, () -> create("watched"));
+        eventually(() -> assertTrue(backupAges("watched").allMatch(age -> age > 1e9)));
+        Files.delete(file);
+        create("watched");
+        eventually(() -> assertTrue(backupAges("watched").allMatch(age -> age < 86_400)));
+    }
+
+    private static Stream<Double> backupAges(String namespace) {
+        return large.status().getNodesList().stream()
+                .filter(node -> node.getState().equals("alive"))
+                .map(node -> large.server(node.getNode())
+                        .metrics()
+                        .getGauges()
+                        .get("namespace.backup_age_seconds{namespace=" + namespace + "}"))
+                .map(gauge -> gauge == null ? Double.NaN : (Double) gauge.getValue());
     }
 
     @Test
@@ -597,7 +659,9 @@ class BackupIT {
 
     private static String skein(RunningCluster cluster, int exitCode, String command) {
         StringWriter printed = new StringWriter();
-        String endpoints = command.contains("verify") ? "" : " --endpoints " + String.join(",", cluster.endpoints());
+        String endpoints = command.matches("backup (verify|prune) .*")
+                ? ""
+                : " --endpoints " + String.join(",", cluster.endpoints());
         int actual =
                 SkeinCli.execute(new PrintWriter(printed), new PrintWriter(printed), (command + endpoints).split(" "));
         assertEquals(exitCode, actual, printed::toString);

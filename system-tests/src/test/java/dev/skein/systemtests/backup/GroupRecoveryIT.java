@@ -23,6 +23,7 @@ import dev.skein.client.groups.GroupStart;
 import dev.skein.client.groups.GroupStatus;
 import dev.skein.client.groups.Webhook;
 import dev.skein.client.internal.backup.format.BackupDirectory;
+import dev.skein.client.internal.backup.format.LocalStorage;
 import dev.skein.client.recovery.RecoveryRequest;
 import dev.skein.core.RestoreLimits;
 import dev.skein.systemtests.cluster.RunningCluster;
@@ -94,7 +95,7 @@ class GroupRecoveryIT {
         publish("chat:room.c", "c1");
         assertEquals(List.of("a1", "a2", "b1", "c1"), drain("current"));
         await(client.backups().create(backup, BackupOptions.defaults().withNamespace("chat")));
-        BackupDirectory.open(backup).lastIncrement().namespaces().get(0).getGroupsList().stream()
+        BackupDirectory.open(new LocalStorage(backup)).lastIncrement().namespaces().get(0).getGroupsList().stream()
                 .map(group -> group.getSpec().getWebhook().getSecret())
                 .forEach(secret -> assertEquals("", secret));
 

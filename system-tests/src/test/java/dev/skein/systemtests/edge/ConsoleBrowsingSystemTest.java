@@ -1,5 +1,6 @@
 package dev.skein.systemtests.edge;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,8 +10,11 @@ import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Credential;
 import dev.skein.client.DeliveryHandler;
 import dev.skein.client.OutgoingMessage;
+import dev.skein.client.Payload;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.Worker;
+import dev.skein.client.admin.NamespaceSpec;
+import dev.skein.client.admin.Retention;
 import dev.skein.client.groups.GroupSpec;
 import dev.skein.client.groups.GroupStart;
 import dev.skein.local.process.Ports;
@@ -19,6 +23,7 @@ import dev.skein.server.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -60,7 +65,7 @@ class ConsoleBrowsingSystemTest {
                   name: test
                   regions: [local]
                   nodes: [{id: browsed, region: local, zone: a, peer: "127.0.0.1:%d", client: "127.0.0.1:%d"}]
-                  namespaces: [{name: default, shards: 4}]
+                  namespaces: [{name: default, shards: 4, presence: {enabled: true}}]
                 node:
                   id: browsed
                   transport: plaintext
@@ -219,6 +224,108 @@ class ConsoleBrowsingSystemTest {
                 .await(text("[data-serial='1'] .payload", "message 6"))
                 .picture(PICTURES.resolve("dead-letters.png"), false);
         page.assertNoProblems();
+    }
+
+    @Test
+    void anOperatorRetriesSkipsAndResetsAGroup() {
+        publish("mail.a", 2);
+        client.groups()
+                .create(
+                        GroupSpec.of("mailer", "mail.*").withBackoff(Duration.ofMinutes(10), Duration.ofMinutes(10)),
+                        GroupStart.earliest())
+                .join();
+        AtomicInteger failures = new AtomicInteger();
+        DeliveryHandler failsFirst = delivery -> {
+            if (delivery.message().serial() == 1) {
+                throw new IllegalStateException("failure " + failures.incrementAndGet() + MARKUP);
+            }
+        };
+        Page page = open("/groups#group=mailer", 1280, "light");
+        String shows = "document.querySelector('#failing-rows').innerText.includes('failure %d')";
+        try (Worker worker = client.consume("mailer", ConsumeOptions.concurrency(1), failsFirst)) {
+            page.await(shows.formatted(1))
+                    .click("[data-action=retry]")
+                    .await(shows.formatted(2))
+                    .click("#retry-all")
+                    .await(shows.formatted(3));
+            page.click("#reset summary").picture(PICTURES.resolve("failing.png"), true);
+            assertTrue(
+                    page.evaluate("document.querySelector('main img') === null").asBoolean());
+            page.click("[data-action=skip]").click("#confirm-ok").await(cell("mailer", "state", "caught up"));
+        }
+
+        page.click("#reset-earliest").click("#confirm-ok").await(cell("mailer", "lag", "2"));
+        page.click("#reset-latest").click("#confirm-ok").await(cell("mailer", "lag", "0"));
+        page.fill("#reset-time", "2020-01-01T00:00")
+                .click("#reset-since")
+                .click("#confirm-ok")
+                .await(cell("mailer", "lag", "2"))
+                .assertNoProblems();
+    }
+
+    @Test
+    void aChannelIsSoughtByTimeAndShowsItsMembers() {
+        publish("lounge", 3);
+        client.presence("lounge").enter(Payload.of("<b>away</b>")).join();
+        Page page = open("/channels#channel=lounge&serial=2", 1280, "light").await(serials("2,1"));
+        page.fill("#seek-time", "2999-01-01T00:00")
+                .click("#time-form button")
+                .await(text("#messages-problem", "No message was published at or after that time."));
+        page.fill("#seek-time", "2020-01-01T00:00").click("#time-form button").await(serials("1"));
+        page.click("#members summary")
+                .await(text("#member-rows td:last-child", "<b>away</b>"))
+                .picture(PICTURES.resolve("members.png"), false);
+        page.assertNoProblems();
+    }
+
+    @Test
+    void aNamespaceShowsItsSettingsAndCountsEveryChannel() {
+        var created = client.admin()
+                .createNamespace(NamespaceSpec.named("sized")
+                        .withShards(2)
+                        .withRetention(Retention.unlimited().withAge(Duration.ofHours(36))))
+                .join();
+        IntStream.range(0, 2_500)
+                .mapToObj(room -> client.publish("sized:" + room, OutgoingMessage.of(new byte[1_000])))
+                .toList()
+                .forEach(CompletableFuture::join);
+        Page page = open("/namespaces#namespace=sized", 1280, "light")
+                .await(text("[data-term=age] dd", "36 h"))
+                .await(text("[data-term=messages] dd", "2,500"))
+                .await(text("[data-term=size] dd", "2.4 MiB"));
+        page.picture(PICTURES.resolve("namespace.png"), true);
+        page.assertNoProblems();
+        client.admin().deleteNamespace("sized", created.epoch()).join();
+    }
+
+    @Test
+    void aDevelopmentNodeShowsHowToPublishAndListen() throws IOException {
+        List<Integer> ports = Ports.free(3);
+        String endpoint = "127.0.0.1:" + ports.get(1);
+        String config =
+                """
+        cluster:
+          name: dev
+          regions: [local]
+          nodes: [{id: dev, region: local, zone: a, peer: "127.0.0.1:%d", client: "%s"}]
+          namespaces: [{name: default, shards: 1}]
+        node: {id: dev, transport: plaintext, edge: {listen: "127.0.0.1:%d"}, dataDirectory: "%s"}
+        """
+                        .formatted(ports.get(0), endpoint, ports.get(2), directory.resolve("dev"));
+        try (EmbeddedCluster dev = EmbeddedCluster.start(List.of(SkeinConfig.parse(config, "dev.yaml")))) {
+            Page page = Page.open(
+                            nodeJs,
+                            "http://" + dev.server("dev").edgeAddress().orElseThrow() + "/console",
+                            1280,
+                            900,
+                            "light")
+                    .await(text("#headline", "Skein is running"));
+            String shown = page.evaluate("document.body.innerText").asText();
+            assertTrue(shown.contains("export SKEIN_ENDPOINTS=" + endpoint), shown);
+            assertFalse(shown.contains("region"), shown);
+            page.picture(PICTURES.resolve("development.png"), false);
+            page.assertNoProblems();
+        }
     }
 
     @Test

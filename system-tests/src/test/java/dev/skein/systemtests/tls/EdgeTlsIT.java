@@ -53,12 +53,16 @@ class EdgeTlsIT {
 
     @BeforeEach
     void start() throws IOException {
-        TlsNodes nodes = new TlsNodes(directory, new TestAuthority(), "us");
+        startWith(directory, "");
+    }
+
+    private void startWith(Path files, String option) throws IOException {
+        TlsNodes nodes = new TlsNodes(files, new TestAuthority(), "us");
         renew();
         node = SkeinServer.start(SkeinConfig.parse(
                 nodes.text("us") + "  edge:\n    listen: \"127.0.0.1:0\"\n    tls:\n      certificate: \""
                         + CertifiedKey.certificateFile(directory, "edge") + "\"\n      key: \""
-                        + CertifiedKey.keyFile(directory, "edge") + "\"\n      reload: 100ms\n",
+                        + CertifiedKey.keyFile(directory, "edge") + "\"\n      reload: 100ms\n" + option,
                 "test.yaml"));
     }
 
@@ -132,6 +136,23 @@ class EdgeTlsIT {
         try (Socket still = connect()) {
             still.getOutputStream().write(new byte[] {0x16, 3, 1});
             assertEquals(-1, still.getInputStream().read());
+        }
+    }
+
+    @Test
+    void tls12CanBeAllowedButOnlyWithModernCiphers(@TempDir Path other) throws Exception {
+        node.close();
+        startWith(other, "      versionMin: 1.2\n");
+        assertEquals("TLSv1.2", protocolWith("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"));
+        assertEquals("TLSv1.3", protocolWith("TLS_AES_128_GCM_SHA256"));
+        assertThrows(SSLException.class, () -> protocolWith("TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA"));
+    }
+
+    private String protocolWith(String cipher) throws Exception {
+        try (SSLSocket socket = (SSLSocket) anybody().getSocketFactory().createSocket(host(), port())) {
+            socket.setEnabledCipherSuites(new String[] {cipher});
+            socket.startHandshake();
+            return socket.getSession().getProtocol();
         }
     }
 

@@ -3,7 +3,11 @@ package dev.skein.client.backup.offline;
 import dev.skein.client.backup.BackupContents;
 import dev.skein.client.backup.BackupException;
 import dev.skein.client.backup.BackupProgress;
+import dev.skein.client.backup.ObjectStore;
 import dev.skein.client.internal.backup.format.BackupDirectory;
+import dev.skein.client.internal.backup.format.LocalStorage;
+import dev.skein.client.internal.backup.format.ObjectStorage;
+import dev.skein.client.internal.backup.format.Storage;
 import dev.skein.client.internal.backup.format.Verification;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -24,6 +28,15 @@ public final class BackupVerifier {
 
     /** The same, with a listener that is called after each block. */
     public static BackupContents verify(Path directory, Consumer<BackupProgress> progress) {
-        return new Verification(BackupDirectory.open(directory), progress).run();
+        return verify(new LocalStorage(directory), progress);
+    }
+
+    /** The same in an object store. */
+    public static BackupContents verify(ObjectStore store, Consumer<BackupProgress> progress) {
+        return verify(new ObjectStorage(store), progress);
+    }
+
+    private static BackupContents verify(Storage storage, Consumer<BackupProgress> progress) {
+        return BackupDirectory.open(storage).read(backup -> new Verification(backup, progress).run());
     }
 }

@@ -17,6 +17,8 @@ import dev.skein.proto.backup.v1.ImportKeysResponse;
 import dev.skein.proto.backup.v1.ImportRequest;
 import dev.skein.proto.backup.v1.ImportResponse;
 import dev.skein.proto.backup.v1.Keys;
+import dev.skein.proto.backup.v1.RecordBackupRequest;
+import dev.skein.proto.backup.v1.RecordBackupResponse;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +85,10 @@ final class BackupCalls {
             stream.close();
             throw failed;
         }
+    }
+
+    void recordBackup(RecordBackupRequest request) {
+        await(this.<RecordBackupResponse>send(calls, (stub, answer) -> stub.recordBackup(request, answer)));
     }
 
     ExportKeysResponse exportKeys(int page) {

@@ -6,8 +6,11 @@ import dev.skein.client.SkeinException;
 import dev.skein.client.backup.BackupOptions;
 import dev.skein.client.backup.BackupReport;
 import dev.skein.client.internal.backup.format.BackupDirectory;
+import dev.skein.client.internal.backup.format.BackupFile;
+import dev.skein.client.internal.backup.format.BackupWriter;
 import dev.skein.client.internal.backup.format.IncrementWriter;
 import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.client.internal.backup.format.Storage;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.backup.v1.BeginBackupResponse;
@@ -15,8 +18,8 @@ import dev.skein.proto.backup.v1.ExportRequest;
 import dev.skein.proto.backup.v1.Keys;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
+import dev.skein.proto.backup.v1.RecordBackupRequest;
 import dev.skein.proto.backup.v1.ShardRecord;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -29,9 +32,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates one increment: copies a few shards at a time, then commits. */
 final class BackupRun {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
 
     private static final int SHARDS_AT_ONCE = 4;
 
@@ -41,11 +48,11 @@ final class BackupRun {
     private static final int CHUNK_BYTES_MIN = 16 << 10;
 
     private final BackupCalls calls;
-    private final Path directory;
+    private final Storage directory;
     private final BackupOptions options;
     private final TransferMeter meter;
 
-    BackupRun(BackupCalls calls, Path directory, BackupOptions options) {
+    BackupRun(BackupCalls calls, Storage directory, BackupOptions options) {
         this.calls = calls;
         this.directory = directory;
         this.options = options;
@@ -55,11 +62,16 @@ final class BackupRun {
     BackupReport run() {
         BeginBackupResponse cluster = calls.beginBackup(options.namespaces());
         List<Namespace> namespaces = select(cluster.getNamespacesList());
+        record(cluster, namespaces.stream().filter(each -> !each.hasBackupMs()).toList(), 0);
         Optional<Stream<Keys>> keys = new CredentialCopy(calls, options.keys()).export();
-        try (IncrementWriter increment = IncrementWriter.open(directory, cluster.getClusterId())) {
+        try (BackupWriter writer = BackupWriter.open(directory, cluster.getClusterId())) {
+            Map<String, List<ShardFile>> latest = writer.backup().read(BackupRun::latestFiles);
+            IncrementWriter increment = writer.nextIncrement();
             Manifest.Builder manifest = Manifest.newBuilder().setTimeMs(cluster.getTimeMs());
-            keys.map(increment::writeKeys).ifPresent(options.keys() ? manifest::setKeys : manifest::setRevocations);
-            Iterator<ShardRecord> copied = runAll(copies(increment, namespaces)).iterator();
+            keys.map(pages -> increment.writeKeys(pages::forEachOrdered))
+                    .ifPresent(options.keys() ? manifest::setKeys : manifest::setRevocations);
+            Iterator<ShardRecord> copied =
+                    runAll(copies(increment, namespaces, latest)).iterator();
             List<NamespaceRecord> records = new ArrayList<>();
             for (Namespace namespace : namespaces) {
                 var record = NamespaceRecord.newBuilder()
@@ -74,7 +86,23 @@ final class BackupRun {
                 records.add(record.build());
             }
             cluster.getNamespacesList().forEach(each -> manifest.putExisting(name(each), each.getEpoch()));
-            return increment.commit(manifest, records).report();
+            BackupReport report = increment.commit(manifest, records).report();
+            record(cluster, namespaces, cluster.getTimeMs());
+            return report;
+        }
+    }
+
+    /** Feeds the metric of a backup's age. The backup itself needs no quorum of the control group. */
+    private void record(BeginBackupResponse cluster, List<Namespace> namespaces, long timeMillis) {
+        if (!cluster.getRecordsBackups() || options.allowStale() || namespaces.isEmpty()) {
+            return;
+        }
+        RecordBackupRequest.Builder request = RecordBackupRequest.newBuilder().setTimeMs(timeMillis);
+        namespaces.forEach(each -> request.putEpochs(name(each), each.getEpoch()));
+        try {
+            calls.recordBackup(request.build());
+        } catch (SkeinException failed) {
+            LOG.warn("the cluster has not recorded the time of this backup: {}", failed.getMessage());
         }
     }
 
@@ -91,8 +119,8 @@ final class BackupRun {
                 .toList();
     }
 
-    private List<ShardCopy> copies(IncrementWriter increment, List<Namespace> namespaces) {
-        Map<String, List<ShardFile>> latest = latestFiles(increment.earlier());
+    private List<ShardCopy> copies(
+            IncrementWriter increment, List<Namespace> namespaces, Map<String, List<ShardFile>> latest) {
         double share = 1.0
                 / namespaces.stream()
                         .mapToInt(each -> each.getSpec().getShards())
@@ -106,12 +134,12 @@ final class BackupRun {
                         .setNamespace(name(namespace))
                         .setNamespaceEpoch(namespace.getEpoch())
                         .setShard(shard)
-                        .setChunkBytes(Math.max(CHUNK_BYTES_MIN, CHUNKS_BYTES / shards))
+                        .setChunkBytes(chunkBytes(shards))
                         .setAllowStale(options.allowStale())
                         .build();
                 Optional<ShardFile> previous = Optional.ofNullable(earlier.size() == shards ? earlier.get(shard) : null)
                         .filter(file -> file.record().getHeader().getNamespaceEpoch() == namespace.getEpoch());
-                Path file = increment.shardFile(name(namespace), shard);
+                BackupFile file = increment.shardFile(name(namespace), shard);
                 copies.add(new ShardCopy(request, previous, file, share));
             }
         }
@@ -168,6 +196,10 @@ final class BackupRun {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    static int chunkBytes(int shards) {
+        return Math.max(CHUNK_BYTES_MIN, CHUNKS_BYTES / shards);
     }
 
     private static String name(Namespace namespace) {

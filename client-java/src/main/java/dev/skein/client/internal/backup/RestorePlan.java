@@ -238,7 +238,7 @@ record RestorePlan(
     }
 
     /** From the nearest full copy up to a file. */
-    private static List<ShardFile> chain(List<ShardFile> all, int last) {
+    static List<ShardFile> chain(List<ShardFile> all, int last) {
         int first = last;
         for (; !all.get(first).isFull(); first--) {
             if (first == 0

@@ -6,6 +6,7 @@ import dev.skein.client.SkeinException;
 import dev.skein.client.backup.RestoreOptions;
 import dev.skein.client.backup.RestoreReport;
 import dev.skein.client.internal.backup.format.BackupDirectory;
+import dev.skein.client.internal.backup.format.Storage;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.ConsumerGroup;
 import dev.skein.proto.admin.v1.CreateGroupRequest;
@@ -18,7 +19,6 @@ import dev.skein.proto.backup.v1.Catalog;
 import dev.skein.proto.backup.v1.FinishRestoreResponse;
 import dev.skein.proto.backup.v1.ShardRecord;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,12 +32,12 @@ import java.util.UUID;
 final class RestoreRun {
 
     private final BackupCalls calls;
-    private final Path directory;
+    private final Storage directory;
     private final RestoreOptions options;
     private final TransferMeter meter;
     private final List<String> notes = new ArrayList<>();
 
-    RestoreRun(BackupCalls calls, Path directory, RestoreOptions options) {
+    RestoreRun(BackupCalls calls, Storage directory, RestoreOptions options) {
         this.calls = calls;
         this.directory = directory;
         this.options = options;
@@ -45,7 +45,10 @@ final class RestoreRun {
     }
 
     RestoreReport run() {
-        BackupDirectory backup = BackupDirectory.open(directory);
+        return BackupDirectory.open(directory).read(this::restore);
+    }
+
+    private RestoreReport restore(BackupDirectory backup) {
         List<RestorePlan> plans = RestorePlan.of(
                 backup,
                 options,
@@ -118,7 +121,7 @@ final class RestoreRun {
                 2,
                 catalog.getBackupId(),
                 catalog.getIncrements(),
-                catalog.getManifest().getChecksum(),
+                catalog.getManifest().getChecksum() ^ catalog.getBaseManifest().getChecksum(),
                 plan.name(),
                 RestorePlan.untilMillis(options),
                 options.undoRemovals(),

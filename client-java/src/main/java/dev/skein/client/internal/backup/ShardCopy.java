@@ -2,6 +2,7 @@ package dev.skein.client.internal.backup;
 
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
+import dev.skein.client.internal.backup.format.BackupFile;
 import dev.skein.client.internal.backup.format.ShardFile;
 import dev.skein.client.internal.backup.format.ShardFileWriter;
 import dev.skein.proto.backup.v1.ExportRequest;
@@ -9,7 +10,6 @@ import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
-import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ final class ShardCopy {
 
     private final ExportRequest shard;
     private final Optional<ShardFile> previous;
-    private final Path file;
+    private final BackupFile file;
     private final double share;
     private @Nullable ShardFileWriter writer;
     private double reported;
@@ -32,7 +32,7 @@ final class ShardCopy {
      * @param previous the shard's latest complete file
      * @param share this shard's fraction of the backup
      */
-    ShardCopy(ExportRequest shard, Optional<ShardFile> previous, Path file, double share) {
+    ShardCopy(ExportRequest shard, Optional<ShardFile> previous, BackupFile file, double share) {
         this.shard = shard;
         this.previous = previous;
         this.file = file;
@@ -56,6 +56,7 @@ final class ShardCopy {
         } finally {
             if (writer != null) {
                 writer.close();
+                writer = null;
             }
         }
     }

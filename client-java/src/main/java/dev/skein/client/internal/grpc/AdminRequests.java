@@ -18,10 +18,13 @@ import dev.skein.client.admin.PayloadFormat;
 import dev.skein.client.admin.PlanQuery;
 import dev.skein.client.admin.PlanReport;
 import dev.skein.client.admin.ReplicaRow;
+import dev.skein.client.admin.StopCheck;
 import dev.skein.client.internal.core.Failures;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.AuditGrpc;
+import dev.skein.proto.admin.v1.CheckStopRequest;
+import dev.skein.proto.admin.v1.CheckStopResponse;
 import dev.skein.proto.admin.v1.CreateKeyRequest;
 import dev.skein.proto.admin.v1.CreateKeyResponse;
 import dev.skein.proto.admin.v1.CreateNamespaceRequest;
@@ -221,6 +224,14 @@ public final class AdminRequests implements Admin {
     @Override
     public CompletableFuture<DrainProgress> undoDrain(String node) {
         return drain(DrainRequest.newBuilder().setNode(node).setUndo(true).build());
+    }
+
+    @Override
+    public CompletableFuture<StopCheck> checkStop(String node) {
+        CheckStopRequest request = CheckStopRequest.newBuilder().setNode(node).build();
+        return this.<CheckStopResponse>send(
+                        true, (channel, millis, answer) -> stub(channel, millis).checkStop(request, answer))
+                .thenApply(check -> new StopCheck(check.getSafe(), check.getReason(), check.getUnreplicated()));
     }
 
     @Override

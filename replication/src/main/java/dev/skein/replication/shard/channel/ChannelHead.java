@@ -256,4 +256,9 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
     public boolean hasLabels() {
         return marks.firstLabelled() != 0;
     }
+
+    /** Of the bodies of the retained runs. */
+    public long bytes() {
+        return bytes;
+    }
 }

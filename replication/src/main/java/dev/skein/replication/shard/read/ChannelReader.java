@@ -11,6 +11,7 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.ChannelPage;
 import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.DumpedMessage;
+import dev.skein.replication.ListedChannel;
 import dev.skein.replication.ShardExport;
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.shard.change.UnreadCounter;
@@ -72,12 +73,11 @@ public final class ChannelReader {
         }
     }
 
-    public Map<String, ChannelExtent> channels(String prefix, String after, int max) {
-        Map<String, ChannelExtent> found = new LinkedHashMap<>();
+    public Map<String, ListedChannel> channels(String prefix, String after, int max) {
+        Map<String, ListedChannel> found = new LinkedHashMap<>();
         try (StoreView view = guard.view(store);
                 Cursor heads =
                         view.ascending(after.isEmpty() ? Keys.heads(prefix) : Keys.head(after), Keys.end(Keys.HEADS))) {
-            Progress progress = Progress.of(view);
             while (found.size() < max && heads.next()) {
                 String channel = Keys.headChannel(heads.key());
                 if (!channel.startsWith(prefix)) {
@@ -85,7 +85,7 @@ public final class ChannelReader {
                 }
                 if (!channel.equals(after)) {
                     ChannelHead head = ChannelHead.read(channel, heads.value());
-                    found.put(channel, Lineage.extent(view, progress, head));
+                    found.put(channel, new ListedChannel(head.firstReadable(), head.lastSerial, head.bytes()));
                 }
             }
         }

@@ -101,6 +101,10 @@ public final class RemoteKeys implements KeyProvider {
         return failures;
     }
 
+    public synchronized boolean hasFetched() {
+        return lastGoodFetch > 0;
+    }
+
     synchronized boolean isFetching() {
         return fetching;
     }

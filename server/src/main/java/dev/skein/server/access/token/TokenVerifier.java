@@ -81,6 +81,14 @@ public final class TokenVerifier implements AutoCloseable {
         }
     }
 
+    /** The issuers whose JWKS URL has never been fetched. */
+    public List<String> issuersWithoutKeys() {
+        return issuers.stream()
+                .filter(issuer -> issuer.keys() instanceof RemoteKeys remote && !remote.hasFetched())
+                .map(issuer -> issuer.config().name())
+                .toList();
+    }
+
     @Override
     public void close() {
         issuers.forEach(issuer -> issuer.keys().close());

@@ -1,5 +1,6 @@
 package dev.skein.server.admin.backup;
 
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.backup.v1.BackupGrpc;
 import dev.skein.proto.backup.v1.BackupPeerGrpc;
 import dev.skein.proto.backup.v1.BeginBackupRequest;
@@ -16,7 +17,12 @@ import dev.skein.proto.backup.v1.ImportKeysRequest;
 import dev.skein.proto.backup.v1.ImportKeysResponse;
 import dev.skein.proto.backup.v1.ImportRequest;
 import dev.skein.proto.backup.v1.ImportResponse;
+import dev.skein.proto.backup.v1.RecordBackupRequest;
+import dev.skein.proto.backup.v1.RecordBackupResponse;
+import dev.skein.proto.replication.v1.ControlCommand;
+import dev.skein.proto.replication.v1.RecordBackup;
 import dev.skein.replication.Replication;
+import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.peer.ControlPlane;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Reply;
@@ -36,9 +42,11 @@ public final class BackupServices implements AutoCloseable {
     private final Restores restores;
     private final KeyCopies keys;
     private final GroupCopies groups;
+    private final ControlPlane control;
 
     public BackupServices(NodeContext context, Replication replication, ControlPlane control, PeerCalls peers) {
         this.context = context;
+        this.control = control;
         this.replication = replication;
         Replicas replicas = new Replicas(context.self().id(), replication);
         this.exports = new ShardExports(replicas, peers);
@@ -65,6 +73,7 @@ public final class BackupServices implements AutoCloseable {
     private BeginBackupResponse describe(BeginBackupRequest request) {
         BeginBackupResponse.Builder response = BeginBackupResponse.newBuilder()
                 .setClusterId(context.clusterId())
+                .setRecordsBackups(FeatureGate.level(replication.control()) >= FeatureLevel.COMBINED)
                 .setTimeMs(context.time().wallMillis())
                 .addAllGroups(groups.export(request.getNamespacesList()));
         replication.control().getNamespacesList().stream()
@@ -89,6 +98,18 @@ public final class BackupServices implements AutoCloseable {
         @Override
         public void exportKeys(ExportKeysRequest request, StreamObserver<ExportKeysResponse> caller) {
             Reply.async(caller, () -> CompletableFuture.completedFuture(keys.export(request)));
+        }
+
+        @Override
+        public void recordBackup(RecordBackupRequest request, StreamObserver<RecordBackupResponse> caller) {
+            RecordBackup.Builder backup = RecordBackup.newBuilder().setTimeMs(request.getTimeMs());
+            replication.control().getNamespacesList().stream()
+                    .map(namespace -> namespace.getSpec().getName())
+                    .filter(request::containsEpochs)
+                    .forEach(name -> backup.putEpochs(name, request.getEpochsOrThrow(name)));
+            Reply.async(
+                    caller, () -> control.propose(ControlCommand.newBuilder().setRecordBackup(backup))
+                            .thenApply(done -> RecordBackupResponse.getDefaultInstance()));
         }
 
         @Override

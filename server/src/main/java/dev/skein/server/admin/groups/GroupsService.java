@@ -94,16 +94,26 @@ public final class GroupsService extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void resetGroup(ResetGroupRequest request, StreamObserver<ConsumerGroup> caller) {
-        Reply.async(caller, () -> {
-            ConsumerGroup group = groups.find(request.getName());
-            Checks.check(
-                    request.getStart().getFromCase() != GroupStart.FromCase.FROM_NOT_SET,
-                    "start",
-                    "not set",
-                    "earliest, latest or a time");
-            return resolve(request.getStart(), ShardDefinitions.channels(group))
-                    .thenCompose(start -> change(request.getName(), present -> GroupRules.reset(group, start)));
-        });
+        Reply.async(caller, () -> reset(request));
+    }
+
+    public CompletableFuture<ConsumerGroup> reset(ResetGroupRequest request) {
+        ConsumerGroup group = groups.find(request.getName());
+        Checks.check(
+                request.getStart().getFromCase() != GroupStart.FromCase.FROM_NOT_SET,
+                "start",
+                "not set",
+                "earliest, latest or a time");
+        return resolve(request.getStart(), ShardDefinitions.channels(group))
+                .thenCompose(start -> change(request.getName(), present -> GroupRules.reset(group, start)));
+    }
+
+    public CompletableFuture<FailingMessagesResponse> retry(FailingMessagesRequest request) {
+        return failing.retry(request);
+    }
+
+    public CompletableFuture<FailingMessagesResponse> skip(FailingMessagesRequest request) {
+        return failing.skip(request);
     }
 
     @Override

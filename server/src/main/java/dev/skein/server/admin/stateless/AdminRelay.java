@@ -1,10 +1,10 @@
 package dev.skein.server.admin.stateless;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import dev.skein.core.NodeId;
 import dev.skein.proto.admin.v1.AdminGrpc;
 import dev.skein.proto.admin.v1.DrainRequest;
-import dev.skein.proto.admin.v1.DrainResponse;
 import dev.skein.proto.admin.v1.EraseUserRequest;
 import dev.skein.proto.admin.v1.EraseUserResponse;
 import dev.skein.proto.admin.v1.ErasureGrpc;
@@ -96,10 +96,11 @@ public final class AdminRelay extends HandlerRegistry {
                 .getMethod(name);
     }
 
-    /** Relays a drain that did not arrive as an RPC. The credential and the address are empty if unknown. */
-    public CompletableFuture<DrainResponse> drain(DrainRequest request, String authorization, String address) {
+    /** Makes a call of the console at a storage node, which checks and audits the operator's credential. */
+    public <Q extends MessageLite, A> CompletableFuture<A> call(
+            MethodDescriptor<Q, A> method, Q request, String authorization, String address) {
         return new RelayedCredential(authorization, address)
-                .call(storageNode(), AdminGrpc.getDrainMethod(), request, CALL_TIMEOUT)
+                .call(storageNode(), method, request, CALL_TIMEOUT)
                 .exceptionally(failure -> {
                     throw new ReplicationException(PeerErrors.ofWrite(failure));
                 });

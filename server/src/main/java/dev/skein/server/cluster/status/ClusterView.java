@@ -3,6 +3,7 @@ package dev.skein.server.cluster.status;
 import dev.skein.core.Checks;
 import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
+import dev.skein.proto.admin.v1.CheckStopResponse;
 import dev.skein.proto.admin.v1.DrainResponse;
 import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.ShardPlacement;
@@ -135,6 +136,34 @@ public final class ClusterView {
                 .setShardsLed(replication.leaderships())
                 .setSessions(facts.get().getSessions())
                 .build();
+    }
+
+    /** Whether a member may stop now. The answer rests on gossip, so it can be a few seconds old. */
+    public CheckStopResponse checkStop(String node) {
+        Snapshot snapshot = snapshot();
+        if (snapshot.control().getVersion() == 0) {
+            throw new ReplicationException(Reason.REASON_STARTING, "the node has not received the control state yet");
+        }
+        List<String> members = snapshot.nodeNames().stream()
+                .filter(name -> snapshot.node(name).isPresent()
+                        || snapshot.member(name)
+                                .filter(member -> member.record().getGateway())
+                                .isPresent())
+                .toList();
+        if (!members.contains(node)) {
+            throw new ReplicationException(
+                    Reason.REASON_NOT_FOUND, Checks.text("node", node, "a member: " + String.join(", ", members)));
+        }
+        return safety(snapshot).checkStop(node);
+    }
+
+    /** What this node still has to catch up with; empty if nothing. */
+    public String lag() {
+        return safety(snapshot()).lag(self.value());
+    }
+
+    private RestartSafety safety(Snapshot snapshot) {
+        return new RestartSafety(snapshot, replication.controlReport().shard().group());
     }
 
     private Snapshot snapshot() {

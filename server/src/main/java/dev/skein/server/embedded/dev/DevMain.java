@@ -2,6 +2,8 @@ package dev.skein.server.embedded.dev;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.common.net.HostAndPort;
+import com.google.common.net.InetAddresses;
 import dev.skein.core.Checks;
 import dev.skein.core.FileTree;
 import dev.skein.replication.store.NativeRocks;
@@ -34,7 +36,7 @@ import picocli.CommandLine.Spec;
         name = "skein dev",
         description = {
             "Runs one node for development, with the gateway and the console.",
-            "It listens on loopback only, needs no configuration, and runs until it is interrupted."
+            "It listens on loopback by default, needs no configuration, and runs until it is interrupted."
         },
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
@@ -59,6 +61,13 @@ public final class DevMain implements Callable<Integer> {
             description = "The gRPC port. Metrics are on PORT+1, the gateway on PORT+2, and PORT-1 is used internally."
                     + " 0 chooses free ports. Default: ${DEFAULT-VALUE}.")
     private int port = DevNode.DEFAULT_PORT;
+
+    @Option(
+            names = "--listen",
+            paramLabel = "IP",
+            description =
+                    "Listen on this address, such as 0.0.0.0 in a container. Nothing is encrypted. Default: ${DEFAULT-VALUE}.")
+    private String listen = "127.0.0.1";
 
     @Option(
             names = "--data",
@@ -123,6 +132,14 @@ public final class DevMain implements Callable<Integer> {
             return fail(
                     ExitCode.BAD_CONFIGURATION, Checks.text("--port", port, "0, or " + PORT_MIN + " to " + PORT_MAX));
         }
+        if (!InetAddresses.isInetAddress(listen)) {
+            return fail(ExitCode.BAD_CONFIGURATION, Checks.text("--listen", listen, "an IP address, such as 0.0.0.0"));
+        }
+        if (!InetAddresses.forString(listen).isLoopbackAddress()) {
+            err().println("skein dev: listening on " + listen + " without TLS"
+                    + (tokenSecret == null ? "; whoever reaches it can read, publish and delete" : ""));
+            err().flush();
+        }
         Optional<String> secret = Optional.ofNullable(tokenSecret);
         DevNode node = port == 0 ? DevNode.onFreePorts(secret) : new DevNode(port, secret);
         OptionalInt taken = node.takenPort();
@@ -167,11 +184,21 @@ public final class DevMain implements Callable<Integer> {
 
     private int runIn(Path directory, DevNode node, Runnable afterSignal) {
         ExitCode ended = new ForegroundNode(err(), server -> announce(node, directory), afterSignal)
-                .run(node.config(directory, webhookAllow, hooks, hosts, tokenHolders));
+                .run(node.config(directory, webhookAllow, hooks, hosts, tokenHolders), this::bound);
         if (ended == ExitCode.DATA_DIRECTORY_REFUSED) {
             fail(ended, "--data needs a new directory, or one that skein dev used before.");
         }
         return ended.number();
+    }
+
+    private String bound(String address) {
+        return HostAndPort.fromParts(listen, HostAndPort.fromString(address).getPort())
+                .toString();
+    }
+
+    /** Where this machine reaches a port. */
+    private String shown(String address) {
+        return InetAddresses.forString(listen).isAnyLocalAddress() ? address : bound(address);
     }
 
     private void announce(DevNode node, Path directory) {
@@ -181,18 +208,20 @@ public final class DevMain implements Callable<Integer> {
         out.flush();
     }
 
-    private static String json(DevNode node, Path directory) {
+    private String json(DevNode node, Path directory) {
         return JsonNodeFactory.instance
                 .objectNode()
-                .put("client", node.client())
-                .put("gateway", node.gateway())
-                .put("metrics", node.metrics())
+                .put("client", shown(node.client()))
+                .put("gateway", shown(node.gateway()))
+                .put("metrics", shown(node.metrics()))
                 .put("data", directory.toAbsolutePath().toString())
                 .toString();
     }
 
     private String banner(DevNode node, Path directory) {
-        String exports = (port == DevNode.DEFAULT_PORT ? "" : "  export SKEIN_ENDPOINTS=" + node.client() + "\n")
+        String exports = (shown(node.client()).equals("127.0.0.1:" + DevNode.DEFAULT_PORT)
+                        ? ""
+                        : "  export SKEIN_ENDPOINTS=" + shown(node.client()) + "\n")
                 + (tokenSecret == null ? "" : "  export SKEIN_API_KEY=<the token secret>\n");
         return """
                 Skein is ready: one node, for development only.
@@ -210,9 +239,9 @@ public final class DevMain implements Callable<Integer> {
 
                 Press Ctrl-C to stop."""
                 .formatted(
-                        node.client(),
-                        node.gateway(),
-                        node.metrics(),
+                        shown(node.client()),
+                        shown(node.gateway()),
+                        shown(node.metrics()),
                         data == null ? "deleted on exit; keep it with --data DIR" : directory.toAbsolutePath(),
                         exports);
     }

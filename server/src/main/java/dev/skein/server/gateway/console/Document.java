@@ -111,6 +111,7 @@ record Document(StatusResponse status, List<MemberView> members, NodeFigures fig
         written.put("draining", node.getDraining());
         written.put("trouble", node.getQuarantined().isEmpty() ? node.getDisk() : node.getQuarantined());
         written.put("edge", node.getEdge());
+        written.put("endpoint", node.getEndpoint());
         written.put("shardsLed", shardsLed(node));
         written.put("replicas", node.getReplicas());
         written.put("sessions", isAlive(node) ? node.getSessions() : 0);

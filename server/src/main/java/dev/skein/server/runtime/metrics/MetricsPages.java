@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -22,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The metrics port: {@code /metrics}, {@code /health} and {@code /ready}. One event loop serves all connections without
+ * The metrics port: {@code /metrics} and the probes. One event loop serves all connections without
  * blocking, so a slow or idle client delays nobody. A second thread collects the metrics, so that does not delay
  * probes.
  */
@@ -50,8 +51,17 @@ public final class MetricsPages implements AutoCloseable {
      * @param metrics the page of metrics
      * @param health why the node needs an operator; empty if it does not
      * @param readiness why the node should get no clients; empty if it should
+     * @param rollout empty until the node has found its cluster
      */
-    public record Sources(Supplier<String> metrics, Supplier<String> health, Supplier<String> readiness) {}
+    public record Sources(
+            Supplier<String> metrics,
+            Supplier<String> health,
+            Supplier<String> readiness,
+            Optional<RolloutProbes> rollout) {
+        public Sources(Supplier<String> metrics, Supplier<String> health, Supplier<String> readiness) {
+            this(metrics, health, readiness, Optional.empty());
+        }
+    }
 
     private MetricsPages(Sources sources, Duration requestTimeout) {
         this.sources = sources;
@@ -98,7 +108,9 @@ public final class MetricsPages implements AutoCloseable {
         }
         connections.add(connection);
         connection.closeFuture().addListener(closed -> connections.remove(connection));
-        connection.pipeline().addLast(new HttpServerCodec(), new MetricsRequest(sources, this::scrape, requestTimeout));
+        connection
+                .pipeline()
+                .addLast(new HttpServerCodec(), new MetricsRequest(sources, this::scrape, collector, requestTimeout));
     }
 
     /** Requests that arrive during a collection share its result. */

@@ -2,8 +2,12 @@ package dev.skein.server.runtime.metrics;
 
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.base.Suppliers;
+import dev.skein.core.TimeSource;
+import dev.skein.proto.admin.v1.Namespace;
 import dev.skein.proto.admin.v1.NamespaceStatus;
 import dev.skein.proto.admin.v1.StatusResponse;
+import dev.skein.proto.replication.v1.ControlState;
+import dev.skein.replication.control.NamespaceLifecycle;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
@@ -28,6 +32,16 @@ public final class NamespaceGauges {
     public void register(String namespace) {
         gauge("namespace.goal_met", namespace, status -> status.getGoalMet() ? 1 : 0);
         gauge("namespace.shards_without_leader", namespace, status -> status.getShards() - status.getShardsLed());
+    }
+
+    /** Does nothing if the gauge exists. A backup that was only attempted counts as one from 1970. */
+    public void registerBackupAge(String namespace, Supplier<ControlState> control, TimeSource time) {
+        registry.gauge(
+                "namespace.backup_age_seconds{namespace=" + namespace + "}",
+                () -> () -> NamespaceLifecycle.find(control.get(), namespace)
+                        .filter(Namespace::hasBackupMs)
+                        .map(found -> (time.wallMillis() - found.getBackupMs()) / 1e3)
+                        .orElse(Double.NaN));
     }
 
     private void gauge(String name, String namespace, ToIntFunction<NamespaceStatus> reading) {

@@ -9,6 +9,7 @@ import dev.skein.router.tls.CredentialWatch;
 import dev.skein.server.config.EdgeConfig;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -18,13 +19,15 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS 1.3 for the port of browsers and phones: with a certificate that they believe, which names hosts and no node, and may change while the node runs.
+ * TLS for the port of browsers and phones: with a certificate that they believe, which names hosts and no node, and may change while the node runs.
  * Nobody there is asked for a certificate. Thread-safe.
  */
 public final class EdgeTls implements AutoCloseable {
@@ -51,7 +54,7 @@ public final class EdgeTls implements AutoCloseable {
                         Instant.ofEpochMilli(time.wallMillis()), credentials.expires())
                 .toSeconds());
         return new EdgeTls(
-                context(credentials),
+                context(credentials, config.allowsTls12()),
                 new CredentialWatch(credentials, "edge", config.reload(), time),
                 metrics.meter("edge.handshakesRefused"));
     }
@@ -83,11 +86,12 @@ public final class EdgeTls implements AutoCloseable {
         watch.close();
     }
 
-    private static SslContext context(ReloadingCredentials credentials) {
+    private static SslContext context(ReloadingCredentials credentials, boolean allowsTls12) {
         try {
             return SslContextBuilder.forServer(credentials.keyManager())
                     .sslProvider(SslProvider.JDK)
-                    .protocols(TlsTransport.VERSION)
+                    .protocols(allowsTls12 ? List.of(TlsTransport.VERSION, "TLSv1.2") : List.of(TlsTransport.VERSION))
+                    .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                     .applicationProtocolConfig(new ApplicationProtocolConfig(
                             Protocol.ALPN,
                             SelectorFailureBehavior.NO_ADVERTISE,

@@ -303,11 +303,40 @@ class StatusReportTest {
                 .orElseThrow();
     }
 
+    @Test
+    void aReplicaThatLagsOrLacksOldEntriesHoldsUpARollingRestart() {
+        replica("us-a", "leader", 7, 101 + Snapshot.CAUGHT_UP_ENTRIES);
+        replica("eu-a", "follower", 7, 101);
+        records.get("us-a").getReplicasBuilder(0).addAllVoters(records.keySet());
+        assertEquals("the control group has no known leader", safety().lag("eu-a"));
+        records.get("us-a").addReplicas(summary("leader", 1, 1).setGroup("control/0"));
+        assertEquals("", safety().lag("eu-a"));
+        assertEquals("replicas behind their leader: 1", safety().lag("ap-a"));
+        assertFalse(safety().checkStop("eu-a").getSafe());
+        assertTrue(safety().checkStop("ap-a").getSafe());
+
+        replica("ap-a", "follower", 7, 101);
+        List.of("eu-a", "ap-a")
+                .forEach(node -> records.get(node).getReplicasBuilder(0).setIncomplete(true));
+        assertEquals("replicas behind their leader: 1", safety().lag("ap-a"));
+        assertEquals(
+                "shard default/0 would keep no voter that has all its messages",
+                safety().checkStop("us-a").getReason());
+    }
+
+    private RestartSafety safety() {
+        return new RestartSafety(snapshot(), "control/0");
+    }
+
     private StatusReport report() {
+        return new StatusReport(snapshot(), REGIONS, "control/0");
+    }
+
+    private Snapshot snapshot() {
         List<MemberView> members = new ArrayList<>();
         records.forEach((node, record) -> members.add(new MemberView(record.build(), states.get(node), 0)));
         MemberRecord self = records.get("eu-a").build();
-        return new StatusReport(new Snapshot(control(), members, self), REGIONS, "control/0");
+        return new Snapshot(control(), members, self);
     }
 
     private static ControlState control() {

@@ -5,70 +5,100 @@ import dev.skein.client.backup.BackupException.Problem;
 import dev.skein.core.Checks;
 import dev.skein.proto.backup.v1.Catalog;
 import dev.skein.proto.backup.v1.FileDigest;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The complete increments of a backup. The catalog holds the digest of the last manifest, and each manifest those of
- * its files and of the manifest before it. These files never change, so reading needs no lock.
+ * its files and of the manifest before it. These files never change, so reading needs no lock. After pruning, the
+ * oldest increment is a <i>base</i> with a directory of its own, and the catalog holds its digest too.
  */
-public record BackupDirectory(Path root, Catalog catalog) {
-
-    static final String CATALOG = "catalog";
+public record BackupDirectory(Storage root, Catalog catalog) {
+    private static final Pattern DIRECTORY = Pattern.compile("(\\d{6,9})(-base)?");
 
     /** Opens a backup that has at least one complete increment. */
-    public static BackupDirectory open(Path root) {
-        if (!Files.exists(root.resolve(CATALOG))) {
-            if (Files.exists(incrementDirectory(root, 1))) {
-                throw FileErrors.damaged(root.resolve(CATALOG), "the file is missing");
-            }
-            if (Files.isDirectory(root) && !Files.isReadable(root)) {
-                throw FileErrors.unreadable(root, new AccessDeniedException(root.toString()));
+    public static BackupDirectory open(Storage root) {
+        Optional<Catalog> catalog = catalogOf(root);
+        if (catalog.isEmpty()) {
+            if (has(root, incrementDirectory(1))) {
+                throw FileErrors.damaged(root + "/" + Storage.CATALOG, "the file is missing");
             }
             throw new BackupException(Problem.NOT_A_BACKUP, Checks.text("directory", root, "a Skein backup"));
         }
-        BackupDirectory backup = read(root);
-        if (backup.catalog.getIncrements() < 1) {
+        if (catalog.get().getIncrements() < 1) {
             throw new BackupException(
                     Problem.NOT_A_BACKUP, "the first backup in " + root + " is unfinished; create it again to resume");
         }
-        return backup;
+        return new BackupDirectory(root, catalog.get());
     }
 
-    static BackupDirectory read(Path root) {
-        try (BlockReader blocks = BlockReader.open(root.resolve(CATALOG), null)) {
-            Catalog catalog = blocks.read(Catalog.parser());
-            if (blocks.hasNext()) {
-                throw blocks.damaged(
-                        "unexpected bytes after byte " + blocks.digest().getBytes());
+    static Optional<Catalog> catalogOf(Storage root) {
+        return FileErrors.attempt("read", root, root::catalog);
+    }
+
+    /** Runs an operation. Files that pruning deletes meanwhile are not reported as damage. */
+    public <T> T read(Function<BackupDirectory, T> operation) {
+        try {
+            return operation.apply(this);
+        } catch (BackupException failed) {
+            if (failed.problem() == Problem.DAMAGED
+                    && catalogOf(root).orElse(catalog).getBase() != catalog.getBase()) {
+                throw new BackupException(Problem.IN_USE, root + " was pruned while it was read; start again");
             }
-            return new BackupDirectory(root, catalog);
+            throw failed;
         }
+    }
+
+    /** The number of the oldest increment. */
+    public int first() {
+        return Math.max(1, catalog.getBase());
     }
 
     /** Reads the manifests one at a time, newest first. */
     public void forEachIncrement(Consumer<Increment> action) {
         FileDigest expected = catalog.getManifest();
-        for (int number = catalog.getIncrements(); number >= 1; number--) {
-            Increment increment = Increment.read(incrementDirectory(root, number), expected);
+        for (int number = catalog.getIncrements(); number >= first(); number--) {
+            Increment increment = increment(number, expected);
             action.accept(increment);
             expected = increment.manifest().getPrevious();
         }
     }
 
     public Increment lastIncrement() {
-        return Increment.read(incrementDirectory(root, catalog.getIncrements()), catalog.getManifest());
+        return increment(catalog.getIncrements(), catalog.getManifest());
     }
 
-    /** Where the next increment is written. It exists if one was begun. */
-    Path nextDirectory() {
-        return incrementDirectory(root, catalog.getIncrements() + 1);
+    boolean hasUnfinishedIncrement() {
+        return has(root, incrementDirectory(catalog.getIncrements() + 1));
     }
 
-    private static Path incrementDirectory(Path root, int number) {
-        return root.resolve(String.format(Locale.ROOT, "%06d", number));
+    /** Whether the base has replaced a directory. No later catalog refers to it either. */
+    boolean isPruned(String directory) {
+        Matcher name = DIRECTORY.matcher(directory);
+        return name.matches()
+                && Integer.parseInt(name.group(1)) <= catalog.getBase()
+                && !directory.equals(baseDirectory(catalog.getBase()));
+    }
+
+    static String incrementDirectory(int number) {
+        return String.format(Locale.ROOT, "%06d", number);
+    }
+
+    static String baseDirectory(int number) {
+        return incrementDirectory(number) + "-base";
+    }
+
+    private Increment increment(int number, FileDigest expected) {
+        return number == catalog.getBase()
+                ? Increment.read(root, baseDirectory(number), catalog.getBaseManifest())
+                : Increment.read(root, incrementDirectory(number), expected);
+    }
+
+    private static boolean has(Storage root, String directory) {
+        return FileErrors.attempt("list", root, () -> root.hasDirectory(directory));
     }
 }

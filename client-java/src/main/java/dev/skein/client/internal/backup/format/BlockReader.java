@@ -8,10 +8,6 @@ import dev.skein.core.Checks;
 import dev.skein.proto.backup.v1.FileDigest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
@@ -19,23 +15,23 @@ import org.jspecify.annotations.Nullable;
 /** Reads the records of a file, and checks each block before it is decoded. See {@link Framing}. */
 final class BlockReader implements AutoCloseable {
 
-    private final Path file;
-    private final FileChannel channel;
+    private final BackupFile file;
+    private final BackupFile.Source source;
     private final @Nullable FileDigest expected;
     private long size;
     private FileDigest digest = Framing.start();
 
-    private BlockReader(Path file, FileChannel channel, @Nullable FileDigest expected) {
+    private BlockReader(BackupFile file, BackupFile.Source source, @Nullable FileDigest expected) {
         this.file = file;
-        this.channel = channel;
+        this.source = source;
         this.expected = expected;
     }
 
     /** @param expected what the whole file must match; null if nothing refers to the file */
-    static BlockReader open(Path file, @Nullable FileDigest expected) {
+    static BlockReader open(BackupFile file, @Nullable FileDigest expected) {
         BlockReader reader;
         try {
-            reader = new BlockReader(file, FileChannel.open(file, StandardOpenOption.READ), expected);
+            reader = new BlockReader(file, file.open(expected), expected);
         } catch (IOException failed) {
             throw FileErrors.unreadable(file, failed);
         }
@@ -49,10 +45,10 @@ final class BlockReader implements AutoCloseable {
     }
 
     /** Returns the size of a file, which must be the expected one. */
-    static long checkSize(Path file, @Nullable FileDigest expected) {
+    static long checkSize(BackupFile file, @Nullable FileDigest expected, FileErrors.Call<Long> lookUp) {
         long size;
         try {
-            size = Files.size(file);
+            size = lookUp.call();
         } catch (IOException failed) {
             throw FileErrors.unreadable(file, failed);
         }
@@ -87,6 +83,22 @@ final class BlockReader implements AutoCloseable {
         }
     }
 
+    /** Reads the file's only record, and closes it. */
+    <T> T readOnly(Parser<T> parser) {
+        try (this) {
+            T only = read(parser);
+            if (hasNext()) {
+                throw damaged("unexpected bytes after byte " + digest.getBytes());
+            }
+            return only;
+        }
+    }
+
+    /** Continues the file after an intact prefix, and discards the rest. */
+    BlockWriter continueAfter(FileDigest prefix) {
+        return new BlockWriter(file, FileErrors.attempt("continue", file, () -> source.continueAfter(prefix)), prefix);
+    }
+
     /** Checks the remaining blocks without decoding them. */
     void checkRest() {
         while (hasNext()) {
@@ -101,7 +113,7 @@ final class BlockReader implements AutoCloseable {
     @Override
     public void close() {
         try {
-            channel.close();
+            source.close();
         } catch (IOException failed) {
             throw FileErrors.unreadable(file, failed);
         }
@@ -117,7 +129,7 @@ final class BlockReader implements AutoCloseable {
             String text = Checks.text("format version", Integer.toUnsignedString(version), "" + Framing.VERSION);
             throw new BackupException(Problem.NEWER_FORMAT, file + ": " + text + "; use a later release of Skein");
         }
-        size = checkSize(file, expected);
+        size = checkSize(file, expected, source::size);
     }
 
     private Block readBlock() {
@@ -145,7 +157,7 @@ final class BlockReader implements AutoCloseable {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         try {
             while (bytes.hasRemaining()) {
-                if (channel.read(bytes, position + bytes.position()) < 0) {
+                if (source.read(bytes, position + bytes.position()) < 0) {
                     throw damaged("truncated at byte " + (position + bytes.position()));
                 }
             }

@@ -2,11 +2,7 @@ package dev.skein.client.internal.backup.format;
 
 import com.google.protobuf.MessageLite;
 import dev.skein.proto.backup.v1.FileDigest;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.Deflater;
 
@@ -16,32 +12,22 @@ final class BlockWriter implements AutoCloseable {
     /** A record is stored as it is if a sample of this size from its middle shrinks by less than an eighth. */
     private static final int SAMPLE_BYTES = 8 << 10;
 
-    private final Path file;
-    private final FileChannel channel;
+    private final BackupFile file;
+    private final BackupFile.Sink sink;
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
-    private FileDigest digest = Framing.start();
+    private FileDigest digest;
 
-    private BlockWriter(Path file, FileChannel channel) {
+    BlockWriter(BackupFile file, BackupFile.Sink sink, FileDigest digest) {
         this.file = file;
-        this.channel = channel;
+        this.sink = sink;
+        this.digest = digest;
     }
 
     /** Starts a file, or starts it over. */
-    static BlockWriter create(Path file) {
-        return append(file, Framing.start());
-    }
-
-    /** Continues a file after an intact prefix, and discards the rest. */
-    static BlockWriter append(Path file, FileDigest prefix) {
-        BlockWriter writer;
+    static BlockWriter create(BackupFile file) {
+        BlockWriter writer = new BlockWriter(file, FileErrors.attempt("create", file, file::create), Framing.start());
         try {
-            writer = new BlockWriter(file, FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
-        } catch (IOException failed) {
-            throw FileErrors.unwritable(file, failed);
-        }
-        try {
-            writer.writeAt(0, Framing.header(Framing.VERSION));
-            writer.truncate(prefix);
+            writer.append(Framing.start(), Framing.header(Framing.VERSION));
             return writer;
         } catch (RuntimeException failed) {
             writer.close();
@@ -50,7 +36,7 @@ final class BlockWriter implements AutoCloseable {
     }
 
     /** Writes a whole file durably. */
-    static FileDigest writeFile(Path file, List<? extends MessageLite> records) {
+    static FileDigest writeFile(BackupFile file, List<? extends MessageLite> records) {
         try (BlockWriter writer = create(file)) {
             records.forEach(writer::write);
             writer.sync();
@@ -72,36 +58,22 @@ final class BlockWriter implements AutoCloseable {
                 .putInt(length)
                 .putInt(plain.length)
                 .putInt(next.getChecksum());
-        writeAt(digest.getBytes(), header.flip());
-        writeAt(digest.getBytes() + Framing.BLOCK_HEADER_BYTES, ByteBuffer.wrap(stored, 0, length));
-        digest = next;
+        append(next, header.flip(), ByteBuffer.wrap(stored, 0, length));
     }
 
     void truncate(FileDigest prefix) {
-        try {
-            channel.truncate(prefix.getBytes());
-            digest = prefix;
-        } catch (IOException failed) {
-            throw FileErrors.unwritable(file, failed);
-        }
+        FileErrors.run("truncate", file, () -> sink.truncate(prefix));
+        digest = prefix;
     }
 
     void sync() {
-        try {
-            channel.force(true);
-        } catch (IOException failed) {
-            throw FileErrors.unwritable(file, failed);
-        }
+        FileErrors.run("sync", file, sink::sync);
     }
 
     @Override
     public void close() {
         deflater.end();
-        try {
-            channel.close();
-        } catch (IOException failed) {
-            throw FileErrors.unwritable(file, failed);
-        }
+        FileErrors.run("close", file, sink::close);
     }
 
     private boolean isCompressible(byte[] plain, byte[] scratch) {
@@ -121,13 +93,8 @@ final class BlockWriter implements AutoCloseable {
         return packed;
     }
 
-    private void writeAt(long position, ByteBuffer bytes) {
-        try {
-            for (long at = position; bytes.hasRemaining(); ) {
-                at += channel.write(bytes, at);
-            }
-        } catch (IOException failed) {
-            throw FileErrors.unwritable(file, failed);
-        }
+    private void append(FileDigest next, ByteBuffer... pieces) {
+        FileErrors.run("write", file, () -> sink.append(next, pieces));
+        digest = next;
     }
 }

@@ -3,22 +3,52 @@ package dev.skein.client.internal.backup.format;
 import dev.skein.client.backup.BackupException;
 import dev.skein.client.backup.BackupException.Problem;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /** The messages for files that cannot be used. */
 public final class FileErrors {
 
     private FileErrors() {}
 
-    static BackupException damaged(Path file, String what) {
+    interface Call<T> {
+        T call() throws IOException;
+    }
+
+    interface Step {
+        void run() throws IOException;
+    }
+
+    /** @param operation a verb for the message */
+    static <T> T attempt(String operation, Object file, Call<T> call) {
+        try {
+            return call.call();
+        } catch (IOException failed) {
+            throw storage("cannot " + operation + " " + file + ": " + reason(failed), failed);
+        } catch (UncheckedIOException failed) {
+            return attempt(operation, file, () -> {
+                throw Objects.requireNonNull(failed.getCause());
+            });
+        }
+    }
+
+    static void run(String operation, Object file, Step step) {
+        attempt(operation, file, () -> {
+            step.run();
+            return true;
+        });
+    }
+
+    static BackupException damaged(Object file, String what) {
         return new BackupException(Problem.DAMAGED, "the backup is damaged: " + file + ": " + what);
     }
 
-    static BackupException unreadable(Path file, IOException cause) {
+    static BackupException unreadable(Object file, IOException cause) {
         return cause instanceof NoSuchFileException
                 ? damaged(file, "the file is missing")
                 : storage("cannot read " + file + ": " + reason(cause), cause);

@@ -8,16 +8,17 @@ import dev.skein.proto.backup.v1.Keys;
 import dev.skein.proto.backup.v1.Manifest;
 import dev.skein.proto.backup.v1.NamespaceRecord;
 import dev.skein.proto.backup.v1.ShardRecord;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** A complete increment: its directory and the records of its manifest. */
-public record Increment(Path directory, Manifest manifest, List<NamespaceRecord> namespaces) {
+public record Increment(Storage storage, String directory, Manifest manifest, List<NamespaceRecord> namespaces) {
 
     static final String MANIFEST = "manifest";
     static final String KEYS = "keys";
@@ -26,8 +27,8 @@ public record Increment(Path directory, Manifest manifest, List<NamespaceRecord>
         namespaces = List.copyOf(namespaces);
     }
 
-    static Increment read(Path directory, FileDigest expected) {
-        try (BlockReader blocks = BlockReader.open(directory.resolve(MANIFEST), expected)) {
+    static Increment read(Storage storage, String directory, FileDigest expected) {
+        try (BlockReader blocks = BlockReader.open(storage.file(directory, MANIFEST), expected)) {
             Manifest manifest = blocks.read(Manifest.parser());
             List<NamespaceRecord> namespaces = new ArrayList<>();
             while (blocks.hasNext()) {
@@ -39,7 +40,7 @@ public record Increment(Path directory, Manifest manifest, List<NamespaceRecord>
                 }
                 namespaces.add(namespace);
             }
-            return new Increment(directory, manifest, namespaces);
+            return new Increment(storage, directory, manifest, namespaces);
         }
     }
 
@@ -59,7 +60,8 @@ public record Increment(Path directory, Manifest manifest, List<NamespaceRecord>
     public List<ShardFile> files(NamespaceRecord namespace) {
         String name = namespace.getSpec().getName();
         return IntStream.range(0, namespace.getShardsCount())
-                .mapToObj(shard -> new ShardFile(directory.resolve(fileName(name, shard)), namespace.getShards(shard)))
+                .mapToObj(shard ->
+                        new ShardFile(storage.file(directory, fileName(name, shard)), namespace.getShards(shard)))
                 .toList();
     }
 
@@ -67,12 +69,23 @@ public record Increment(Path directory, Manifest manifest, List<NamespaceRecord>
     public void readKeys(Consumer<Keys> target) {
         if (manifest.hasKeys() || manifest.hasRevocations()) {
             FileDigest digest = manifest.hasKeys() ? manifest.getKeys() : manifest.getRevocations();
-            try (BlockReader blocks = BlockReader.open(directory.resolve(KEYS), digest)) {
+            try (BlockReader blocks = BlockReader.open(storage.file(directory, KEYS), digest)) {
                 while (blocks.hasNext()) {
                     target.accept(blocks.read(Keys.parser()));
                 }
             }
         }
+    }
+
+    /** The digests of the files beside the manifest, by name. */
+    Map<String, FileDigest> digests() {
+        Map<String, FileDigest> digests = new HashMap<>();
+        if (manifest.hasKeys() || manifest.hasRevocations()) {
+            digests.put(KEYS, manifest.hasKeys() ? manifest.getKeys() : manifest.getRevocations());
+        }
+        namespaces.forEach(namespace -> files(namespace)
+                .forEach(file -> digests.put(file.path().name(), file.record().getFile())));
+        return digests;
     }
 
     public BackupReport report() {

@@ -6,11 +6,10 @@ import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.ShardSummary;
-import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /** A complete shard file, with what its manifest says of it. */
-public record ShardFile(Path path, ShardRecord record) {
+public record ShardFile(BackupFile path, ShardRecord record) {
 
     /** Whether the file needs no earlier one. */
     public boolean isFull() {
@@ -27,7 +26,7 @@ public record ShardFile(Path path, ShardRecord record) {
 
     /** Checks that the file exists and has its size. */
     public void checkSize() {
-        BlockReader.checkSize(path, record.getFile());
+        BlockReader.checkSize(path, record.getFile(), () -> path.size(record.getFile()));
     }
 
     /** Checks every checksum. */

@@ -8,7 +8,6 @@ import dev.skein.proto.backup.v1.ShardHeader;
 import dev.skein.proto.backup.v1.ShardRecord;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -29,7 +28,7 @@ public final class ShardFileWriter implements AutoCloseable {
     }
 
     /** Starts a file, or starts it over. */
-    public static ShardFileWriter create(Path file, ShardHeader header) {
+    public static ShardFileWriter create(BackupFile file, ShardHeader header) {
         BlockWriter blocks = BlockWriter.create(file);
         try {
             blocks.write(header);
@@ -41,28 +40,39 @@ public final class ShardFileWriter implements AutoCloseable {
     }
 
     /** Continues what an interrupted backup left; empty if it left nothing with a usable header. */
-    public static Optional<ShardFileWriter> resume(Path file, Predicate<ShardHeader> usable) {
-        ShardRecord.Builder record = null;
+    public static Optional<ShardFileWriter> resume(BackupFile file, Predicate<ShardHeader> usable) {
         try (BlockReader blocks = BlockReader.open(file, null)) {
             ShardHeader header = blocks.read(ShardHeader.parser());
             if (!usable.test(header)) {
                 return Optional.empty();
             }
-            record = start(header, blocks.digest());
+            ShardRecord.Builder record = start(header, blocks.digest());
+            countIntactRuns(blocks, record);
+            return Optional.of(new ShardFileWriter(blocks.continueAfter(record.getBeforeChannels()), record));
+        } catch (BackupException failed) {
+            tolerateTornFile(failed);
+            return Optional.empty();
+        }
+    }
+
+    private static void countIntactRuns(BlockReader blocks, ShardRecord.Builder record) {
+        try {
             while (blocks.hasNext()) {
                 ExportChunk chunk = blocks.read(ExportChunk.parser());
                 if (chunk.getRunsCount() == 0) {
-                    break;
+                    return;
                 }
                 count(record, chunk, blocks.digest());
             }
-        } catch (BackupException torn) {
-            if (torn.problem() != Problem.DAMAGED) {
-                throw torn;
-            }
+        } catch (BackupException failed) {
+            tolerateTornFile(failed);
         }
-        return Optional.ofNullable(record)
-                .map(kept -> new ShardFileWriter(BlockWriter.append(file, kept.getBeforeChannels()), kept));
+    }
+
+    private static void tolerateTornFile(BackupException failed) {
+        if (failed.problem() != Problem.DAMAGED) {
+            throw failed;
+        }
     }
 
     public ShardHeader header() {

@@ -11,8 +11,6 @@ import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.replication.v1.ChannelState;
 import dev.skein.proto.replication.v1.ExportChunk;
 import dev.skein.proto.replication.v1.MessageRun;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,7 +25,7 @@ public final class Verification {
     private final Consumer<BackupProgress> listener;
 
     /** By file name: files that still need the one before them. Increments are read newest first. */
-    private final Map<Path, ShardFile> continuations = new HashMap<>();
+    private final Map<String, ShardFile> continuations = new HashMap<>();
 
     private long fileBytesTotal;
     private long fileBytesDone;
@@ -51,7 +49,7 @@ public final class Verification {
         if (!continuations.isEmpty()) {
             throw continuations.values().iterator().next().damaged("it continues a file that the backup lacks");
         }
-        return new BackupContents(backup.catalog().getClusterId(), reports, Files.exists(backup.nextDirectory()));
+        return new BackupContents(backup.catalog().getClusterId(), reports, backup.hasUnfinishedIncrement());
     }
 
     private void check(Increment increment) {
@@ -67,12 +65,12 @@ public final class Verification {
     }
 
     private void checkContinuity(ShardFile file) {
-        ShardFile later = continuations.remove(file.path().getFileName());
+        ShardFile later = continuations.remove(file.path().name());
         if (later != null && !file.isContinuedBy(later.record().getHeader())) {
             throw later.damaged("it does not continue " + file.path());
         }
         if (!file.isFull()) {
-            continuations.put(file.path().getFileName(), file);
+            continuations.put(file.path().name(), file);
         }
     }
 

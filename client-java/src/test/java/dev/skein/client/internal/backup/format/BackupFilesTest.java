@@ -119,13 +119,13 @@ class BackupFilesTest {
     @Test
     void aShardFileCutAtAnyByteResumesToTheSameContents() throws IOException {
         Path file = root.resolve("shard");
-        ShardRecord whole = write(ShardFileWriter.create(file, header(0)), 3);
+        ShardRecord whole = write(ShardFileWriter.create(new LocalFile(file), header(0)), 3);
         byte[] bytes = Files.readAllBytes(file);
         Set<Long> resumedAfter = new TreeSet<>();
         for (int length = 0; length <= bytes.length; length++) {
             truncate(file, length);
-            ShardFileWriter writer = ShardFileWriter.resume(file, header(0)::equals)
-                    .orElseGet(() -> ShardFileWriter.create(file, header(0)));
+            ShardFileWriter writer = ShardFileWriter.resume(new LocalFile(file), header(0)::equals)
+                    .orElseGet(() -> ShardFileWriter.create(new LocalFile(file), header(0)));
             resumedAfter.add(writer.throughIndex());
             assertEquals(whole, write(writer, 3));
         }
@@ -134,14 +134,14 @@ class BackupFilesTest {
 
     @Test
     void anUnfinishedIncrementIsNotPartOfTheBackup() {
-        try (IncrementWriter first = IncrementWriter.open(root, CLUSTER)) {
-            write(ShardFileWriter.create(first.shardFile("chat", 0), header(0)), 1);
+        try (BackupWriter first = open(root, CLUSTER)) {
+            write(ShardFileWriter.create(first.nextIncrement().shardFile("chat", 0), header(0)), 1);
         }
         assertProblem(Problem.NOT_A_BACKUP, () -> BackupVerifier.verify(root));
 
         addIncrement(0, 1);
-        try (IncrementWriter second = IncrementWriter.open(root, CLUSTER)) {
-            write(ShardFileWriter.create(second.shardFile("other", 0), header(0)), 1);
+        try (BackupWriter second = open(root, CLUSTER)) {
+            write(ShardFileWriter.create(second.nextIncrement().shardFile("other", 0), header(0)), 1);
         }
         assertEquals(1, BackupVerifier.verify(root).increments().size());
         assertTrue(BackupVerifier.verify(root).unfinished());
@@ -170,14 +170,21 @@ class BackupFilesTest {
 
     @Test
     void aDirectoryIsRefusedIfItIsInUseOrNotThisClustersBackup() throws IOException {
-        try (IncrementWriter writing = IncrementWriter.open(root.resolve("a"), CLUSTER)) {
+        try (BackupWriter writing = open(root.resolve("a"), CLUSTER)) {
             assertProblem(
-                    Problem.IN_USE, () -> IncrementWriter.open(writing.earlier().root(), CLUSTER));
+                    Problem.IN_USE, () -> open(Path.of(writing.backup().root().toString()), CLUSTER));
         }
-        assertProblem(Problem.OTHER_CLUSTER, () -> IncrementWriter.open(root.resolve("a"), "cluster-2"));
-        assertProblem(Problem.NOT_A_BACKUP, () -> IncrementWriter.open(root, CLUSTER));
-        assertProblem(Problem.STORAGE, () -> IncrementWriter.open(Files.createFile(root.resolve("file")), CLUSTER));
+        assertProblem(Problem.OTHER_CLUSTER, () -> open(root.resolve("a"), "cluster-2"));
+        assertProblem(Problem.NOT_A_BACKUP, () -> open(root, CLUSTER));
+        assertProblem(Problem.STORAGE, () -> open(Files.createFile(root.resolve("file")), CLUSTER));
         assertProblem(Problem.NOT_A_BACKUP, () -> BackupVerifier.verify(root.resolve("missing")));
+    }
+
+    @Test
+    void theSnapshotDirectoryOfANetworkMountIsTolerated() throws IOException {
+        Files.createDirectories(root.resolve(".snapshot/hourly"));
+        addIncrement(0, 1);
+        assertEquals(1, BackupVerifier.verify(root).increments().size());
     }
 
     @Test
@@ -191,10 +198,11 @@ class BackupFilesTest {
                 .build();
         Path file = root.resolve("blocks");
 
-        FileDigest digest = BlockWriter.writeFile(file, List.of(random, text, MessageBody.getDefaultInstance()));
+        FileDigest digest =
+                BlockWriter.writeFile(new LocalFile(file), List.of(random, text, MessageBody.getDefaultInstance()));
 
         assertTrue(Files.size(file) < noise.length + 4_000);
-        try (BlockReader blocks = BlockReader.open(file, digest)) {
+        try (BlockReader blocks = BlockReader.open(new LocalFile(file), digest)) {
             assertEquals(random, blocks.read(MessageBody.parser()));
             assertEquals(text, blocks.read(MessageBody.parser()));
             assertEquals(MessageBody.getDefaultInstance(), blocks.read(MessageBody.parser()));
@@ -204,7 +212,8 @@ class BackupFilesTest {
 
     /** One message for each Raft index, with that index as its serial. */
     private void addIncrement(long afterIndex, long throughIndex) {
-        try (IncrementWriter increment = IncrementWriter.open(root, CLUSTER)) {
+        try (BackupWriter writer = open(root, CLUSTER)) {
+            IncrementWriter increment = writer.nextIncrement();
             ShardRecord shard =
                     write(ShardFileWriter.create(increment.shardFile("chat", 0), header(afterIndex)), throughIndex);
             NamespaceRecord namespace = NamespaceRecord.newBuilder()
@@ -214,7 +223,7 @@ class BackupFilesTest {
             increment.commit(
                     Manifest.newBuilder()
                             .setKeys(increment.writeKeys(
-                                    Stream.of(Keys.getDefaultInstance(), Keys.getDefaultInstance()))),
+                                    Stream.of(Keys.getDefaultInstance(), Keys.getDefaultInstance())::forEach)),
                     List.of(namespace));
         }
     }
@@ -242,6 +251,10 @@ class BackupFilesTest {
                             .build())
                     .orElseThrow();
         }
+    }
+
+    private static BackupWriter open(Path directory, String cluster) {
+        return BackupWriter.open(new LocalStorage(directory), cluster);
     }
 
     private static ShardHeader header(long afterIndex) {

@@ -5,10 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Namespace;
+import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.Position;
 import dev.skein.proto.client.v1.Start;
 import dev.skein.replication.ReplicationException;
+import dev.skein.replication.control.NamespaceLifecycle;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.consumer.ConsumerGroups;
 import dev.skein.server.messaging.MessagingServices;
@@ -33,18 +35,28 @@ public final class ConsoleApi {
     /** The name of the request that {@link #tail} serves. */
     public static final String TAIL = "tail";
 
-    private static final Map<String, Method> METHODS = Map.of(
-            "namespaces", (api, arguments, operator) -> api.namespaces(),
-            "channels", ConsoleApi::channels,
-            "messages", (api, arguments, operator) -> api.reads.page(arguments, operator),
-            "message", (api, arguments, operator) -> api.reads.message(arguments, operator),
-            "publish", (api, arguments, operator) -> api.actions.publish(arguments, operator),
-            "delete", (api, arguments, operator) -> api.actions.delete(arguments, operator),
-            "purge", (api, arguments, operator) -> api.actions.purge(arguments, operator),
-            "groups", (api, arguments, operator) -> api.groups.list().thenApply(GroupJson::list),
-            "group",
+    private static final Map<String, Method> METHODS = Map.ofEntries(
+            Map.entry("namespaces", (api, arguments, operator) -> api.namespaces()),
+            Map.entry(
+                    "namespace",
                     (api, arguments, operator) ->
-                            api.groups.describe(arguments.requiredText("name")).thenApply(GroupJson::details));
+                            CompletableFuture.completedFuture(NamespaceJson.settings(api.namespace(arguments)))),
+            Map.entry("size", ConsoleApi::size),
+            Map.entry("channels", ConsoleApi::channels),
+            Map.entry("messages", (api, arguments, operator) -> api.reads.page(arguments, operator)),
+            Map.entry("message", (api, arguments, operator) -> api.reads.message(arguments, operator)),
+            Map.entry("seek", (api, arguments, operator) -> api.reads.seek(arguments, operator)),
+            Map.entry("members", (api, arguments, operator) -> api.reads.members(arguments, operator)),
+            Map.entry("publish", (api, arguments, operator) -> api.actions.publish(arguments, operator)),
+            Map.entry("delete", (api, arguments, operator) -> api.actions.delete(arguments, operator)),
+            Map.entry("purge", (api, arguments, operator) -> api.actions.purge(arguments, operator)),
+            Map.entry("retry", (api, arguments, operator) -> api.groupAdmin.retry(arguments, operator)),
+            Map.entry("skip", (api, arguments, operator) -> api.groupAdmin.skip(arguments, operator)),
+            Map.entry("reset", (api, arguments, operator) -> api.groupAdmin.reset(arguments, operator)),
+            Map.entry("groups", (api, arguments, operator) -> api.groups.list().thenApply(GroupJson::list)),
+            Map.entry("group", (api, arguments, operator) -> api.groups
+                    .describe(arguments.requiredText("name"))
+                    .thenApply(GroupJson::details)));
 
     private static final int REQUESTS_MAX = 64;
     private static final int SEARCHES_MAX = 4;
@@ -56,12 +68,15 @@ public final class ConsoleApi {
 
     private final MessagingServices services;
     private final ConsumerGroups groups;
+    private final GroupAdmin groupAdmin;
     private final Executor blocking;
     private final MessageReads reads;
     private final MessageActions actions;
 
     /** @param blocking runs reads of local replicas; may refuse work */
-    public ConsoleApi(MessagingServices services, ConsumerGroups groups, Audit audit, Executor blocking) {
+    public ConsoleApi(
+            MessagingServices services, ConsumerGroups groups, GroupAdmin groupAdmin, Audit audit, Executor blocking) {
+        this.groupAdmin = groupAdmin;
         this.services = services;
         this.groups = groups;
         this.blocking = blocking;
@@ -108,6 +123,22 @@ public final class ConsoleApi {
                 .sorted()
                 .forEach(names::add);
         return CompletableFuture.completedFuture(json);
+    }
+
+    private Namespace namespace(Arguments arguments) {
+        String name = arguments.requiredText("namespace");
+        ChannelName.checkNamespace(name);
+        return NamespaceLifecycle.find(services.parts().replication().control(), name)
+                .orElseThrow(() -> new ReplicationException(services.shards().unknown(name)));
+    }
+
+    private CompletableFuture<ObjectNode> size(Arguments arguments, Operator operator) {
+        NamespaceSpec spec = namespace(arguments).getSpec();
+        long shard = arguments.requiredNumber("shard", 0);
+        Checks.check(shard < spec.getShards(), "shard", shard, "0 to " + (spec.getShards() - 1));
+        ReplicaChannels shards = new ReplicaChannels(services, blocking, spec.getName(), operator);
+        return searches.run(() -> shards.read((int) shard, "", arguments.text("after"), NamespaceJson.SIZE_CHANNELS))
+                .thenApply(NamespaceJson::size);
     }
 
     private CompletableFuture<ObjectNode> channels(Arguments arguments, Operator operator) {

@@ -38,6 +38,7 @@ final class GroupJson {
                 .put("channel", message.getChannel())
                 .put("serial", message.getSerial())
                 .put("attempts", message.getAttempts())
+                .put("retryMs", message.getRetryMs())
                 .put("reason", message.getReason())
                 .put("problem", message.getProblem()));
         ArrayNode shards = json.putArray("shards");

@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.console.api;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
@@ -53,6 +54,50 @@ final class MessageReads {
                 .map(MessageJson::whole)
                 .orElseThrow(() -> new ReplicationException(
                         Reason.REASON_NOT_FOUND, Checks.text("serial", serial, "that of a retained message"))));
+    }
+
+    /** The serial of the first message at or after a time; null if there is none. */
+    CompletableFuture<ObjectNode> seek(Arguments arguments, Operator operator) {
+        Located channel = readable(arguments, operator);
+        ChannelQuery query = new ChannelQuery(
+                channel.name().full(),
+                0,
+                false,
+                1,
+                Limits.HISTORY_PAGE_BYTES_MAX,
+                OptionalLong.of(arguments.requiredNumber("sinceMs", 0)));
+        return reads.page(channel.shard(), query, true)
+                .thenApply(
+                        page -> { // A page can end in gaps before it reaches a message.
+                            long serial = page.messages().isEmpty()
+                                    ? page.nextSerial()
+                                    : page.messages().get(0).serial();
+                            return serial >= 1 && serial <= page.extent().lastSerial()
+                                    ? MessageJson.object().put("serial", serial)
+                                    : MessageJson.object().putNull("serial");
+                        });
+    }
+
+    /** A page of a channel's members, in the order of their client ids. */
+    CompletableFuture<ObjectNode> members(Arguments arguments, Operator operator) {
+        String written = arguments.requiredText("channel");
+        operator.require(caller -> caller.mayAsk(written));
+        Located channel = shards.locate(written);
+        String name = channel.name().full();
+        return reads.members(channel.shard(), name, arguments.text("after"), PAGE_MESSAGES)
+                .thenCombine(reads.memberCounts(channel.shard(), name), (page, counts) -> {
+                    ObjectNode json = MessageJson.object()
+                            .put("count", counts.members())
+                            .put("users", counts.users())
+                            .put("more", page.more());
+                    ArrayNode members = json.putArray("members");
+                    page.members().forEach(member -> members.addObject()
+                            .put("client", member.client())
+                            .put("user", member.user())
+                            .<ObjectNode>set("info", MessageJson.bytes(member.info(), MessageJson.PREVIEW_BYTES))
+                            .set("data", MessageJson.bytes(member.channelInfo(), MessageJson.PREVIEW_BYTES)));
+                    return json;
+                });
     }
 
     private Located readable(Arguments arguments, Operator operator) {

@@ -1,0 +1,43 @@
+package dev.skein.cli.backup;
+
+import dev.skein.client.backup.ObjectStore;
+import dev.skein.core.Checks;
+import java.nio.file.Path;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The argument that names a backup: a directory, or a prefix in S3. */
+final class BackupLocation {
+    private static final Pattern URL = Pattern.compile("(?is)[a-z][a-z0-9+.-]+://.*|s3:.*");
+    private static final Pattern S3 = Pattern.compile("(?i)s3://([\\w.-]{3,255})((?:/[^/\\p{Cntrl}]+){0,64})/*");
+
+    @Parameters(
+            paramLabel = "DIR",
+            description =
+                    "The backup: a directory, or s3://BUCKET/PREFIX. S3 uses the AWS settings, such as AWS_REGION, AWS_PROFILE and AWS_ENDPOINT_URL.")
+    private String location = "";
+
+    @Option(
+            names = "--s3-path-style",
+            description = "Put the bucket into the URL's path, as many self-hosted stores need.")
+    private boolean pathStyle;
+
+    /** Runs the operation that fits the location. */
+    <T> T use(Function<Path, T> inDirectory, Function<ObjectStore, T> inStore) {
+        if (!URL.matcher(location).matches()) {
+            return inDirectory.apply(Path.of(location));
+        }
+        Matcher s3 = S3.matcher(location);
+        Checks.check(
+                s3.matches() && !location.matches(".*/\\.\\.?(/.*)?"),
+                "DIR",
+                location.replaceFirst("//.*@", "//***@"),
+                "a directory, or s3://BUCKET/PREFIX");
+        try (S3Store store = new S3Store(s3.group(1), s3.group(2).replaceFirst("^/", ""), pathStyle)) {
+            return inStore.apply(store);
+        }
+    }
+}

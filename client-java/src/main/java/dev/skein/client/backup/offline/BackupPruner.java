@@ -1,0 +1,33 @@
+package dev.skein.client.backup.offline;
+
+import dev.skein.client.backup.BackupException;
+import dev.skein.client.backup.BackupProgress;
+import dev.skein.client.backup.ObjectStore;
+import dev.skein.client.backup.PruneReport;
+import dev.skein.client.internal.backup.PruneRun;
+import dev.skein.client.internal.backup.format.LocalStorage;
+import dev.skein.client.internal.backup.format.ObjectStorage;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.function.Consumer;
+
+/** Removes the old history of a backup, without a cluster. */
+public final class BackupPruner {
+    private BackupPruner() {}
+
+    /**
+     * Merges the increments that began up to a time into one full copy, on the calling thread. The copy leaves out what
+     * the last of them shows as deleted, superseded, expired or trimmed. Restores to that time or later are not affected,
+     * also if pruning is interrupted.
+     *
+     * @throws BackupException if a file cannot be read or written
+     */
+    public static PruneReport prune(Path directory, Instant keepFrom, Consumer<BackupProgress> progress) {
+        return new PruneRun(new LocalStorage(directory), keepFrom, progress).run();
+    }
+
+    /** The same in an object store. */
+    public static PruneReport prune(ObjectStore store, Instant keepFrom, Consumer<BackupProgress> progress) {
+        return new PruneRun(new ObjectStorage(store), keepFrom, progress).run();
+    }
+}

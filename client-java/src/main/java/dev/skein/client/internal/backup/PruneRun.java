@@ -1,0 +1,163 @@
+package dev.skein.client.internal.backup;
+
+import dev.skein.client.backup.BackupProgress;
+import dev.skein.client.backup.PruneReport;
+import dev.skein.client.internal.backup.format.BackupDirectory;
+import dev.skein.client.internal.backup.format.BackupFile;
+import dev.skein.client.internal.backup.format.BackupWriter;
+import dev.skein.client.internal.backup.format.Increment;
+import dev.skein.client.internal.backup.format.IncrementWriter;
+import dev.skein.client.internal.backup.format.ShardFile;
+import dev.skein.client.internal.backup.format.ShardFileReader;
+import dev.skein.client.internal.backup.format.ShardFileWriter;
+import dev.skein.client.internal.backup.format.Storage;
+import dev.skein.proto.backup.v1.Manifest;
+import dev.skein.proto.backup.v1.NamespaceRecord;
+import dev.skein.proto.backup.v1.ShardRecord;
+import dev.skein.proto.replication.v1.ExportChunk;
+import dev.skein.proto.replication.v1.MessageRun;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+
+/** Replaces old increments by a base, which holds exactly what a restore of the last of them would read. */
+public final class PruneRun {
+    private final Storage storage;
+    private final Instant keepFrom;
+    private final TransferMeter meter;
+    private long fileBytes;
+
+    public PruneRun(Storage storage, Instant keepFrom, Consumer<BackupProgress> progress) {
+        this.storage = storage;
+        this.keepFrom = keepFrom;
+        this.meter = new TransferMeter(0, progress, System::nanoTime);
+    }
+
+    public PruneReport run() {
+        try (BackupWriter writer = BackupWriter.open(
+                storage, BackupDirectory.open(storage).catalog().getClusterId())) {
+            PruneReport report = writer.backup().read(backup -> {
+                List<Increment> old = oldIncrements(backup);
+                Increment oldest = old.size() == 1 ? old.get(0) : merge(old, writer);
+                return new PruneReport(
+                        old.size() - 1,
+                        sum(old, ShardRecord::getMessages) - sum(List.of(oldest), ShardRecord::getMessages),
+                        oldest.report());
+            });
+            writer.deletePruned();
+            return report;
+        }
+    }
+
+    /** Oldest first, and at least one. */
+    private List<Increment> oldIncrements(BackupDirectory backup) {
+        Deque<Increment> old = new ArrayDeque<>();
+        backup.forEachIncrement(increment -> {
+            Manifest manifest = increment.manifest();
+            if (!old.isEmpty()
+                    || manifest.getIncrement() == backup.first()
+                    || !Instant.ofEpochMilli(manifest.getTimeMs()).isAfter(keepFrom)) {
+                old.addFirst(increment);
+            }
+        });
+        return List.copyOf(old);
+    }
+
+    private Increment merge(List<Increment> old, BackupWriter writer) {
+        Increment last = old.get(old.size() - 1);
+        fileBytes = sum(old, shard -> shard.getBeforeChannels().getBytes());
+        IncrementWriter base = writer.base(last.manifest().getIncrement());
+        List<NamespaceRecord> namespaces = new ArrayList<>();
+        new TreeMap<>(last.manifest().getExistingMap()).forEach((name, epoch) -> {
+            List<Increment> holders = old.stream()
+                    .filter(each -> each.namespace(name)
+                            .filter(record -> record.getEpoch() == epoch)
+                            .isPresent())
+                    .toList();
+            if (!holders.isEmpty()) {
+                namespaces.add(mergeNamespace(name, holders, base));
+            }
+        });
+        Manifest.Builder manifest = last.manifest().toBuilder().clearPrevious();
+        if (manifest.hasKeys()) {
+            manifest.setKeys(base.writeKeys(last::readKeys));
+        } else if (manifest.hasRevocations()) {
+            manifest.setRevocations(base.writeKeys(last::readKeys));
+        }
+        return base.commit(manifest, namespaces);
+    }
+
+    private NamespaceRecord mergeNamespace(String name, List<Increment> holders, IncrementWriter base) {
+        Increment last = holders.get(holders.size() - 1);
+        List<List<ShardFile>> files = holders.stream()
+                .map(each -> each.files(each.namespace(name).orElseThrow()))
+                .toList();
+        NamespaceRecord.Builder merged = last.namespace(name).orElseThrow().toBuilder();
+        for (int shard = 0; shard < merged.getShardsCount(); shard++) {
+            int number = shard;
+            List<ShardFile> chain = RestorePlan.chain(
+                    files.stream().map(each -> each.get(number)).toList(), files.size() - 1);
+            BackupFile target = base.shardFile(name, shard);
+            ShardRecord record = mergeShard(
+                    chain, target, last.manifest().getTimeMs(), BackupRun.chunkBytes(merged.getShardsCount()));
+            // This is about to become the only copy.
+            new ShardFile(target, record).checkBlocks();
+            merged.setShards(shard, record);
+        }
+        return merged.build();
+    }
+
+    private ShardRecord mergeShard(List<ShardFile> chain, BackupFile target, long timeMillis, int chunkBytes) {
+        ShardFile last = chain.get(chain.size() - 1);
+        RestorePlan.Shard plan = new RestorePlan.Shard(chain, Optional.of(last), Optional.of(last), Optional.empty());
+        try (ShardFileWriter writer = ShardFileWriter.create(
+                        target,
+                        last.record().getHeader().toBuilder().clearAfterIndex().build());
+                SourceShard source = new SourceShard(
+                        plan,
+                        Long.MAX_VALUE,
+                        timeMillis,
+                        new RestoreLosses(0, timeMillis),
+                        bytes -> meter.add((double) bytes / fileBytes, 0, 0));
+                ShardFileReader channels = last.channels()) {
+            while (source.hasRun()) {
+                writer.write(nextChunk(source, chunkBytes));
+            }
+            Optional<ShardRecord> record = Optional.empty();
+            while (channels.hasNext()) {
+                record = writer.write(channels.next());
+            }
+            return record.orElseThrow(() -> last.damaged("the last record is missing")).toBuilder()
+                    .setThroughIndex(last.record().getThroughIndex())
+                    .build();
+        }
+    }
+
+    private ExportChunk nextChunk(SourceShard source, int chunkBytes) {
+        ExportChunk.Builder chunk = ExportChunk.newBuilder();
+        long bytes = 0;
+        long messages = 0;
+        while (bytes < chunkBytes && source.hasRun()) {
+            MessageRun run = source.takeRun();
+            chunk.addRuns(run);
+            bytes += run.getSerializedSize();
+            messages += run.getBodiesCount();
+        }
+        meter.add(0, messages, bytes);
+        return chunk.build();
+    }
+
+    private static long sum(List<Increment> increments, ToLongFunction<ShardRecord> amount) {
+        return increments.stream()
+                .flatMap(increment -> increment.namespaces().stream())
+                .flatMap(namespace -> namespace.getShardsList().stream())
+                .mapToLong(amount)
+                .sum();
+    }
+}

@@ -1,0 +1,57 @@
+package dev.skein.client.internal.backup.format;
+
+import dev.skein.client.backup.ObjectStore;
+import dev.skein.proto.backup.v1.FileDigest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.NavigableMap;
+
+/** Reads a file from its {@link Part}s. It reads ahead in proportion to the blocks, which are small with many shards. */
+final class PartReader implements BackupFile.Source {
+    private static final int AHEAD_BYTES_MIN = 32 << 10;
+    private static final int AHEAD_BLOCKS = 8;
+
+    private final ObjectStore store;
+    private final NavigableMap<Long, Part> parts;
+    private byte[] window = {};
+    private long windowStart;
+    private int aheadBytes = AHEAD_BYTES_MIN;
+
+    PartReader(ObjectStore store, NavigableMap<Long, Part> parts) {
+        this.store = store;
+        this.parts = parts;
+    }
+
+    @Override
+    public long size() {
+        return parts.lastEntry().getValue().to().getBytes();
+    }
+
+    @Override
+    public int read(ByteBuffer target, long position) throws IOException {
+        if (position >= size()) {
+            return -1;
+        }
+        aheadBytes = Math.max(aheadBytes, AHEAD_BLOCKS * target.remaining());
+        if (position < windowStart || position >= windowStart + window.length) {
+            Part part = parts.floorEntry(position).getValue();
+            window = store.read(part.key(), position - part.from().getBytes(), (int)
+                    Math.min(aheadBytes, part.to().getBytes() - position));
+            windowStart = position;
+        }
+        int offset = (int) (position - windowStart);
+        int length = Math.min(target.remaining(), window.length - offset);
+        target.put(window, offset, length);
+        return length == 0 ? -1 : length;
+    }
+
+    @Override
+    public BackupFile.Sink continueAfter(FileDigest prefix) throws IOException {
+        PartWriter writer = new PartWriter(store, parts.firstEntry().getValue().file(), parts.values());
+        writer.truncate(prefix);
+        return writer;
+    }
+
+    @Override
+    public void close() {}
+}

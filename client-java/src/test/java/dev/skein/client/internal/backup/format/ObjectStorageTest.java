@@ -1,0 +1,214 @@
+package dev.skein.client.internal.backup.format;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.skein.client.backup.BackupContents;
+import dev.skein.client.backup.BackupException;
+import dev.skein.client.backup.BackupException.Problem;
+import dev.skein.client.backup.BackupReport;
+import dev.skein.client.backup.offline.BackupPruner;
+import dev.skein.client.backup.offline.BackupVerifier;
+import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.backup.v1.Manifest;
+import dev.skein.proto.backup.v1.NamespaceRecord;
+import dev.skein.proto.backup.v1.ShardHeader;
+import dev.skein.proto.backup.v1.ShardRecord;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.replication.v1.ChannelState;
+import dev.skein.proto.replication.v1.ExportChunk;
+import dev.skein.proto.replication.v1.MessageRun;
+import dev.skein.proto.replication.v1.ShardSummary;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CancellationException;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Writers that die or pause at every single request. */
+class ObjectStorageTest {
+    private final MemoryStore store = new MemoryStore();
+    private int committed;
+
+    @ParameterizedTest
+    @CsvSource({
+        "create, create, 0",
+        "create, create, 3",
+        "create, prune, 3",
+        "prune, create, 3",
+        "prune, prune, 3",
+        "prune, both, 3",
+        "create, both, 3",
+        "create, die, 0",
+        "create, die, 3",
+        "prune, die, 3"
+    })
+    void noInterleavingDamagesTheBackupOrLosesACommit(String paused, String meanwhile, int increments) {
+        for (int request = 0; ; request++) {
+            store.objects.clear();
+            committed = 0;
+            IntStream.range(0, increments).forEach(each -> run("create", 1));
+            store.before(request, () -> run(meanwhile, 2));
+            try {
+                run(paused, 3);
+            } catch (BackupException lost) {
+                assertEquals(Problem.IN_USE, lost.problem(), lost::getMessage);
+            } catch (CancellationException died) {
+                assertEquals("die", meanwhile);
+            }
+            if (!store.disarm()) {
+                assertTrue(request > 10);
+                return;
+            }
+            if (committed > 0) {
+                List<BackupReport> all = verify().increments();
+                assertTrue(all.get(all.size() - 1).increment() >= committed);
+            }
+            run("create", 4);
+            run("both", 4);
+            assertEquals(1, verify().increments().size());
+            assertEquals(4, store.objects.size(), store.objects.keySet()::toString);
+        }
+    }
+
+    @Test
+    void aFileResumesAfterItsLastPartAndIsCutInsideOne() {
+        BackupFile file = new ObjectStorage(store).file("000001", "chat.0");
+        try (ShardFileWriter killed = ShardFileWriter.create(file, header(0))) {
+            LongStream.rangeClosed(1, 6).forEach(index -> killed.write(chunk(index, 1 << 20)));
+        }
+        try (ShardFileWriter resumed =
+                ShardFileWriter.resume(file, header(0)::equals).orElseThrow()) {
+            assertEquals(4, resumed.throughIndex());
+            resumed.write(chunk(5, 10));
+            resumed.write(end(5));
+        }
+        try (ShardFileWriter again =
+                ShardFileWriter.resume(file, header(0)::equals).orElseThrow()) {
+            again.write(chunk(6, 10));
+            ShardRecord record = again.write(end(6)).orElseThrow();
+            new ShardFile(file, record).checkBlocks();
+            assertEquals(6, record.getMessages());
+        }
+    }
+
+    @Test
+    void everyMissingTruncatedOrChangedObjectIsFound() {
+        run("create", 1);
+        run("create", 1);
+        store.objects.remove("probe");
+        for (String key : List.copyOf(store.objects.keySet())) {
+            byte[] intact = store.objects.remove(key);
+            assertDamaged();
+            store.objects.put(key, Arrays.copyOf(intact, intact.length - 1));
+            assertDamaged();
+            store.objects.put(key, intact.clone());
+            store.objects.get(key)[intact.length / 2]++;
+            assertDamaged();
+            store.objects.put(key, intact);
+        }
+    }
+
+    @Test
+    void aUsedPrefixAndAStoreWithoutConditionsAreRefused() {
+        store.write("photo.jpg", new byte[1]);
+        assertEquals(
+                Problem.NOT_A_BACKUP,
+                assertThrows(BackupException.class, () -> run("create", 1)).problem());
+        Storage careless = new ObjectStorage(new MemoryStore() {
+            @Override
+            public boolean writeIf(String key, byte[] bytes, Optional<String> version) {
+                write(key, bytes);
+                return true;
+            }
+        });
+        assertTrue(assertThrows(BackupException.class, () -> BackupWriter.open(careless, "c"))
+                .getMessage()
+                .contains("ignores conditional writes"));
+    }
+
+    private void run(String operation, int payloadBytes) {
+        switch (operation) {
+            case "create" -> create(payloadBytes);
+            case "prune" -> BackupPruner.prune(store, Instant.MAX, progress -> {});
+            case "both" -> {
+                create(payloadBytes);
+                run("prune", 0);
+            }
+            default -> throw new CancellationException();
+        }
+    }
+
+    private void create(int payloadBytes) {
+        try (BackupWriter writer = BackupWriter.open(new ObjectStorage(store), "c")) {
+            long after = writer.backup().catalog().getIncrements() == 0
+                    ? 0
+                    : writer.backup()
+                            .read(BackupDirectory::lastIncrement)
+                            .namespaces()
+                            .get(0)
+                            .getShards(0)
+                            .getThroughIndex();
+            IncrementWriter increment = writer.nextIncrement();
+            BackupFile file = increment.shardFile("chat", 0);
+            try (ShardFileWriter shard = ShardFileWriter.resume(file, header(after)::equals)
+                    .orElseGet(() -> ShardFileWriter.create(file, header(after)))) {
+                shard.write(chunk(shard.throughIndex() + 1, payloadBytes));
+                NamespaceRecord namespace = NamespaceRecord.newBuilder()
+                        .setSpec(NamespaceSpec.newBuilder().setName("chat").setShards(1))
+                        .addShards(shard.write(end(shard.throughIndex())).orElseThrow())
+                        .build();
+                increment.commit(Manifest.newBuilder().putExisting("chat", 0), List.of(namespace));
+                committed++;
+            }
+        }
+    }
+
+    private BackupContents verify() {
+        return BackupVerifier.verify(store, progress -> {});
+    }
+
+    private void assertDamaged() {
+        assertEquals(
+                Problem.DAMAGED,
+                assertThrows(BackupException.class, this::verify).problem());
+    }
+
+    private static ShardHeader header(long afterIndex) {
+        return ShardHeader.newBuilder().setEpoch(7).setAfterIndex(afterIndex).build();
+    }
+
+    private static ExportChunk chunk(long index, int payloadBytes) {
+        byte[] payload = new byte[payloadBytes];
+        new Random(index).nextBytes(payload);
+        return ExportChunk.newBuilder()
+                .addRuns(MessageRun.newBuilder()
+                        .setChannel("chat:a")
+                        .setFirstSerial(index)
+                        .addBodies(MessageBody.newBuilder()
+                                .setPayload(ByteString.copyFrom(payload))
+                                .build()
+                                .toByteString()))
+                .setThroughIndex(index)
+                .build();
+    }
+
+    private static ExportChunk end(long index) {
+        return ExportChunk.newBuilder()
+                .addChannels(ChannelState.newBuilder()
+                        .setChannel("chat:a")
+                        .setFirstSerial(1)
+                        .setLastSerial(index))
+                .setThroughIndex(index)
+                .setEnd(ShardSummary.newBuilder().addEpochs(7))
+                .build();
+    }
+}
