@@ -5,12 +5,12 @@
 #
 # By default it runs a node with the configuration /etc/skein/node.yaml. The root file system can be read-only, but
 # /tmp must be writable and allow execution: RocksDB and Netty unpack their native libraries there.
-ARG BASE=eclipse-temurin:17-jre-noble
+ARG BASE=eclipse-temurin:25-jre-noble
 FROM ${BASE}
 
-# curl serves health checks, and the Helm chart's zone lookup. A new Docker volume inherits its directory's owner.
+# curl and jq serve health checks and the Helm chart's scripts. A new Docker volume inherits its directory's owner.
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends curl \
+ && apt-get install --yes --no-install-recommends curl jq \
  && rm -rf /var/lib/apt/lists/* \
  && groupadd --gid 10001 skein \
  && useradd --uid 10001 --gid 10001 --home-dir /var/lib/skein --no-create-home --shell /usr/sbin/nologin skein \

@@ -15,7 +15,7 @@
     <!-- The scripts need only target/skein, and skip compressing the archive. -->
     <dist.archive.skip>false</dist.archive.skip>
     <dist.platforms.skip>true</dist.platforms.skip>
-    <!-- Tests with this tag need helm, promtool, prometheus and curl. The profile `deploy` runs them. -->
+    <!-- Tests with this tag need the programs that deploy/check names. The profile `deploy` runs them. -->
     <dist.excludedGroups>deploy</dist.excludedGroups>
     <test.forks>2</test.forks>
   </properties>

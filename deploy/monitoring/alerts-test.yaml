@@ -57,6 +57,8 @@ tests:
         values: 700000+0x420 600000+0x420
       - series: 'skein_auth_jwks_consecutive_failures{issuer="i", job="skein", instance="a"}'
         values: 0+0x420 4+0x420
+      - series: 'skein_namespace_backup_age_seconds{job="skein", instance="a", namespace="chat"}'
+        values: 61200+60x841
       - series: 'skein_clock_offset_millis{job="skein", instance="a"}'
         values: 0+0x420 -900+0x420
     promql_expr_test:
@@ -86,4 +88,5 @@ tests:
           - {labels: '{alertname="SkeinCertificateExpiring"}', value: 1}
           - {labels: '{alertname="SkeinEdgeCertificateExpiring"}', value: 1}
           - {labels: '{alertname="SkeinKeySetUnreachable"}', value: 1}
+          - {labels: '{alertname="SkeinBackupTooOld"}', value: 1}
           - {labels: '{alertname="SkeinClockWrong"}', value: 1}

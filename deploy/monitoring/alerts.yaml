@@ -142,6 +142,16 @@ groups:
         annotations:
           summary: "Consumer group {{ $labels.group }} has moved messages to its dead-letter channel."
           description: "Read that channel in the console, or with `skein history`."
+  - name: skein-backups
+    rules:
+      # Suits daily backups. Lower the age if they are more frequent.
+      - alert: SkeinBackupTooOld
+        expr: min by (job, namespace) (skein_namespace_backup_age_seconds) > 25 * 3600
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Namespace {{ $labels.namespace }} has no complete backup from the last 25 hours."
+          description: "Read the output of the last `skein backup create`."
   - name: skein-security
     rules:
       - alert: SkeinCertificateExpiring

@@ -53,11 +53,14 @@ edge:
   service: {type: ClusterIP, annotations: {}}
 
 storage:
-  # Raise it at any time; the TLS Secret needs the new pods' certificates. Before you lower it, run `skein remove` for
-  # the last pod. Afterwards, delete that pod's PersistentVolumeClaim.
+  # Raise it at any time; the TLS Secret needs the new pods' certificates. Lowering it is refused until you have run
+  # `skein remove` for the last pods. Afterwards, delete their PersistentVolumeClaims.
   replicas: 3
   volume:
+    # Raise it to grow the volumes; their storage class must allow expansion. Volumes never shrink.
     size: 100Gi
+    # With a tool that only renders the chart, such as Argo CD: set this to the first size before you change `size`.
+    initialSize: ""
     # Default: the cluster's. It should bind volumes with WaitForFirstConsumer, so that the pods can spread.
     storageClass: ""
   # The label of Kubernetes nodes that names their zone. Where there is none, use kubernetes.io/hostname.
@@ -65,9 +68,18 @@ storage:
   # true: an init container reads the label from the API server, with a ClusterRole that may get nodes.
   # false: the pod itself must have the label.
   zoneLookup: true
-  # A rolling update waits this long after a pod is ready, so that its replicas catch up before the next pod stops.
+  # An update waits this long after a pod has caught up, before the next pod stops.
   minReadySeconds: 30
-  # The heap is 40 % of the memory limit.
+  # A deleted or evicted pod keeps running up to this long while stopping it would cost a quorum.
+  stopWaitSeconds: 120
+  # Creates the budget `skein-storage` if it is missing. It covers all storage pods of the Kubernetes namespace. With a
+  # tool that only renders the chart, leave it on in one release for each such namespace.
+  disruptionBudget: true
+  # Lets the API server refuse to scale members away (Kubernetes 1.30). It is a cluster-wide resource, so the default is
+  # the value of zoneLookup.
+  admissionPolicy: null
+  # The heap is 40 % of the memory, and direct buffers get up to 30 %. Threads follow the CPUs. A limit counts if there
+  # is one, and otherwise the request.
   resources:
     requests: {cpu: "2", memory: 4Gi}
     limits: {memory: 4Gi}
@@ -104,6 +116,42 @@ gateways:
     limits: {cpu: "2", memory: 2Gi}
   # More keys of `node`, such as sessionsMax.
   config: {}
+  env: []
+  volumes: []
+  volumeMounts: []
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+
+# A small pod that restarts outdated storage pods when that is safe, and grows their volumes.
+updater:
+  resources:
+    requests: {cpu: 50m, memory: 32Mi}
+    limits: {memory: 64Mi}
+
+# CronJobs for `skein backup create` and `skein backup prune`.
+backup:
+  # s3://BUCKET/PREFIX, or a directory in one of `volumes`. Empty: no backups.
+  location: ""
+  # The release that runs them. Default: the first of cluster.regions.
+  region: ""
+  schedule: "17 * * * *"
+  # More arguments of `create`, such as --keys or --namespace=chat.
+  arguments: []
+  # How far back a restore can go. Empty: the backup is never pruned.
+  keep: 30d
+  # Pruning rewrites a full copy.
+  pruneSchedule: "47 3 * * 0"
+  # A Secret whose keys become variables: SKEIN_API_KEY, AWS_REGION, and the credentials unless a role provides them.
+  secretName: skein-backup
+  # An existing service account, for credentials from a role.
+  serviceAccountName: ""
+  # Puts the bucket into the URL's path, as many self-hosted stores need.
+  pathStyle: false
+  resources:
+    requests: {cpu: 500m, memory: 1Gi}
+    limits: {memory: 1Gi}
   env: []
   volumes: []
   volumeMounts: []

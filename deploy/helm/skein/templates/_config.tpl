@@ -71,6 +71,8 @@ node.yaml: |
 start.sh: |
   {{- .Files.Get "files/start.sh" | trim | nindent 2 }}
 {{- if eq .role "storage" }}
+stop.sh: |
+  {{- .Files.Get "files/stop.sh" | trim | nindent 2 }}
 zone.sh: |
   {{- .Files.Get "files/zone.sh" | trim | nindent 2 }}
 {{- end }}

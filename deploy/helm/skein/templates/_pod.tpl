@@ -9,9 +9,44 @@ securityContext:
 terminationMessagePolicy: FallbackToLogsOnError
 {{- end }}
 
+{{- define "skein.podDefaults" -}}
+automountServiceAccountToken: false
+# Service links would set variables that begin with SKEIN_.
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .settings.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .settings.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .settings.priorityClassName }}
+priorityClassName: {{ . }}
+{{- end }}
+{{- end }}
+
+{{/* A volume with the credentials for the API server. */}}
+{{- define "skein.apiToken" -}}
+- name: kubernetes
+  projected:
+    sources:
+      - serviceAccountToken: {path: token, expirationSeconds: 600}
+      - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
+{{- end }}
+
 {{/* The pod template of both roles. The context also has `role`, and `settings`: .Values.storage or .gateways. */}}
 {{- define "skein.pod" -}}
 {{- $storage := eq .role "storage" }}
+{{- $stopWait := dig "stopWaitSeconds" 120 .Values.storage | int }}
 {{- $lookup := and $storage .Values.storage.zoneLookup -}}
 metadata:
   labels:
@@ -24,30 +59,9 @@ spec:
   {{- if $storage }}
   serviceAccountName: {{ include "skein.name" . }}
   {{- end }}
-  automountServiceAccountToken: false
-  # Service links would set variables that begin with SKEIN_.
-  enableServiceLinks: false
+  {{- include "skein.podDefaults" . | nindent 2 }}
   # SIGTERM drains the node: a storage node for up to 30 s, and a gateway for up to 70 s.
-  terminationGracePeriodSeconds: {{ ternary 45 85 $storage }}
-  securityContext:
-    runAsNonRoot: true
-    runAsUser: 10001
-    runAsGroup: 10001
-    fsGroup: 10001
-    fsGroupChangePolicy: OnRootMismatch
-    seccompProfile: {type: RuntimeDefault}
-  {{- with .Values.image.pullSecrets }}
-  imagePullSecrets: {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .settings.nodeSelector }}
-  nodeSelector: {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .settings.tolerations }}
-  tolerations: {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .settings.priorityClassName }}
-  priorityClassName: {{ . }}
-  {{- end }}
+  terminationGracePeriodSeconds: {{ ternary (add 50 $stopWait) 85 $storage }}
   topologySpreadConstraints:
     {{- range $index, $key := uniq (list .Values.storage.zoneLabel "kubernetes.io/hostname") }}
     - topologyKey: {{ $key }}
@@ -82,6 +96,17 @@ spec:
         - name: POD_ZONE
           valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .Values.storage.zoneLabel }}']"}}
         {{- end }}
+        {{- $limits := .settings.resources.limits | default dict }}
+        {{- $requests := .settings.resources.requests | default dict }}
+        {{- range $resource, $variable := dict "memory" "SKEIN_MEMORY_MIB" "cpu" "SKEIN_CPUS" }}
+        {{- if or (get $limits $resource) (get $requests $resource) }}
+        - name: {{ $variable }}
+          valueFrom:
+            resourceFieldRef:
+              resource: {{ ternary "requests" "limits" (empty (get $limits $resource)) }}.{{ $resource }}
+              divisor: {{ ternary "1Mi" "1" (eq $resource "memory") | quote }}
+        {{- end }}
+        {{- end }}
         # For commands that run with `kubectl exec`.
         - name: SKEIN_ENDPOINTS
           value: {{ include "skein.name" . }}-nodes.{{ include "skein.serviceDomain" . }}:7201
@@ -99,20 +124,27 @@ spec:
         tcpSocket: {port: metrics}
         periodSeconds: 2
         failureThreshold: 1800
+      # After its start, a pod is ready once its replicas have caught up and it can verify its clients' tokens.
+      {{- $required := ternary (list "replicas") (list) $storage }}
+      {{- if eq .role (include "skein.clientRole" .) }}{{ $required = append $required "keys" }}{{ end }}
       readinessProbe:
-        httpGet: {path: /ready, port: metrics}
+        httpGet: {path: "/ready?require={{ join "," $required }}", port: metrics}
         periodSeconds: 2
         timeoutSeconds: 2
         failureThreshold: 2
       # Not /health: a restart repairs neither a quarantine nor a stalled disk.
       livenessProbe:
-        tcpSocket: {port: metrics}
+        httpGet: {path: /live, port: metrics}
         periodSeconds: 10
         timeoutSeconds: 5
         failureThreshold: 6
       lifecycle:
+        {{- if $storage }}
+        preStop: {exec: {command: [sh, /etc/skein/config/stop.sh, "{{ $stopWait }}"]}}
+        {{- else }}
         # Services drop the pod before its drain begins, so that redirected clients do not come back to it.
         preStop: {exec: {command: [sleep, "5"]}}
+        {{- end }}
       volumeMounts:
         - {name: config, mountPath: /etc/skein/config, readOnly: true}
         - {name: tls, mountPath: /etc/skein/tls, readOnly: true}
@@ -150,11 +182,7 @@ spec:
     {{- end }}
     {{- if $lookup }}
     # Only the init container gets a token.
-    - name: kubernetes
-      projected:
-        sources:
-          - serviceAccountToken: {path: token, expirationSeconds: 600}
-          - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
+    {{- include "skein.apiToken" . | nindent 4 }}
     {{- end }}
     {{- with .settings.volumes }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end }}

@@ -1,4 +1,14 @@
 {{- $name := include "skein.name" . }}
+{{- /* A claim template cannot change. It keeps its first size, and the updater grows the claims. */}}
+{{- $size := .Values.storage.volume.initialSize | default .Values.storage.volume.size }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+  {{- $size = (first .spec.volumeClaimTemplates).spec.resources.requests.storage }}
+  {{- $least := dig "annotations" "skein.dev/replicas-min" .spec.replicas .metadata | int | min .spec.replicas }}
+  {{- if lt (int $.Values.storage.replicas) (int $least) }}
+    {{- $expected := printf "at least %d; run `skein remove %s-%d` first" $least $name (sub $least 1) }}
+    {{- fail (printf "storage.replicas: %d (expected: %s)" (int $.Values.storage.replicas) $expected) }}
+  {{- end }}
+{{- end }}
 {{- $context := dict "role" "storage" "settings" .Values.storage }}
 {{- range $key, $value := pick . "Values" "Release" "Chart" "Files" }}{{ $_ := set $context $key $value }}{{ end -}}
 apiVersion: v1
@@ -16,9 +26,10 @@ metadata:
 spec:
   serviceName: {{ $name }}-nodes
   replicas: {{ .Values.storage.replicas }}
-  # No founder is ready until the others run. Updates still replace one pod at a time.
+  # No founder is ready until the others run.
   podManagementPolicy: Parallel
-  updateStrategy: {type: RollingUpdate}
+  # With Parallel, a rolling update stops a pod while another is down. The updater restarts them instead.
+  updateStrategy: {type: OnDelete}
   minReadySeconds: {{ .Values.storage.minReadySeconds }}
   selector:
     matchLabels:
@@ -32,16 +43,4 @@ spec:
         {{- with .Values.storage.volume.storageClass }}
         storageClassName: {{ . }}
         {{- end }}
-        resources: {requests: {storage: {{ .Values.storage.volume.size }}}}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: {{ $name }}-storage
-  labels: {{- include "skein.labels" . | nindent 4 }}
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels:
-      {{- include "skein.selector" . | nindent 6 }}
-      app.kubernetes.io/component: storage
+        resources: {requests: {storage: {{ $size }}}}

@@ -17,6 +17,19 @@
       <outputDirectory>share</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
+    <!-- What the tutorials and the deployment guides need outside a checkout. -->
+    <fileSet>
+      <directory>..</directory>
+      <outputDirectory>share</outputDirectory>
+      <includes>
+        <include>client-js</include>
+        <include>client-js/*.json</include>
+        <include>client-js/src/**</include>
+        <include>deploy/**</include>
+      </includes>
+      <excludes><exclude>deploy/check</exclude><exclude>deploy/compose/**</exclude></excludes>
+      <fileMode>0644</fileMode>
+    </fileSet>
     <!-- Entries for these directories, so that their modes do not depend on the umask of whoever unpacks them. -->
     <fileSet>
       <directory>src/main</directory>
@@ -31,6 +44,11 @@
     <fileSet>
       <directory>src/main</directory>
       <outputDirectory>lib/tools</outputDirectory>
+      <excludes><exclude>*/**</exclude></excludes>
+    </fileSet>
+    <fileSet>
+      <directory>src/main</directory>
+      <outputDirectory>lib/s3</outputDirectory>
       <excludes><exclude>*/**</exclude></excludes>
     </fileSet>
   </fileSets>
@@ -51,6 +69,9 @@
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
+        <exclude>software.amazon.*:*</exclude>
+        <exclude>org.apache.httpcomponents.*:*</exclude>
+        <exclude>org.reactivestreams:*</exclude>
         <exclude>dev.skein:skein-client</exclude>
         <exclude>dev.skein:skein-cli</exclude>
         <exclude>dev.skein:skein-local-cluster</exclude>
@@ -67,6 +88,16 @@
         <include>dev.skein:skein-local-cluster</include>
         <include>dev.skein:skein-replication:test-jar</include>
         <include>dev.skein:skein-dist</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </dependencySet>
+    <!-- Only `skein backup` needs the S3 client. -->
+    <dependencySet>
+      <outputDirectory>lib/s3</outputDirectory>
+      <includes>
+        <include>software.amazon.*:*</include>
+        <include>org.apache.httpcomponents.*:*</include>
+        <include>org.reactivestreams:*</include>
       </includes>
       <fileMode>0644</fileMode>
     </dependencySet>

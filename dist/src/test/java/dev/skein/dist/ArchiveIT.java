@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive's files and its launcher, as a user meets them. */
@@ -173,6 +175,40 @@ class ArchiveIT {
             assertTrue(history.contains("kept"), history);
         }
         assertTrue(Files.isDirectory(installation.work().resolve("it's $data")));
+    }
+
+    @Test
+    void aServerIsSizedByTheStatedResources() throws IOException {
+        String flags = installation
+                .run(
+                        0,
+                        "SKEIN_MEMORY_MIB=1000 SKEIN_CPUS=3 SKEIN_JAVA_OPTS='-XX:+PrintFlagsFinal -version' skein server")
+                .replaceAll(" +", " ");
+        for (String flag : List.of(
+                "MaxHeapSize = " + 400 * MEBIBYTE,
+                "MaxDirectMemorySize = " + 300 * MEBIBYTE,
+                "ActiveProcessorCount = 3")) {
+            assertTrue(flags.contains(" " + flag + " "), flag);
+        }
+        assertTrue(
+                installation.run(1, "SKEIN_MEMORY_MIB=4Gi skein server").contains("SKEIN_MEMORY_MIB: 4Gi (expected"));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void devListensOnAnotherAddress() throws Exception {
+        int port = freePort();
+        try (Shell dev = installation.start("exec skein dev --listen 127.0.0.2 --port " + port)) {
+            dev.awaitOutput("http://127.0.0.2:" + (port + 2) + "/console");
+            installation.run(0, "skein publish room hello --endpoints 127.0.0.2:" + port);
+            HttpRequest console = HttpRequest.newBuilder(URI.create("http://127.0.0.2:" + (port + 2) + "/console"))
+                    .build();
+            assertEquals(
+                    200,
+                    HttpClient.newHttpClient()
+                            .send(console, BodyHandlers.discarding())
+                            .statusCode());
+        }
     }
 
     @Test

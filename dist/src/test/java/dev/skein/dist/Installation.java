@@ -45,6 +45,9 @@ record Installation(Path root, Path home) {
         environment.keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"));
         environment.put("PATH", root.resolve("bin") + ":" + environment.get("PATH"));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
+        // npm keeps the user's registry settings and cache.
+        environment.putIfAbsent("npm_config_userconfig", System.getProperty("user.home") + "/.npmrc");
+        environment.putIfAbsent("npm_config_cache", System.getProperty("user.home") + "/.npm");
         environment.put("HOME", root.resolve("user").toString());
         environment.put("TMPDIR", temporary().toString());
         // Otherwise a background process would outlive the test.

@@ -3,7 +3,6 @@ package dev.skein.dist.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -58,7 +57,7 @@ class HelmChartSystemTest {
             assertEquals(1, release.selecting(kind, pod).size());
             assertEquals(1, release.selecting("PodDisruptionBudget", pod).size());
             assertEquals(
-                    NodeApi.ZONE_LABEL,
+                    Kubelet.ZONE_LABEL,
                     pod.at("/spec/topologySpreadConstraints/0/topologyKey").asText());
         }
     }
@@ -78,7 +77,7 @@ class HelmChartSystemTest {
         Release release = Release.render(host, "us", "gateways: {enabled: false}");
         JsonNode pod = release.get("StatefulSet", "skein-us").at("/spec/template");
         assertEquals(release.all("Service"), release.selecting("Service", pod));
-        assertEquals(List.of(), release.all("Deployment"));
+        assertEquals(List.of(release.get("Deployment", "skein-us-updater")), release.all("Deployment"));
     }
 
     @Test
@@ -116,16 +115,6 @@ class HelmChartSystemTest {
         Host.Running helm = Release.template(host, region, values);
         assertEquals(1, helm.exitCode());
         assertTrue(helm.output().contains(message), helm::output);
-    }
-
-    @Test
-    void aMachineWithoutAZoneIsNamed() throws Exception {
-        Release release = Release.render(host, "us", "");
-        try (Kubernetes kubernetes = new Kubernetes(host)) {
-            AssertionError failed = assertThrows(
-                    AssertionError.class, () -> kubernetes.start(release, "StatefulSet", "skein-us-0", ""));
-            assertTrue(failed.getMessage().contains("(expected: a label of the Kubernetes node machine-0)"));
-        }
     }
 
     private JsonNode storagePod(String values) throws IOException {

@@ -1,34 +1,46 @@
 package dev.skein.dist.deploy;
 
+import static dev.skein.dist.deploy.DeployFiles.elements;
 import static dev.skein.dist.deploy.Slowly.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.skein.dist.deploy.Kubernetes.Pod;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes, started from what the chart renders for three regions, and scraped by a real Prometheus. */
+/** The life of three releases in one Kubernetes cluster, with real nodes. Each step continues the one before. */
 @Tag(Host.TOOLS)
 @Timeout(600)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HelmClusterSystemTest {
-
+    private static final List<String> REGIONS = List.of("us", "eu", "ap");
     private static final String VALUES =
             """
-            cluster:
-              regions: [{name: us, founders: 1}, {name: eu, founders: 1}, {name: ap, founders: 1}]
-              namespaces: [{name: default, shards: 4}]
-            """;
+        cluster:
+          regions: [{name: us, founders: 1}, {name: eu, founders: 1}, {name: ap, founders: 1}]
+          namespaces: [{name: default, shards: 4}]
+        storage: {replicas: 1, minReadySeconds: 0, volume: {size: 1Gi, storageClass: growing}}
+        gateways: {enabled: false, replicas: 1, autoscaling: {enabled: false}}
+        backup: {location: "s3://backups/skein", keep: "0"}
+        """;
 
     /**
      * Series that exist only with an identity provider or a consumer group, or after an event that is not caused here.
@@ -43,60 +55,273 @@ class HelmClusterSystemTest {
             "skein_group_retrying",
             "skein_group_dead_letters");
 
-    private static final String STORAGE = "StatefulSet";
+    private static Host host;
+    private static ControlPlane api;
+    private static Kubelet kubelet;
 
-    @Test
-    void threeReleasesFormAClusterThatScalesRestartsAndIsMonitored(@TempDir Path directory) throws Exception {
-        try (Host host = new Host(directory);
-                Kubernetes kubernetes = new Kubernetes(host)) {
-            Release us = Release.render(host, "us", VALUES + "storage: {replicas: 2}");
-            Release eu = Release.render(host, "eu", VALUES + "storage: {replicas: 1}\nedge: {tlsSecret: web}");
-            Release ap = Release.render(host, "ap", VALUES + "storage: {replicas: 1, zoneLookup: false}");
-            createSecrets(host, kubernetes, List.of(us, eu, ap));
-
-            Pod first = kubernetes.start(us, STORAGE, "skein-us-0", "us-east-1a");
-            Pod european = kubernetes.start(eu, STORAGE, "skein-eu-0", "A_Zone.With-A-Name-Of-More-Than-32-Characters");
-            Pod asian = kubernetes.start(ap, STORAGE, "skein-ap-0", "ap-south-1a");
-            List.of(first, european, asian).forEach(Pod::awaitReady);
-            Pod gateway = kubernetes.start(us, "Deployment", "skein-us-gateway-7d4b9c6f5-x2k8q", "us-east-1a");
-            gateway.awaitReady();
-            assertFalse(Files.exists(gateway.container().path("/etc/skein/tls/skein-us-0-key.pem")));
-            first.exec("skein publish greetings 'through the gateway' --timeout 60s --only-given-endpoints"
-                    + " --endpoints skein-us.messaging.svc.cluster.local:7201");
-
-            Pod added = kubernetes.start(us, STORAGE, "skein-us-1", "us-east-1b");
-            added.awaitReady();
-            assertEquals(0, kubernetes.delete(asian), asian.running()::output);
-            Pod moved = kubernetes.start(ap, STORAGE, "skein-ap-0", "ap-south-1a");
-            moved.awaitReady();
-
-            Prometheus prometheus = new Prometheus(host, List.of(first, added, european, moved, gateway));
-            eventually(() -> assertTrue(prometheus.value("skein_shard_replicas{instance='skein-us-1'}") > 0));
-            eventually(() -> assertEquals(3, prometheus.value("sum(skein_link_up{peer='skein-ap-0'})")));
-            eventually(() -> first.exec("skein status --check"));
-            String status = first.exec("skein status");
-            assertTrue(status.contains("us-east-1b") && status.contains("a-zone-with-a-name-of-"), status);
-            String read = first.exec("skein subscribe greetings --from-serial 1 --until-caught-up");
-            assertTrue(read.contains("through the gateway"), read);
-            assertEveryQueryFindsItsSeries(prometheus);
-            eventually(() -> assertEquals("[]", prometheus.query("ALERTS").toString()));
-
-            assertEquals(0, kubernetes.delete(gateway), gateway.running()::output);
-            eventually(() -> assertEquals(1, prometheus.value("count(ALERTS{alertname='SkeinNodeDown'})")));
+    @BeforeAll
+    static void install(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
+        host = new Host(directory);
+        api = new ControlPlane(host);
+        kubelet = new Kubelet(host, api);
+        kubelet.zones.put("skein-eu-0", "A_Zone.With-A-Name-Of-More-Than-32-Characters");
+        api.call(
+                "POST",
+                "/apis/storage.k8s.io/v1/storageclasses",
+                "{metadata: {name: growing}, provisioner: test, allowVolumeExpansion: true}");
+        for (String region : REGIONS) {
+            host.shell(Release.render(host, region, "").certificateCommands()).succeeded();
         }
+        host.shell("kubectl create secret generic skein-root-key --from-literal root.key=root."
+                        + "0123456789abcdef".repeat(4)
+                        + " && kubectl create secret tls web --cert tls/gateway-eu.pem --key tls/gateway-eu-key.pem")
+                .succeeded();
+        Files.writeString(directory.resolve("values.yaml"), VALUES);
+        for (var release : Map.of(
+                        "us", "gateways.enabled=true", "eu", "edge.tlsSecret=web", "ap", "storage.zoneLookup=false")
+                .entrySet()) {
+            host.start(
+                            "helm",
+                            "install",
+                            release.getKey(),
+                            Release.CHART,
+                            "--values=values.yaml",
+                            "--set=region=" + release.getKey() + "," + release.getValue())
+                    .succeeded();
+        }
+        awaitStorage(3);
     }
 
-    private static void createSecrets(Host host, Kubernetes kubernetes, List<Release> releases) throws IOException {
-        for (Release release : releases) {
-            kubernetes.createCertificates(release);
+    @AfterAll
+    static void stop() {
+        if (kubelet != null) {
+            kubelet.close();
         }
-        kubernetes.createSecret("skein-root-key", Map.of("root.key", "root." + "0123456789abcdef".repeat(4)));
-        Path tls = host.directory().resolve("tls");
-        kubernetes.createSecret(
-                "web",
-                Map.of(
-                        "tls.crt", Files.readString(tls.resolve("gateway-eu.pem")),
-                        "tls.key", Files.readString(tls.resolve("gateway-eu-key.pem"))));
+        host.close();
+    }
+
+    @Test
+    @Order(1)
+    void clientsPublishThroughTheGateway() throws IOException {
+        eventually(() -> assertTrue(kubelet.pod("skein-us-gateway").passes("readinessProbe")));
+        assertFalse(
+                Files.exists(kubelet.pod("skein-us-gateway").container().path("/etc/skein/tls/skein-us-0-key.pem")));
+        skein(
+                "publish greetings 'through the gateway' --timeout 60s --only-given-endpoints --endpoints skein-us.messaging.svc.cluster.local:7201");
+        assertTrue(skein("status").contains("a-zone-with-a-name-of-"));
+    }
+
+    @Test
+    @Order(2)
+    void theCronJobsBackUpAndPrune() throws IOException {
+        S3Server s3 = new S3Server(host);
+        Map<String, String> secret = new HashMap<>(s3.variables());
+        secret.put(
+                "SKEIN_API_KEY",
+                DeployFiles.JSON
+                        .readTree(skein("keys create --label backups --allow 'backup=*' --json"))
+                        .get("key")
+                        .asText());
+        api.call(
+                "POST",
+                "secrets",
+                "{metadata: {name: skein-backup}, stringData: " + DeployFiles.JSON.valueToTree(secret) + "}");
+        assertTrue(runJob("first", "backup").contains("full"));
+        assertTrue(runJob("second", "backup").contains("incremental"));
+        assertTrue(runJob("third", "prune").contains("Increments removed: 1"));
+        assertEquals(
+                2,
+                host.shell("kubectl get cronjobs --output name")
+                        .succeeded()
+                        .lines()
+                        .count());
+    }
+
+    @Test
+    @Order(3)
+    void aGatewayWithoutItsKeysReplacesNoWorkingOne() throws IOException {
+        Pod working = kubelet.pod("skein-us-gateway");
+        upgrade(
+                        "us",
+                        "gateways.config.access.tokens.audience=skein,gateways.config.access.tokens.issuer=test,gateways.config.access.tokens.jwksUrl=https://"
+                                + host.newAddress() + ":8443/keys")
+                .succeeded();
+        eventually(() -> {
+            Pod next = kubelet.pods("skein-us-gateway").stream()
+                    .filter(pod -> !pod.equals(working))
+                    .findFirst()
+                    .orElseThrow();
+            assertEquals(200, next.container().status(7202, "/ready"), next.running()::output);
+            assertFalse(next.passes("readinessProbe"));
+        });
+        assertTrue(working.passes("readinessProbe"));
+        host.start("helm", "rollback", "us").succeeded();
+        eventually(() -> assertEquals(List.of(working), kubelet.pods("skein-us-gateway")));
+    }
+
+    @Test
+    @Order(4)
+    void aStoppedProcessFailsItsLivenessProbeAndRaisesAnAlert() throws IOException {
+        Pod gateway = kubelet.pod("skein-us-gateway");
+        Prometheus prometheus = new Prometheus(
+                host,
+                List.of(kubelet.pod("skein-us-0"), kubelet.pod("skein-eu-0"), kubelet.pod("skein-ap-0"), gateway));
+        skein("subscribe greetings --from-serial 1 --until-caught-up");
+        assertEveryQueryFindsItsSeries(prometheus);
+        eventually(() -> assertEquals("[]", prometheus.query("ALERTS").toString()));
+        assertEquals((4096 * 3 / 10) << 20, prometheus.value("skein_jvm_memory_direct_max{instance='skein-us-0'}"));
+        assertTrue(prometheus.value("min(skein_jvm_memory_direct_used)") > 0);
+        assertTrue(gateway.passes("livenessProbe"));
+
+        host.shell("kill -STOP " + gateway.running().process().pid()).succeeded();
+        assertFalse(gateway.passes("livenessProbe"));
+        eventually(() -> assertEquals(1, prometheus.value("count(ALERTS{alertname='SkeinNodeDown'})")));
+        host.shell("kill -CONT " + gateway.running().process().pid()).succeeded();
+        prometheus.stop();
+    }
+
+    @Test
+    @Order(5)
+    void whileOneVoterIsDownNoOtherIsEvictedOrUpdatedAndThenTheyTakeTurns() throws IOException {
+        awaitStorage(3);
+        List<Pod> before = REGIONS.stream()
+                .map(region -> kubelet.pod("skein-" + region + "-0"))
+                .toList();
+        kubelet.downMax.set(0);
+        kubelet.held.add("skein-ap-0");
+        eventually(() -> assertEquals(201, evict("skein-ap-0")));
+        assertEquals(List.of(429, 429), List.of(evict("skein-us-0"), evict("skein-eu-0")));
+        for (String region : REGIONS) {
+            upgrade(region, "storage.config.catchUpBytesPerSecond=32MiB").succeeded();
+        }
+        awaitOutput("skein-us-updater", "skein-us-0 is not safe to stop: shard default/0 would keep 1 of its 3 voters");
+
+        kubelet.held.clear();
+
+        before.forEach(pod -> assertEquals(0, pod.running().exitCode(), pod.running()::output));
+        awaitStorage(3);
+        assertEquals(1, kubelet.downMax.get());
+    }
+
+    @Test
+    @Order(6)
+    void aDeletedPodKeepsRunningUntilItIsSafeToStop() throws IOException {
+        Pod second = kubelet.pod("skein-eu-0");
+        kubelet.held.add("skein-ap-0");
+        api.call("DELETE", "pods/skein-ap-0", "");
+        eventually(() -> assertEquals(List.of(), kubelet.pods("skein-ap-0")));
+
+        api.call("DELETE", "pods/skein-eu-0", "");
+        eventually(() -> assertTrue(second.hookOutput().contains("Waiting")));
+        skein("publish greetings 'with two voters' --timeout 60s");
+        assertTrue(second.passes("readinessProbe"));
+
+        kubelet.held.clear();
+        assertEquals(0, second.running().exitCode());
+        awaitStorage(3);
+    }
+
+    @Test
+    @Order(7)
+    void aRegionGrowsAndSoDoItsVolumes() throws IOException {
+        Pod first = kubelet.pod("skein-us-0");
+        upgrade("us", "storage.replicas=2,storage.volume.size=1500Mi").succeeded();
+        awaitStorage(4);
+        eventually(() -> assertEquals(
+                List.of("1Gi", "1Gi", "1500Mi", "1500Mi"),
+                elements(api.get("persistentvolumeclaims").get("items")).stream()
+                        .map(claim ->
+                                claim.at("/spec/resources/requests/storage").asText())
+                        .toList()));
+        assertEquals(first, kubelet.pod("skein-us-0"));
+    }
+
+    @Test
+    @Order(8)
+    void aBadConfigurationStopsAtOnePodAndIsRolledBack() throws IOException {
+        Pod first = kubelet.pod("skein-us-0");
+        upgrade("us", "storage.config.misspelt=1").succeeded();
+        awaitOutput("skein-us-1", "misspelt");
+        host.start("helm", "rollback", "us").succeeded();
+        awaitStorage(4);
+        assertEquals(first, kubelet.pod("skein-us-0"));
+    }
+
+    @Test
+    @Order(9)
+    void aRegionShrinksOnlyAfterItsNodeIsRemoved() throws IOException {
+        eventually(() -> assertFalse(host.shell("kubectl get statefulset skein-us --output yaml")
+                .succeeded()
+                .contains("replicas-min")));
+        assertRefused(
+                "storage.replicas: 1 (expected: at least 2; run `skein remove skein-us-1` first)",
+                upgrade("us", "storage.replicas=1"));
+        assertRefused("Run `skein remove`", host.shell("kubectl scale statefulset skein-us --replicas 0"));
+        assertRefused(
+                "Run `skein remove`", host.shell("kubectl patch statefulset skein-us --patch 'spec: {replicas: 1}'"));
+
+        skein("remove skein-us-1");
+
+        eventually(() -> upgrade("us", "storage.replicas=1").succeeded());
+        awaitStorage(3);
+        eventually(() -> skein("status --check"));
+        assertTrue(skein("history greetings").contains("through the gateway"));
+    }
+
+    @Test
+    @Order(10)
+    void aMachineWithoutAZoneIsNamedAndItsPodCanBeScaledAway() throws IOException {
+        kubelet.zones.put("skein-eu-1", "");
+        upgrade("eu", "storage.replicas=2").succeeded();
+        awaitOutput("skein-eu-1", "(expected: a label of the Kubernetes node machine-skein-eu-1)");
+        eventually(() -> upgrade("eu", "storage.replicas=1").succeeded());
+    }
+
+    private static Host.Running upgrade(String region, String values) throws IOException {
+        return host.start("helm", "upgrade", region, Release.CHART, "--reuse-values", "--set", values);
+    }
+
+    private static String skein(String arguments) throws IOException {
+        return kubelet.pod("skein-us-0").exec("skein " + arguments);
+    }
+
+    private static int evict(String pod) {
+        return api.send(
+                        "POST",
+                        "pods/" + pod + "/eviction",
+                        "{apiVersion: policy/v1, kind: Eviction, metadata: {name: " + pod + "}}")
+                .statusCode();
+    }
+
+    private static String runJob(String name, String cronJob) throws IOException {
+        host.shell("kubectl create job " + name + " --from cronjob/skein-us-" + cronJob)
+                .succeeded();
+        eventually(() -> kubelet.pod(name));
+        return kubelet.pod(name).running().succeeded();
+    }
+
+    private static void awaitStorage(int pods) {
+        eventually(() -> {
+            List<JsonNode> all = elements(api.get("pods?labelSelector=app.kubernetes.io/component%3Dstorage")
+                    .get("items"));
+            assertEquals(pods, all.size());
+            all.forEach(pod -> assertTrue(Kubelet.isReady(pod), () -> kubelet.pod(
+                            pod.at("/metadata/name").asText())
+                    .running()
+                    .output()));
+        });
+    }
+
+    private static void awaitOutput(String pod, String text) {
+        eventually(() -> {
+            String output = kubelet.pod(pod).running().output();
+            assertTrue(output.contains(text), output);
+        });
+    }
+
+    private static void assertRefused(String text, Host.Running command) {
+        assertEquals(1, command.exitCode(), command::output);
+        assertTrue(command.output().contains(text), command::output);
     }
 
     private static void assertEveryQueryFindsItsSeries(Prometheus prometheus) {

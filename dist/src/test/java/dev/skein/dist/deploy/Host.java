@@ -2,7 +2,6 @@ package dev.skein.dist.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -10,11 +9,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -36,7 +35,7 @@ final class Host implements AutoCloseable {
     private final Path directory;
     private final String subnet = "127.77." + ThreadLocalRandom.current().nextInt(1, 255) + ".";
     private final Map<String, List<String>> namesByAddress = new TreeMap<>();
-    private final List<Running> started = new ArrayList<>();
+    private final List<Running> started = new CopyOnWriteArrayList<>();
     private int addresses;
 
     /** A process. Standard output and standard error go to one file. */
@@ -64,12 +63,6 @@ final class Host implements AutoCloseable {
     }
 
     Host(Path directory) throws IOException {
-        for (String tool : List.of("helm", "promtool", "prometheus", "curl")) {
-            assertTrue(
-                    Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                            .anyMatch(folder -> Files.isExecutable(Path.of(folder, tool))),
-                    tool + ": not found (expected: on the PATH)");
-        }
         this.directory = directory;
         name("127.0.0.1", List.of("localhost"));
     }
@@ -78,7 +71,7 @@ final class Host implements AutoCloseable {
         return directory;
     }
 
-    String newAddress() {
+    synchronized String newAddress() {
         return subnet + ++addresses;
     }
 
@@ -90,6 +83,10 @@ final class Host implements AutoCloseable {
                 .collect(Collectors.joining());
         Path next = Files.writeString(directory.resolve("hosts.new"), hosts);
         Files.move(next, directory.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    Running shell(String script) throws IOException {
+        return start("sh", "-ec", script);
     }
 
     Running start(String... command) throws IOException {

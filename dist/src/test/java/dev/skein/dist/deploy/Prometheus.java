@@ -23,8 +23,9 @@ final class Prometheus {
 
     private final Host host;
     private final String url;
+    private final Host.Running server;
 
-    Prometheus(Host host, List<Kubernetes.Pod> pods) throws IOException {
+    Prometheus(Host host, List<Pod> pods) throws IOException {
         String targets = pods.stream()
                 .map(pod -> "{targets: ['%s:7202'], labels: {instance: %s, region: %s}}"
                         .formatted(
@@ -38,7 +39,7 @@ final class Prometheus {
         String address = host.newAddress() + ":9090";
         this.host = host;
         this.url = "http://" + address;
-        host.start(
+        server = host.start(
                 "prometheus", "--config.file=" + file, "--storage.tsdb.path=tsdb", "--web.listen-address=" + address);
         eventually(() -> query("up"));
     }
@@ -52,5 +53,9 @@ final class Prometheus {
     /** The value of a query with one result; NaN without one. */
     double value(String expression) throws IOException {
         return query(expression).at("/0/value/1").asDouble(Double.NaN);
+    }
+
+    void stop() {
+        server.process().destroy();
     }
 }

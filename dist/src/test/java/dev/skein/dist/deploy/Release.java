@@ -61,15 +61,16 @@ record Release(List<JsonNode> resources, String certificateCommands) {
 
     /** The resources of a kind whose selector matches a pod template. */
     List<JsonNode> selecting(String kind, JsonNode template) {
-        JsonNode labels = template.at("/metadata/labels");
         return all(kind).stream()
-                .filter(resource -> {
-                    JsonNode selector = resource.at("/spec/selector");
-                    return (selector.has("matchLabels") ? selector.get("matchLabels") : selector)
-                            .properties().stream()
-                                    .allMatch(label -> label.getValue().equals(labels.get(label.getKey())));
-                })
+                .filter(resource -> selects(resource, template))
                 .toList();
+    }
+
+    static boolean selects(JsonNode resource, JsonNode pod) {
+        JsonNode selector = resource.at("/spec/selector");
+        return (selector.has("matchLabels") ? selector.get("matchLabels") : selector)
+                .properties().stream().allMatch(label -> label.getValue()
+                        .equals(pod.at("/metadata/labels").get(label.getKey())));
     }
 
     private static Optional<JsonNode> find(List<JsonNode> resources, String kind, String name) {
