@@ -1,11 +1,13 @@
-// The clients of `scripts/faults --scenario browsers`. Commands and events are lines of JSON on stdin and stdout.
-import { get } from 'node:http';
+// The clients of the scenarios `browsers` and `soak`. Commands and events are lines of JSON on stdin and stdout.
+import http from 'node:http';
+import https from 'node:https';
 import { exit, stdin, stdout } from 'node:process';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import WebSocket from 'ws';
 import { Skein } from '../dist/index.js';
+import { TokenSigner } from '../dist/server/index.js';
 
 const clients = new Map();
 const report = (event) => stdout.write(`${JSON.stringify(event)}\n`);
@@ -21,6 +23,7 @@ function throughProxy(url) {
     },
     fetch: (address, { signal }) => new Promise((resolve, reject) => {
       signal.addEventListener('abort', reject);
+      const { get } = address.startsWith('https') ? https : http;
       get(address, { agent, signal }, (body) => resolve({ ok: body.statusCode === 200, text: () => text(body) }))
         .on('error', reject);
     }),
@@ -28,9 +31,10 @@ function throughProxy(url) {
 }
 
 const commands = {
-  open({ client, gateways, proxy }) {
+  open({ client, gateways, proxy, secret, claims }) {
+    const token = secret && (() => new TokenSigner({ key: secret }).connectionToken(claims));
     const onStatus = ({ region = '' }) => report({ event: 'region', client, region });
-    clients.set(client, new Skein({ gateways, onStatus, ...throughProxy(proxy) }));
+    clients.set(client, new Skein({ gateways, token, onStatus, ...throughProxy(proxy) }));
   },
 
   subscribe({ client, source, channel }) {
@@ -44,10 +48,12 @@ const commands = {
     });
   },
 
-  async publish({ client, id, channel, data }) {
+  async publish({ client, id, channel, data, change }) {
+    const skein = clients.get(client);
     const json = JSON.stringify(data);
     try {
-      report({ event: 'receipt', id, json, ...(await clients.get(client).publish(channel, data)) });
+      const receipt = await (change ? skein.change(channel, change, data) : skein.publish(channel, data));
+      report({ event: 'receipt', id, json, ...receipt });
     } catch ({ message, outcomeUnknown }) {
       report({ event: 'failure', id, json, message, outcomeUnknown });
     }

@@ -68,15 +68,26 @@ public final class LocalCluster implements AutoCloseable {
      * @throws IOException when a process does not start; what had started is stopped again
      */
     public static LocalCluster start(ClusterPlan plan, Path data, Progress progress) throws IOException {
-        return launch(plan, data, progress, true);
+        return launch(plan, data, progress, true, Optional.empty());
+    }
+
+    /** The same with TLS. The methods that call a node, such as {@link #status}, then fail: use a client. */
+    public static LocalCluster start(ClusterPlan plan, Path data, Progress progress, Certificates certificates)
+            throws IOException {
+        return launch(plan, data, progress, true, Optional.of(certificates));
     }
 
     /** Starts a cluster that goes on after this process has ended; {@link #close} leaves it alone. */
     public static LocalCluster launch(ClusterPlan plan, Path data, Progress progress) throws IOException {
-        return launch(plan, data, progress, false);
+        return launch(plan, data, progress, false, Optional.empty());
     }
 
-    private static LocalCluster launch(ClusterPlan plan, Path data, Progress progress, boolean endsWithThisProcess)
+    private static LocalCluster launch(
+            ClusterPlan plan,
+            Path data,
+            Progress progress,
+            boolean endsWithThisProcess,
+            Optional<Certificates> certificates)
             throws IOException {
         LocalCluster cluster = new LocalCluster(data, progress);
         Optional<ClusterState> old = cluster.directory.read();
@@ -85,6 +96,9 @@ public final class LocalCluster implements AutoCloseable {
                     + " (see: skein cluster status; stop it with: skein cluster down)");
         }
         cluster.prepare(plan, old);
+        if (certificates.isPresent()) {
+            certificates.get().secure(cluster.state(), cluster.directory);
+        }
         if (endsWithThisProcess) {
             Thread hook = new Thread(cluster::end, "stop-cluster");
             Runtime.getRuntime().addShutdownHook(hook);

@@ -19,6 +19,7 @@ import dev.skein.systemtests.faults.result.FaultRun;
 import dev.skein.systemtests.faults.result.FaultTable;
 import dev.skein.systemtests.faults.result.RunReport;
 import dev.skein.systemtests.faults.result.SurvivedLedger;
+import dev.skein.systemtests.faults.soak.SoakRun;
 import dev.skein.systemtests.rig.Need;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,7 +88,7 @@ public final class FaultsMain implements Callable<Integer> {
     @Option(
             names = "--input",
             paramLabel = "FILE",
-            description = "Recorded chat for the scenarios consume and browsers, .tsv or .tsv.gz (default: generated).")
+            description = "Recorded chat for consume, browsers and soak, .tsv or .tsv.gz (default: generated).")
     private @Nullable Path input;
 
     @Option(names = "--disks", description = "Each node has a disk of its own, as for power cuts; needs root.")
@@ -171,13 +172,18 @@ public final class FaultsMain implements Callable<Integer> {
         if (plan.isRecovery()) {
             return finish(new RecoveryRun(plan, progress).run());
         }
-        if (possible.contains(Scenario.BROWSERS)) {
+        if (possible.contains(Scenario.BROWSERS) || possible.contains(Scenario.SOAK)) {
             Checks.check(
                     ledger == null && !disks && plan.mutation().isEmpty(),
                     "scenario",
-                    "browsers",
+                    plan.scenarioNames(),
                     "another for --ledger, --disks and --mutation");
-            return finish(new BrowserRun(plan, progress).run());
+            return finish(
+                    possible.contains(Scenario.SOAK)
+                            ? new SoakRun(plan, progress)
+                                    .run(options.picture(
+                                            json == null ? plan.data().resolve("report.json") : json))
+                            : new BrowserRun(plan, progress).run());
         }
         FaultRun run = new Conductor(plan, progress).run();
         progress.say("checking");
@@ -231,6 +237,7 @@ public final class FaultsMain implements Callable<Integer> {
         text.append(String.format("%n%-16s %s%n", Scenario.UPGRADE.name(), Scenario.UPGRADE.line()));
         text.append(String.format("%-16s %s%n", Scenario.RECOVERY.name(), Scenario.RECOVERY.line()));
         text.append(String.format("%-16s %s%n", Scenario.BROWSERS.name(), Scenario.BROWSERS.line()));
+        text.append(String.format("%-16s %s%n", Scenario.SOAK.name(), Scenario.SOAK.line()));
         text.append(String.format(
                 "%nchanges under load, alone or in this order; NAME%s also kills nodes and cuts links (not new-addresses):%n",
                 ChangeScenarios.WITH_FAULTS));
@@ -287,7 +294,9 @@ public final class FaultsMain implements Callable<Integer> {
                 rounds,
                 Objects.requireNonNullElse(
                         wan,
-                        possible.stream().anyMatch(Scenario::movesPublishers) || possible.contains(Scenario.BROWSERS)
+                        possible.stream().anyMatch(Scenario::movesPublishers)
+                                        || possible.contains(Scenario.BROWSERS)
+                                        || possible.contains(Scenario.SOAK)
                                 ? "global"
                                 : "close"),
                 options.regions(),

@@ -2,11 +2,7 @@ package dev.skein.systemtests.faults.browsers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.skein.client.Payload;
 import dev.skein.local.history.Client;
 import dev.skein.local.history.History;
@@ -16,10 +12,7 @@ import dev.skein.local.history.Sighting;
 import dev.skein.local.history.Source;
 import dev.skein.local.launch.LocalCluster;
 import dev.skein.local.traffic.Tally;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,13 +22,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Clients of client-js in one Node.js process. Records what they publish and receive for the checkers. Thread-safe. */
 final class JsClients implements AutoCloseable {
 
-    private static final ObjectMapper JSON =
-            JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
-
     private final History history;
     private final Tally tally;
-    private final Process process;
-    private final PrintWriter commands;
+    private final ReplayProcess process;
     private final Map<Integer, String> regions = new ConcurrentHashMap<>();
     private final Map<String, Long> ends = new ConcurrentHashMap<>();
     private final Map<Followed, Long> positions = new ConcurrentHashMap<>();
@@ -46,14 +35,7 @@ final class JsClients implements AutoCloseable {
     JsClients(Path built, History history, Tally tally) throws IOException {
         this.history = history;
         this.tally = tally;
-        process = new ProcessBuilder("node", "test/replay.js")
-                .directory(built.toFile())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        commands = new PrintWriter(process.outputWriter(UTF_8), true);
-        Thread reader = new Thread(this::read, "client-js");
-        reader.setDaemon(true);
-        reader.start();
+        process = new ReplayProcess(built, Map.of(), event -> record(event, System.nanoTime()), problems::add);
     }
 
     /** Opens a client that is told of one gateway only, and follows channels from their beginning. Returns its number. */
@@ -61,7 +43,7 @@ final class JsClients implements AutoCloseable {
         int client = history.addClient(who);
         int source = history.addSource(new Source(Source.Kind.SUBSCRIBER, who.region() + " (" + who.role() + ")"));
         regions.put(client, "");
-        send(command("open", client)
+        process.send(ReplayProcess.command("open", client)
                 .put("gateways", "http://" + cluster.state().nodes().get(0).edge())
                 .put(
                         "proxy",
@@ -69,7 +51,9 @@ final class JsClients implements AutoCloseable {
         for (String channel : channels) {
             history.cover(source, history.channel(channel));
             positions.put(new Followed(source, channel), 0L);
-            send(command("subscribe", client).put("source", source).put("channel", channel));
+            process.send(ReplayProcess.command("subscribe", client)
+                    .put("source", source)
+                    .put("channel", channel));
         }
         return client;
     }
@@ -77,7 +61,7 @@ final class JsClients implements AutoCloseable {
     synchronized void publish(int client, String channel, String sender, String text) {
         int id = history.invoked(client, history.channel(channel), System.nanoTime());
         tally.published.increment();
-        send(command("publish", client)
+        process.send(ReplayProcess.command("publish", client)
                 .put("id", id)
                 .put("channel", channel)
                 .put("data", new String(Identity.payload(id, sender, text), UTF_8)));
@@ -102,30 +86,7 @@ final class JsClients implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly();
-    }
-
-    private static ObjectNode command(String name, int client) {
-        return JSON.createObjectNode().put("command", name).put("client", client);
-    }
-
-    private void send(ObjectNode command) {
-        try {
-            commands.println(JSON.writeValueAsString(command));
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-    }
-
-    private void read() {
-        try (BufferedReader lines = process.inputReader(UTF_8)) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                record(JSON.readTree(line), System.nanoTime());
-            }
-            problems.add("Node.js has exited");
-        } catch (IOException | RuntimeException broken) {
-            problems.add("the events of Node.js cannot be read: " + broken);
-        }
+        process.close();
     }
 
     private void record(JsonNode event, long nanos) {

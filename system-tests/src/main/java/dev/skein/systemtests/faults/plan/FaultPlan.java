@@ -66,24 +66,24 @@ public record FaultPlan(
                 "minutes",
                 duration.toSeconds() / 60.0,
                 "more than 0, at most " + MINUTES_MAX);
-        Checks.check(
-                scenarios.size() == 1 || !scenarios.contains(Scenario.RECOVERY),
-                "scenario",
-                scenarios.stream().map(Scenario::name).toList(),
-                "recovery alone");
-        Checks.check(
-                scenarios.size() == 1 || !scenarios.contains(Scenario.BROWSERS),
-                "scenario",
-                scenarios.stream().map(Scenario::name).toList(),
-                "browsers alone");
+        for (Scenario alone : List.of(Scenario.RECOVERY, Scenario.BROWSERS, Scenario.SOAK)) {
+            Checks.check(
+                    scenarios.size() == 1 || !scenarios.contains(alone),
+                    "scenario",
+                    scenarios.stream().map(Scenario::name).toList(),
+                    alone.name() + " alone");
+        }
         if (scenarios.stream().anyMatch(Scenario::isChange)) {
             ChangeScenarios.checkOrder(scenarios);
         }
         Checks.check(
-                input.isEmpty() || scenarios.contains(Scenario.CONSUME) || scenarios.contains(Scenario.BROWSERS),
+                input.isEmpty()
+                        || scenarios.contains(Scenario.CONSUME)
+                        || scenarios.contains(Scenario.BROWSERS)
+                        || scenarios.contains(Scenario.SOAK),
                 "input",
                 input.map(Path::toString).orElse(""),
-                "only with --scenario consume or browsers");
+                "only with --scenario consume, browsers or soak");
         input.ifPresent(file -> Checks.check(Files.isReadable(file), "input", file, "a readable file"));
         Checks.check(slack >= 1 && slack <= 100, "slack", slack, "1 to 100");
         Checks.check(rounds >= 0 && rounds <= 10_000, "rounds", rounds, "0 to 10000");

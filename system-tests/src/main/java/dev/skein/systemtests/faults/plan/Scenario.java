@@ -238,6 +238,13 @@ public record Scenario(
             KILL_REGION,
             CUT_REGION);
 
+    /** It has a run of its own, and needs Linux, a JDK, Node.js and npm. */
+    public static final Scenario SOAK = scenario(
+            "soak",
+            "every feature with TLS, an outage every ten minutes, and plots of resource use; runs alone",
+            KILL_REGION,
+            CUT_REGION);
+
     private static Scenario scenario(String name, String line, FaultKind... kinds) {
         return new Scenario(name, line, List.of(kinds), LIGHT, false, Set.of());
     }
@@ -275,7 +282,7 @@ public record Scenario(
     }
 
     private static Stream<Scenario> known() {
-        return Stream.of(ALL, List.of(UPGRADE, RECOVERY, BROWSERS), ChangeScenarios.all(), MachineScenarios.ALL)
+        return Stream.of(ALL, List.of(UPGRADE, RECOVERY, BROWSERS, SOAK), ChangeScenarios.all(), MachineScenarios.ALL)
                 .flatMap(List::stream);
     }
 
