@@ -176,10 +176,13 @@ class BackupIT {
         Stream.of("pruned", "dropped", "seldom").forEach(this::create);
         await(source.deletions().delete(Deletion.of("pruned:a", 2)));
         await(source.admin().deleteNamespace("dropped", epoch));
-        Instant from = await(source.backups().create(backup, only("pruned"))).time();
-        await(source.deletions().delete(Deletion.of("pruned:a", 3)));
-        publish(source, "pruned:a", "four");
         create("pruned");
+        Instant from = publish(source, "pruned:a", "four").time();
+        eventually(
+                () -> assertTrue(publish(source, "pruned:clock", "tick").time().isAfter(from)));
+        await(source.deletions().delete(Deletion.of("pruned:a", 3)));
+        create("pruned");
+        Files.writeString(Files.createDirectory(backup.resolve("000005-base")).resolve("pruned.0"), "unfinished");
 
         PruneReport report = BackupPruner.prune(backup, from, progress -> {});
         publish(source, "pruned:a", "five");
@@ -198,7 +201,10 @@ class BackupIT {
                 .withNewName("unpruned")
                 .withUntil(from)
                 .withUndoRemovals(true));
-        assertTrue(texts(target, "unpruned:a").endsWith("deleted-later"));
+        assertEquals("one DELETED deleted-later four", texts(target, "unpruned:a"));
+        assertTrue(assertThrows(SkeinException.class, () -> restore(RESTORE.withUntil(from.minusSeconds(3_600))))
+                .getMessage()
+                .contains("the backup was pruned"));
         assertTrue(skein(small, 0, "backup prune --keep 0 " + backup)
                 .contains("Increments removed: 2. Messages removed: 1."));
         skein(small, 0, "backup verify " + backup);

@@ -149,11 +149,20 @@ final class BackupRun {
     /** Also refuses to add to a backup that has lost a file. Only verification finds corrupt ones. */
     private static Map<String, List<ShardFile>> latestFiles(BackupDirectory backup) {
         Map<String, List<ShardFile>> latest = new HashMap<>();
+        // Pruning drops a namespace that an increment does not list, so no chain of files may cross such an increment.
+        Map<String, Long> unbroken = new HashMap<>();
         backup.forEachIncrement(increment -> {
+            Map<String, Long> existing = increment.manifest().getExistingMap();
+            if (increment.manifest().getIncrement() == backup.catalog().getIncrements()) {
+                unbroken.putAll(existing);
+            }
+            unbroken.entrySet().retainAll(existing.entrySet());
             for (NamespaceRecord namespace : increment.namespaces()) {
                 List<ShardFile> files = increment.files(namespace);
                 files.forEach(ShardFile::checkSize);
-                latest.putIfAbsent(namespace.getSpec().getName(), files);
+                if (unbroken.containsKey(namespace.getSpec().getName())) {
+                    latest.putIfAbsent(namespace.getSpec().getName(), files);
+                }
             }
         });
         return latest;

@@ -1,5 +1,6 @@
 package dev.skein.client.internal.backup;
 
+import dev.skein.client.backup.BackupException;
 import dev.skein.client.backup.BackupProgress;
 import dev.skein.client.backup.PruneReport;
 import dev.skein.client.internal.backup.format.BackupDirectory;
@@ -21,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -31,6 +33,10 @@ public final class PruneRun {
     private final Storage storage;
     private final Instant keepFrom;
     private final TransferMeter meter;
+
+    /** The namespaces that the base must keep, if it has them: those that exist then, or that later increments continue. */
+    private final Map<String, Long> neededEpochs = new TreeMap<>();
+
     private long fileBytes;
 
     public PruneRun(Storage storage, Instant keepFrom, Consumer<BackupProgress> progress) {
@@ -44,7 +50,10 @@ public final class PruneRun {
                 storage, BackupDirectory.open(storage).catalog().getClusterId())) {
             PruneReport report = writer.backup().read(backup -> {
                 List<Increment> old = oldIncrements(backup);
-                Increment oldest = old.size() == 1 ? old.get(0) : merge(old, writer);
+                Increment last = old.get(old.size() - 1);
+                boolean due = isOld(last)
+                        && last.manifest().getIncrement() != backup.catalog().getBase();
+                Increment oldest = due ? mergeOrCleanUp(old, writer) : last;
                 return new PruneReport(
                         old.size() - 1,
                         sum(old, ShardRecord::getMessages) - sum(List.of(oldest), ShardRecord::getMessages),
@@ -59,14 +68,40 @@ public final class PruneRun {
     private List<Increment> oldIncrements(BackupDirectory backup) {
         Deque<Increment> old = new ArrayDeque<>();
         backup.forEachIncrement(increment -> {
-            Manifest manifest = increment.manifest();
-            if (!old.isEmpty()
-                    || manifest.getIncrement() == backup.first()
-                    || !Instant.ofEpochMilli(manifest.getTimeMs()).isAfter(keepFrom)) {
+            if (!old.isEmpty() || increment.manifest().getIncrement() == backup.first() || isOld(increment)) {
                 old.addFirst(increment);
+            } else {
+                increment
+                        .namespaces()
+                        .forEach(namespace ->
+                                neededEpochs.put(namespace.getSpec().getName(), namespace.getEpoch()));
             }
         });
         return List.copyOf(old);
+    }
+
+    /** A shard's removals are those at the time of its copy, which can be long after the increment began. */
+    private boolean isOld(Increment increment) {
+        long end = increment.namespaces().stream()
+                .flatMap(namespace -> namespace.getShardsList().stream())
+                .mapToLong(ShardRecord::getTimeMs)
+                .reduce(increment.manifest().getTimeMs(), Math::max);
+        return !Instant.ofEpochMilli(end).isAfter(keepFrom);
+    }
+
+    /** An unfinished copy would keep a full disk full. */
+    private Increment mergeOrCleanUp(List<Increment> old, BackupWriter writer) {
+        writer.deletePruned();
+        try {
+            return merge(old, writer);
+        } catch (BackupException failed) {
+            try {
+                writer.deletePruned();
+            } catch (BackupException also) {
+                failed.addSuppressed(also);
+            }
+            throw failed;
+        }
     }
 
     private Increment merge(List<Increment> old, BackupWriter writer) {
@@ -74,7 +109,8 @@ public final class PruneRun {
         fileBytes = sum(old, shard -> shard.getBeforeChannels().getBytes());
         IncrementWriter base = writer.base(last.manifest().getIncrement());
         List<NamespaceRecord> namespaces = new ArrayList<>();
-        new TreeMap<>(last.manifest().getExistingMap()).forEach((name, epoch) -> {
+        neededEpochs.putAll(last.manifest().getExistingMap());
+        neededEpochs.forEach((name, epoch) -> {
             List<Increment> holders = old.stream()
                     .filter(each -> each.namespace(name)
                             .filter(record -> record.getEpoch() == epoch)

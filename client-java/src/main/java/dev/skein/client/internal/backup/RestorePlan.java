@@ -106,6 +106,11 @@ record RestorePlan(
                 throw notFound(Checks.text("namespace", name, "one of the backup: " + String.join(", ", names)));
             }
         }
+        Instant begin = Instant.ofEpochMilli(manifests.get(manifests.size() - 1).getTimeMs());
+        if (backup.catalog().getBase() > 0 && until < begin.toEpochMilli()) {
+            throw notFound(Checks.text(
+                    "until", Instant.ofEpochMilli(until), begin + " or later, because the backup was pruned"));
+        }
         long removalsUntil = options.undoRemovals() ? until : Long.MAX_VALUE;
         Manifest then = firstOrLast(manifests, manifest -> manifest.getTimeMs() <= removalsUntil);
         List<RestorePlan> plans = new ArrayList<>();

@@ -163,15 +163,13 @@ public final class SubscriptionState {
         return all ? Next.GO_ON : Next.RESTART;
     }
 
-    /** Takes what continues the position from the stream that is being left. The new stream repeats these messages. */
+    /** Takes what continues the position from the stream that is being left. The new stream repeats these messages. Ephemeral ones are left out, because they have no serial by which a repetition could be dropped. */
     void messagesOfOldStream(Messages frame) {
         if (position == null || newEpoch || frame.getEpoch() != position.epoch()) {
             return;
         }
         List<SubscriptionEvent> inOrder = new ArrayList<>();
-        for (StoredMessage stored :
-                frame.getMessagesList()) { // An ephemeral message has no serial by which its repetition could be
-            // dropped.
+        for (StoredMessage stored : frame.getMessagesList()) {
             if (!stored.getEphemeral() && !message(frame.getEpoch(), stored, inOrder)) {
                 break;
             }

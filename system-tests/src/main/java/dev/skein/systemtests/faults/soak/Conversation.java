@@ -98,8 +98,8 @@ final class Conversation {
                         () -> posted.message + " was read after its deletion"));
     }
 
-    private CompletableFuture<Long> change(
-            Posted posted, Change change, @Nullable String text) { // A deletion's own change outlives its message.
+    private CompletableFuture<Long> change(Posted posted, Change change, @Nullable String text) {
+        // A deletion's own change outlives its message.
         Ledger.Sent target = change.kind() == Change.Kind.DELETE ? null : posted.message;
         return send(
                 posted.author,

@@ -138,7 +138,8 @@ final class Ledger {
                         () -> message + " has not expired");
             }
         });
-        for (Sent message : messages(channel).values()) { // A change goes with its message.
+        for (Sent message : messages(channel).values()) {
+            // A change goes with its message.
             long bornMillis = Objects.requireNonNullElse(message.target, message).sentMillis;
             if (message.receiptMillis != 0
                     && message.receiptMillis < startMillis

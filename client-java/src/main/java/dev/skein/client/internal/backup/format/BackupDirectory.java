@@ -84,6 +84,11 @@ public record BackupDirectory(Storage root, Catalog catalog) {
                 && !directory.equals(baseDirectory(catalog.getBase()));
     }
 
+    boolean isUnusedBase(String directory) {
+        Matcher name = DIRECTORY.matcher(directory);
+        return name.matches() && name.group(2) != null && !directory.equals(baseDirectory(catalog.getBase()));
+    }
+
     static String incrementDirectory(int number) {
         return String.format(Locale.ROOT, "%06d", number);
     }

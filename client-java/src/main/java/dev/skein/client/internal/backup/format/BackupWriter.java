@@ -65,9 +65,16 @@ public final class BackupWriter implements AutoCloseable {
                         Catalog::getBase, catalog -> catalog.setBase(number).setBaseManifest(manifest)));
     }
 
-    /** Deletes the directories that the base has replaced. */
+    /** Deletes the directories that the base has replaced and, where no other writer can be at work, unfinished bases. */
     public void deletePruned() {
-        FileErrors.run("delete from", backup.root(), () -> backup.root().deleteDirectories(backup::isPruned));
+        Storage root = backup.root();
+        // A commit that reported a failure may have taken effect.
+        BackupDirectory present = BackupDirectory.open(root);
+        FileErrors.run(
+                "delete from",
+                root,
+                () -> root.deleteDirectories(
+                        name -> present.isPruned(name) || (root.hasLock() && present.isUnusedBase(name))));
     }
 
     @Override

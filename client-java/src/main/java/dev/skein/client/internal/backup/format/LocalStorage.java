@@ -92,6 +92,11 @@ public record LocalStorage(Path root) implements Storage {
     }
 
     @Override
+    public boolean hasLock() {
+        return true;
+    }
+
+    @Override
     public boolean replaceCatalog(Optional<Catalog> expected, Catalog next) throws IOException {
         BlockWriter.writeFile(new LocalFile(root.resolve(NEW_CATALOG)), List.of(next));
         FileErrors.attempt(

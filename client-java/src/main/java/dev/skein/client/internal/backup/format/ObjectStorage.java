@@ -82,6 +82,11 @@ public final class ObjectStorage implements Storage {
     }
 
     @Override
+    public boolean hasLock() {
+        return false;
+    }
+
+    @Override
     public boolean replaceCatalog(Optional<Catalog> expected, Catalog next) throws IOException {
         MemoryFile encoded = new MemoryFile(CATALOG, new byte[0]);
         BlockWriter.writeFile(encoded, List.of(next));

@@ -11,11 +11,13 @@ final class PartReader implements BackupFile.Source {
     private static final int AHEAD_BYTES_MIN = 32 << 10;
     private static final int AHEAD_BLOCKS = 8;
 
+    /** A restore reads all shards of a namespace at once. */
+    private static final int AHEAD_BYTES_MAX = 256 << 10;
+
     private final ObjectStore store;
     private final NavigableMap<Long, Part> parts;
     private byte[] window = {};
     private long windowStart;
-    private int aheadBytes = AHEAD_BYTES_MIN;
 
     PartReader(ObjectStore store, NavigableMap<Long, Part> parts) {
         this.store = store;
@@ -32,11 +34,12 @@ final class PartReader implements BackupFile.Source {
         if (position >= size()) {
             return -1;
         }
-        aheadBytes = Math.max(aheadBytes, AHEAD_BLOCKS * target.remaining());
+        long aheadBytes =
+                Math.max(AHEAD_BYTES_MIN, Math.min(AHEAD_BYTES_MAX, (long) AHEAD_BLOCKS * target.remaining()));
         if (position < windowStart || position >= windowStart + window.length) {
             Part part = parts.floorEntry(position).getValue();
             window = store.read(part.key(), position - part.from().getBytes(), (int)
-                    Math.min(aheadBytes, part.to().getBytes() - position));
+                    Math.min(target.remaining() + aheadBytes, part.to().getBytes() - position));
             windowStart = position;
         }
         int offset = (int) (position - windowStart);

@@ -22,6 +22,8 @@ public interface Storage {
     /** Prepares for writing. Where the storage has locks, the result excludes other writers until it is closed. */
     Closeable beginWriting() throws IOException;
 
+    boolean hasLock();
+
     /** Replaces the catalog atomically and durably, if it is still the expected one. Returns whether it did. */
     boolean replaceCatalog(Optional<Catalog> expected, Catalog next) throws IOException;
 
