@@ -4,6 +4,11 @@
 # shellcheck disable=SC2016 # jq has its own variables
 set -u
 
+if ! command -v jq > /dev/null; then
+  echo "jq: missing (expected: an image of this chart's release). Outdated pods are not restarted." >&2
+  exit 1
+fi
+
 account=/run/kubernetes
 core=api/v1/namespaces/$NAMESPACE
 set_path=apis/apps/v1/namespaces/$NAMESPACE/statefulsets/$STATEFUL_SET

@@ -133,14 +133,27 @@ spec:
         timeoutSeconds: 2
         failureThreshold: 2
       # Not /health: a restart repairs neither a quarantine nor a stalled disk.
+      # Any response counts, so that an image from before /live, which returns 404, is not restarted for ever.
       livenessProbe:
-        httpGet: {path: /live, port: metrics}
+        exec:
+          command:
+            - sh
+            - -c
+            - >-
+              case $POD_IP in *:*) POD_IP="[$POD_IP]" ;; esac;
+              exec curl --silent --noproxy '*' --max-time 4 "http://$POD_IP:7202/live"
         periodSeconds: 10
         timeoutSeconds: 5
         failureThreshold: 6
       lifecycle:
         {{- if $storage }}
-        preStop: {exec: {command: [sh, /etc/skein/config/stop.sh, "{{ $stopWait }}"]}}
+        {{- $regions := .Values.cluster.regions }}
+        {{- range $index, $region := $regions }}
+        {{- if eq $region.name $.Values.region }}
+        preStop:
+          exec: {command: [sh, /etc/skein/config/stop.sh, "{{ $stopWait }}", "{{ $index }}", "{{ len $regions }}"]}
+        {{- end }}
+        {{- end }}
         {{- else }}
         # Services drop the pod before its drain begins, so that redirected clients do not come back to it.
         preStop: {exec: {command: [sleep, "5"]}}

@@ -205,19 +205,22 @@ class HelmClusterSystemTest {
 
     @Test
     @Order(6)
-    void aDeletedPodKeepsRunningUntilItIsSafeToStop() throws IOException {
-        Pod second = kubelet.pod("skein-eu-0");
+    void deletedPodsKeepRunningUntilItIsSafeToStopAndThenTakeTurns() throws IOException {
+        List<Pod> others = List.of(kubelet.pod("skein-us-0"), kubelet.pod("skein-eu-0"));
         kubelet.held.add("skein-ap-0");
         api.call("DELETE", "pods/skein-ap-0", "");
         eventually(() -> assertEquals(List.of(), kubelet.pods("skein-ap-0")));
 
-        api.call("DELETE", "pods/skein-eu-0", "");
-        eventually(() -> assertTrue(second.hookOutput().contains("Waiting")));
+        others.forEach(pod -> api.call("DELETE", "pods/" + pod.name(), ""));
+        others.forEach(pod -> eventually(() -> assertTrue(pod.hookOutput().contains("Waiting"))));
         skein("publish greetings 'with two voters' --timeout 60s");
-        assertTrue(second.passes("readinessProbe"));
+        assertTrue(others.stream().allMatch(pod -> pod.passes("readinessProbe")));
 
         kubelet.held.clear();
-        assertEquals(0, second.running().exitCode());
+        eventually(() -> assertFalse(
+                others.stream().allMatch(pod -> pod.running().process().isAlive())));
+        assertTrue(others.stream().anyMatch(pod -> pod.passes("readinessProbe")));
+        others.forEach(pod -> assertEquals(0, pod.running().exitCode()));
         awaitStorage(3);
     }
 

@@ -2,6 +2,7 @@ package dev.skein.dist.deploy;
 
 import static dev.skein.dist.deploy.DeployFiles.elements;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -52,6 +53,10 @@ final class Pod {
 
     /** @param probe readinessProbe or livenessProbe */
     boolean passes(String probe) {
+        List<String> command = DeployFiles.strings(main().path(probe).at("/exec/command"));
+        if (!command.isEmpty()) {
+            return assertDoesNotThrow(() -> container.start(command)).exitCode() == 0;
+        }
         JsonNode get = main().path(probe).path("httpGet");
         return running.process().isAlive()
                 && (get.isMissingNode()
