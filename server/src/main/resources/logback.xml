@@ -10,6 +10,8 @@
   </appender>
   <logger name="com.alipay.sofa.jraft" level="${skein.log.raft.level:-ERROR}"/>
   <logger name="io.netty" level="WARN"/>
+  <!-- It warns once for every closed connection whose client had stopped reading. -->
+  <logger name="io.netty.handler.ssl.SslHandler" level="ERROR"/>
   <logger name="io.grpc" level="WARN"/>
   <!-- Its debug output has URLs and headers, which hold credentials. -->
   <logger name="org.asynchttpclient" level="WARN"/>

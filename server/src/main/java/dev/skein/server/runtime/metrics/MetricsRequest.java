@@ -111,9 +111,8 @@ final class MetricsRequest extends SimpleChannelInboundHandler<HttpObject> {
                     case "/ready" -> sources.readiness().get();
                     default -> "";
                 };
-        if (path.equals("/safe-to-stop")
-                && sources.rollout().isEmpty()
-                && !query.containsKey("node")) { // A node that still looks for its cluster runs no replica.
+        if (path.equals("/safe-to-stop") && sources.rollout().isEmpty() && !query.containsKey("node")) {
+            // A node that still looks for its cluster runs no replica.
             respond(context, Response.OK);
         } else if (path.equals("/safe-to-stop")) {
             ask(

@@ -66,16 +66,15 @@ final class MessageReads {
                 1,
                 Limits.HISTORY_PAGE_BYTES_MAX,
                 OptionalLong.of(arguments.requiredNumber("sinceMs", 0)));
-        return reads.page(channel.shard(), query, true)
-                .thenApply(
-                        page -> { // A page can end in gaps before it reaches a message.
-                            long serial = page.messages().isEmpty()
-                                    ? page.nextSerial()
-                                    : page.messages().get(0).serial();
-                            return serial >= 1 && serial <= page.extent().lastSerial()
-                                    ? MessageJson.object().put("serial", serial)
-                                    : MessageJson.object().putNull("serial");
-                        });
+        return reads.page(channel.shard(), query, true).thenApply(page -> {
+            // A page can end in gaps before it reaches a message.
+            long serial = page.messages().isEmpty()
+                    ? page.nextSerial()
+                    : page.messages().get(0).serial();
+            return serial >= 1 && serial <= page.extent().lastSerial()
+                    ? MessageJson.object().put("serial", serial)
+                    : MessageJson.object().putNull("serial");
+        });
     }
 
     /** A page of a channel's members, in the order of their client ids. */
