@@ -39,7 +39,8 @@ final class S3Store implements ObjectStore, AutoCloseable {
     S3Store(String bucket, String prefix, boolean pathStyle) {
         this.bucket = bucket;
         this.root = prefix.isEmpty() ? "" : prefix + "/";
-        try { // Many compatible stores refuse the SDK's trailing checksums. Uploads carry Content-MD5 instead.
+        try {
+            // Many compatible stores refuse the SDK's trailing checksums. Uploads carry Content-MD5 instead.
             s3 = S3Client.builder()
                     .httpClientBuilder(Apache5HttpClient.builder())
                     .forcePathStyle(pathStyle)

@@ -5,12 +5,17 @@ import dev.skein.cli.output.MessageFormat;
 import dev.skein.cli.output.Output;
 import dev.skein.client.FoldedPage;
 import dev.skein.client.FoldedQuery;
+import dev.skein.client.Gap;
 import dev.skein.client.HistoryPage;
 import dev.skein.client.HistoryQuery;
+import dev.skein.client.Message;
 import dev.skein.client.SkeinClient;
+import dev.skein.client.SubscriptionEvent;
 import dev.skein.core.Checks;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,8 +77,7 @@ public final class HistoryCommand implements Callable<Integer> {
             while (next.isPresent() && left > 0) {
                 HistoryQuery page = next.get().withLimit((int) Math.min(left, HistoryQuery.LIMIT_MAX));
                 HistoryPage answer = client.blocking().history(page);
-                answer.gaps().forEach(gap -> format.print(output, gap));
-                answer.messages().forEach(message -> format.print(output, message));
+                inOrder(answer).forEach(event -> format.print(output, event));
                 left -= answer.messages().size();
                 next = answer.next();
             }
@@ -82,6 +86,13 @@ public final class HistoryCommand implements Callable<Integer> {
                             + "--from-serial " + more.fromSerial().orElseThrow()));
         }
         return 0;
+    }
+
+    private Stream<SubscriptionEvent> inOrder(HistoryPage page) {
+        Comparator<SubscriptionEvent> bySerial = Comparator.comparingLong(
+                event -> event instanceof Gap gap ? gap.firstSerial() : ((Message) event).serial());
+        return Stream.<SubscriptionEvent>concat(page.gaps().stream(), page.messages().stream())
+                .sorted(backward ? bySerial.reversed() : bySerial);
     }
 
     private void printFolded(SkeinClient client, Output output, long max) {
