@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 record CommandBlock(int line, String script, Map<String, String> markers) {
 
     private static final Pattern MARKER = Pattern.compile("<!-- test: (\\S+) ?(.*?) -->");
-    private static final Set<String> WORDS = Set.of("skip", "background", "interrupt", "expect");
+    private static final Set<String> WORDS = Set.of("skip", "background", "interrupt", "expect", "file", "output");
     private static final Set<String> SHELLS = Set.of("```sh", "```bash");
 
     /** @throws IllegalArgumentException for a marker that is unknown or stands before no block */
@@ -30,17 +30,19 @@ record CommandBlock(int line, String script, Map<String, String> markers) {
             String line = page.get(next++).strip();
             Matcher marker = MARKER.matcher(line);
             if (marker.matches()) {
-                check(WORDS.contains(marker.group(1)), next, "skip, background, interrupt or expect");
+                check(WORDS.contains(marker.group(1)), next, "skip, background, interrupt, expect, file or output");
                 markers.put(marker.group(1), marker.group(2));
                 continue;
             }
-            check(markers.isEmpty() || SHELLS.contains(line), next, "an sh or bash block after a marker");
+            boolean counts = SHELLS.contains(line)
+                    || (line.startsWith("```") && (markers.containsKey("file") || markers.containsKey("output")));
+            check(markers.isEmpty() || counts, next, "an sh or bash block after a marker");
             if (line.startsWith("```")) {
                 List<String> body = page.stream()
                         .skip(next)
                         .takeWhile(text -> !text.strip().equals("```"))
                         .toList();
-                if (SHELLS.contains(line)) {
+                if (counts) {
                     blocks.add(new CommandBlock(next, String.join("\n", body), Map.copyOf(markers)));
                 }
                 markers.clear();
@@ -52,6 +54,25 @@ record CommandBlock(int line, String script, Map<String, String> markers) {
 
     Optional<String> marker(String word) {
         return Optional.ofNullable(markers.get(word));
+    }
+
+    /** Whether the lines of this block occur in an output, in order. Spacing and times may differ, and "..." is any text. */
+    boolean isPartOf(String output) {
+        String actual = normalize(output);
+        int from = 0;
+        for (String written : script.split("\\R|[.]{3}", -1)) {
+            String piece = normalize(written);
+            int found = actual.indexOf(piece, from);
+            if (found < 0) {
+                return false;
+            }
+            from = found + piece.length();
+        }
+        return true;
+    }
+
+    private static String normalize(String text) {
+        return text.strip().replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "TIME").replaceAll("\\s+", " ");
     }
 
     private static void check(boolean holds, int line, String expected) {

@@ -1,7 +1,10 @@
 package dev.skein.dist;
 
+import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.skein.local.process.Ports;
 import java.io.IOException;
@@ -13,15 +16,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Runs the {@code sh} blocks of the README and the getting-started guide against the unpacked archive. An HTML comment
- * before a block directs it: {@code test: skip REASON}, {@code test: expect TEXT}, {@code test: background TEXT}
- * (continue once TEXT is printed) or {@code test: interrupt} (stop the background commands first).
- */
+/** Runs the {@code sh} blocks of the manual against the unpacked archive. {@code docs/testing.md} explains the markers. */
 @Tag("slow")
 class ManualCommandsIT {
 
@@ -40,6 +40,7 @@ class ManualCommandsIT {
     Path root;
 
     private Installation installation;
+    private String output = "";
     private final Deque<Shell> terminals = new ArrayDeque<>();
 
     @BeforeEach
@@ -52,16 +53,32 @@ class ManualCommandsIT {
     @AfterEach
     void stopEverything() throws IOException {
         interrupt();
+        // A page that starts a process in the background writes its id to a file.
+        installation
+                .run(0, "cat */*.pid 2> /dev/null || true")
+                .lines()
+                .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
+                .filter(process -> process.info().commandLine().orElse("").contains(root.toString()))
+                .forEach(ProcessHandle::destroyForcibly);
         if (Files.exists(root.resolve("user/.local/state/skein/cluster/cluster.json"))) {
             installation.run(0, "skein cluster down --wipe");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "docs/getting-started.md", "docs/backends.md"})
+    @ValueSource(
+            strings = {
+                "README.md",
+                "docs/getting-started.md",
+                "docs/backends.md",
+                "docs/deleting.md",
+                "docs/backup.md",
+                "docs/tutorial-production.md"
+            })
     void theCommandsWork(String page) throws IOException {
         // The pages use the default ports. Their commands must never reach a node that somebody else runs there.
-        assertTrue(Ports.isFree(7200, 4), "ports 7200 to 7203: in use (expected: no skein dev or local cluster)");
+        eventually(() -> assertTrue(
+                Ports.isFree(7200, 22), "ports 7200 to 7221: in use (expected: no skein dev or local cluster)"));
         List<CommandBlock> blocks = CommandBlock.parse(Files.readAllLines(Path.of("..", page))).stream()
                 .filter(block -> block.marker("skip").isEmpty())
                 .toList();
@@ -75,14 +92,36 @@ class ManualCommandsIT {
         }
     }
 
+    @Test
+    void theChatTutorialWorksInABrowser() throws IOException {
+        assumeTrue(installation.run(0, "command -v npm || true").contains("npm"), "npm is not on the PATH");
+        theCommandsWork("docs/tutorial-chat.md");
+
+        Path agent = Path.of("../system-tests/src/test/resources/sdk").toAbsolutePath();
+        Files.copy(
+                Path.of("src/test/resources/tutorial-page.js"),
+                installation.work().resolve("tutorial-page.js"));
+        String shown = installation.run(
+                0,
+                "cp '" + agent
+                        + "'/{package*.json,browser.js} . && npm ci --ignore-scripts --no-audit --no-fund && node tutorial-page.js");
+        assumeFalse(shown.contains("no Chromium"), "no Chromium is available for this machine");
+        assertTrue(shown.contains("both pages agree"), shown);
+    }
+
     private void run(CommandBlock block) throws IOException {
+        if (block.marker("output").isPresent()) {
+            assertTrue(block.isPartOf(output), () -> "the command printed:\n" + output);
+            return;
+        }
         if (block.marker("interrupt").isPresent()) {
             interrupt();
         }
-        String script = SESSION.formatted(block.script());
-        String output;
+        String script = SESSION.formatted(block.marker("file")
+                .map(name -> "cat > " + name + " << 'END_OF_FILE'\n" + block.script() + "\nEND_OF_FILE")
+                .orElse(block.script()));
         if (block.marker("background").isPresent()) {
-            Shell terminal = installation.start(script);
+            Shell terminal = installation.start(script + "wait");
             terminals.push(terminal);
             terminal.awaitOutput(block.marker("background").orElseThrow());
             output = terminal.output();
