@@ -135,6 +135,24 @@ class ObjectStorageTest {
                 .contains("ignores conditional writes"));
     }
 
+    @Test
+    void pruningKeepsANamespaceThatOneIncrementDidNotKnow() {
+        create(10);
+        try (BackupWriter writer = BackupWriter.open(new ObjectStorage(store), "c")) {
+            long after = writer.backup()
+                    .lastIncrement()
+                    .namespaces()
+                    .get(0)
+                    .getShards(0)
+                    .getThroughIndex();
+            writer.nextIncrement().commit(Manifest.newBuilder(), List.of());
+            continueAfter(after, writer, 10, 1_000);
+        }
+
+        assertEquals(0, BackupPruner.prune(store, Instant.EPOCH, progress -> {}).messagesRemoved());
+        assertEquals(2, verify().increments().size());
+    }
+
     private void run(String operation, int payloadBytes) {
         switch (operation) {
             case "create" -> create(payloadBytes);
@@ -157,18 +175,22 @@ class ObjectStorageTest {
                             .get(0)
                             .getShards(0)
                             .getThroughIndex();
-            IncrementWriter increment = writer.nextIncrement();
-            BackupFile file = increment.shardFile("chat", 0);
-            try (ShardFileWriter shard = ShardFileWriter.resume(file, header(after)::equals)
-                    .orElseGet(() -> ShardFileWriter.create(file, header(after)))) {
-                shard.write(chunk(shard.throughIndex() + 1, payloadBytes));
-                NamespaceRecord namespace = NamespaceRecord.newBuilder()
-                        .setSpec(NamespaceSpec.newBuilder().setName("chat").setShards(1))
-                        .addShards(shard.write(end(shard.throughIndex())).orElseThrow())
-                        .build();
-                increment.commit(Manifest.newBuilder().putExisting("chat", 0), List.of(namespace));
-                committed++;
-            }
+            continueAfter(after, writer, payloadBytes, 0);
+        }
+    }
+
+    private void continueAfter(long after, BackupWriter writer, int payloadBytes, long timeMillis) {
+        IncrementWriter increment = writer.nextIncrement();
+        BackupFile file = increment.shardFile("chat", 0);
+        try (ShardFileWriter shard = ShardFileWriter.resume(file, header(after)::equals)
+                .orElseGet(() -> ShardFileWriter.create(file, header(after)))) {
+            shard.write(chunk(shard.throughIndex() + 1, payloadBytes));
+            NamespaceRecord namespace = NamespaceRecord.newBuilder()
+                    .setSpec(NamespaceSpec.newBuilder().setName("chat").setShards(1))
+                    .addShards(shard.write(end(shard.throughIndex())).orElseThrow())
+                    .build();
+            increment.commit(Manifest.newBuilder().setTimeMs(timeMillis).putExisting("chat", 0), List.of(namespace));
+            committed++;
         }
     }
 
