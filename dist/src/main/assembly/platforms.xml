@@ -1,6 +1,19 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- An Ant build that turns target/skein into one archive per platform, without the others' native libraries. -->
 <project default="all">
+  <!-- gzip compresses a jar of many similar classes better as a whole than the jar does class by class. -->
+  <macrodef name="uncompressed">
+    <attribute name="jar"/>
+    <sequential>
+      <local name="path"/>
+      <fileset id="found" dir="${installation}" includes="@{jar}"/>
+      <property name="path" refid="found"/>
+      <zip destfile="${stored}/${path}" compress="false">
+        <zipfileset src="${installation}/${path}"/>
+      </zip>
+    </sequential>
+  </macrodef>
+
   <macrodef name="platform">
     <attribute name="id"/>
     <attribute name="rocksdb"/>
@@ -17,7 +30,10 @@
         <zipfileset src="${installation}/lib/${zstd.jar}" includes="@{zstd}/libzstd-jni-*"/>
       </zip>
       <tar destfile="${output}/${archive.name}-@{id}.tar.gz" compression="gzip" longfile="posix">
-        <tarfileset dir="${installation}" prefix="${archive.name}" excludes="bin/* lib/${rocksdb.jar} lib/${zstd.jar}"/>
+        <tarfileset dir="${installation}" prefix="${archive.name}" excludes="bin/* lib/${rocksdb.jar} lib/${zstd.jar}">
+          <present present="srconly" targetdir="${stored}"/>
+        </tarfileset>
+        <tarfileset dir="${stored}" prefix="${archive.name}" includes="lib/**"/>
         <tarfileset dir="${installation}" prefix="${archive.name}" includes="bin/*" filemode="755"/>
         <tarfileset dir="${work}" prefix="${archive.name}/lib" includes="*.jar"/>
       </tar>
@@ -29,13 +45,20 @@
     <property name="installation" location="${project.build.directory}/skein"/>
     <property name="output" location="${project.build.directory}/platforms"/>
     <property name="work" location="${output}/work"/>
+    <property name="stored" location="${output}/stored"/>
     <property name="archive.name" value="skein-${project.version}"/>
     <property name="rocksdb.jar" value="rocksdbjni-${rocksdb.version}.jar"/>
     <property name="zstd.jar" value="zstd-jni-${zstd.version}.jar"/>
     <delete dir="${output}"/>
+    <uncompressed jar="lib/skein-proto-*.jar"/>
+    <uncompressed jar="lib/proto-google-common-protos-*.jar"/>
+    <uncompressed jar="lib/tools/skein-client-*.jar"/>
+    <uncompressed jar="lib/s3/s3-*.jar"/>
+    <uncompressed jar="lib/s3/regions-*.jar"/>
     <platform id="linux-x86_64" rocksdb="linux64.so" zstd="linux/amd64"/>
     <platform id="linux-aarch64" rocksdb="linux-aarch64.so" zstd="linux/aarch64"/>
     <platform id="macos-x86_64" rocksdb="osx-x86_64.jnilib" zstd="darwin/x86_64"/>
     <platform id="macos-aarch64" rocksdb="osx-arm64.jnilib" zstd="darwin/aarch64"/>
+    <delete dir="${stored}"/>
   </target>
 </project>
