@@ -1,5 +1,6 @@
 package dev.skein.replication.store;
 
+import dev.skein.replication.store.RocksCursor.Access;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -136,18 +137,23 @@ final class GatheringShardStore implements ShardStore {
 
     @Override
     public Cursor ascending(byte[] from, byte[] to) {
-        return cursor(from, to, false);
+        return cursor(from, to, Access.ASCENDING);
+    }
+
+    @Override
+    public Cursor scan(byte[] from, byte[] to) {
+        return cursor(from, to, Access.SCAN);
     }
 
     @Override
     public Cursor descending(byte[] from, byte[] to) {
-        return cursor(from, to, true);
+        return cursor(from, to, Access.DESCENDING);
     }
 
-    private synchronized Cursor cursor(byte[] from, byte[] to, boolean descending) {
+    private synchronized Cursor cursor(byte[] from, byte[] to, Access access) {
         View view = new View();
         try {
-            return view.cursor(from, to, descending, view::close);
+            return view.cursor(from, to, access, view::close);
         } catch (RuntimeException failed) {
             view.close();
             throw failed;
@@ -200,12 +206,17 @@ final class GatheringShardStore implements ShardStore {
 
         @Override
         public Cursor ascending(byte[] from, byte[] to) {
-            return cursor(from, to, false, () -> {});
+            return cursor(from, to, Access.ASCENDING, () -> {});
+        }
+
+        @Override
+        public Cursor scan(byte[] from, byte[] to) {
+            return cursor(from, to, Access.SCAN, () -> {});
         }
 
         @Override
         public Cursor descending(byte[] from, byte[] to) {
-            return cursor(from, to, true, () -> {});
+            return cursor(from, to, Access.DESCENDING, () -> {});
         }
 
         @Override
@@ -235,10 +246,15 @@ final class GatheringShardStore implements ShardStore {
             stored.close();
         }
 
-        Cursor cursor(byte[] from, byte[] to, boolean descending, Runnable onClose) {
+        Cursor cursor(byte[] from, byte[] to, Access access, Runnable onClose) {
+            boolean descending = access == Access.DESCENDING;
             return new OverlayCursor(
                     gathered.range(from, to, descending, seen),
-                    descending ? stored.descending(from, to) : stored.ascending(from, to),
+                    switch (access) {
+                        case ASCENDING -> stored.ascending(from, to);
+                        case DESCENDING -> stored.descending(from, to);
+                        case SCAN -> stored.scan(from, to);
+                    },
                     descending,
                     this::cachedHead,
                     onClose);

@@ -21,18 +21,28 @@ final class RocksCursor implements Cursor {
     private boolean started;
     private boolean closed;
 
-    RocksCursor(Source source, byte[] from, byte[] to, @Nullable Snapshot snapshot, boolean descending) {
+    RocksCursor(Source source, byte[] from, byte[] to, @Nullable Snapshot snapshot, Access access) {
         source.gate().enter();
         this.gate = source.gate();
         this.failures = source.failures();
-        this.descending = descending;
+        this.descending = access == Access.DESCENDING;
         lower = new Slice(from);
         upper = new Slice(to);
-        reads = new ReadOptions().setIterateLowerBound(lower).setIterateUpperBound(upper);
+        reads = new ReadOptions()
+                .setIterateLowerBound(lower)
+                .setIterateUpperBound(upper)
+                .setFillCache(access != Access.SCAN);
         if (snapshot != null) {
             reads.setSnapshot(snapshot);
         }
         rows = source.db().newIterator(reads);
+    }
+
+    /** How the rows are read: see the methods of {@link StoreReader} with these names. */
+    enum Access {
+        ASCENDING,
+        DESCENDING,
+        SCAN
     }
 
     /** The open store. */

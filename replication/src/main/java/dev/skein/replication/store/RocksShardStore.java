@@ -1,5 +1,6 @@
 package dev.skein.replication.store;
 
+import dev.skein.replication.store.RocksCursor.Access;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +44,17 @@ final class RocksShardStore implements ShardStore {
 
     @Override
     public Cursor ascending(byte[] from, byte[] to) {
-        return new RocksCursor(source, prefixed(from), prefixed(to), null, false);
+        return new RocksCursor(source, prefixed(from), prefixed(to), null, Access.ASCENDING);
+    }
+
+    @Override
+    public Cursor scan(byte[] from, byte[] to) {
+        return new RocksCursor(source, prefixed(from), prefixed(to), null, Access.SCAN);
     }
 
     @Override
     public Cursor descending(byte[] from, byte[] to) {
-        return new RocksCursor(source, prefixed(from), prefixed(to), null, true);
+        return new RocksCursor(source, prefixed(from), prefixed(to), null, Access.DESCENDING);
     }
 
     @Override
@@ -144,12 +150,17 @@ final class RocksShardStore implements ShardStore {
 
         @Override
         public Cursor ascending(byte[] from, byte[] to) {
-            return new RocksCursor(source, prefixed(from), prefixed(to), snapshot, false);
+            return new RocksCursor(source, prefixed(from), prefixed(to), snapshot, Access.ASCENDING);
+        }
+
+        @Override
+        public Cursor scan(byte[] from, byte[] to) {
+            return new RocksCursor(source, prefixed(from), prefixed(to), snapshot, Access.SCAN);
         }
 
         @Override
         public Cursor descending(byte[] from, byte[] to) {
-            return new RocksCursor(source, prefixed(from), prefixed(to), snapshot, true);
+            return new RocksCursor(source, prefixed(from), prefixed(to), snapshot, Access.DESCENDING);
         }
 
         @Override

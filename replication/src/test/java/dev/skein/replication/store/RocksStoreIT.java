@@ -61,6 +61,26 @@ final class RocksStoreIT extends ShardStoreContract {
     }
 
     @Test
+    void aScanSeesStoredAndGatheredRowsAndLeavesTheBlockCacheAlone() {
+        int rows = 500;
+        byte[] value = new byte[8 << 10];
+        store.write(change -> IntStream.range(0, rows).forEach(i -> change.accept(key("a" + i), value)));
+        rocks.flush();
+        put(store, "b", "gathered");
+        long before = rocks.memoryBytes();
+        long half = (long) rows * value.length / 2;
+
+        try (StoreView view = store.view()) {
+            assertEquals(rows + 1, keys(view.scan(key("a"), key("z"))).size());
+        }
+        List<String> scanned = keys(store.scan(key("a"), key("z")));
+        assertTrue(rocks.memoryBytes() - before < half);
+
+        assertEquals(keys(store.ascending(key("a"), key("z"))), scanned);
+        assertTrue(rocks.memoryBytes() - before > half);
+    }
+
+    @Test
     void keepsEverythingThroughAReopen() {
         put(store, "a", "1");
         rocks.close();

@@ -71,7 +71,7 @@ final class SegmentMerge {
         }
 
         private void readBlocks() {
-            try (Cursor rows = store.ascending(from, end)) {
+            try (Cursor rows = store.scan(from, end)) {
                 while (blocks.size() < BLOCKS_PER_READ && rows.next()) {
                     blocks.add(new RowReader(rows.value()));
                     from = Keys.after(rows.key());

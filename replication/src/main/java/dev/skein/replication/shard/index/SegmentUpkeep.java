@@ -111,8 +111,8 @@ final class SegmentUpkeep {
     }
 
     private void deleteBlocks(long id) {
-        try (Cursor blocks = store.ascending(
-                deleteFrom == null ? PostingSegment.start(id) : deleteFrom, PostingSegment.start(id + 1))) {
+        try (Cursor blocks =
+                store.scan(deleteFrom == null ? PostingSegment.start(id) : deleteFrom, PostingSegment.start(id + 1))) {
             for (int deleted = 0; blocks.next(); deleted++) {
                 if (deleted == BLOCKS_DELETED_PER_STEP) {
                     deleteFrom = blocks.key();

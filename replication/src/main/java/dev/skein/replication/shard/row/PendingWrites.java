@@ -87,6 +87,12 @@ public final class PendingWrites implements StoreReader, StoreChanges {
     }
 
     @Override
+    public Cursor scan(byte[] from, byte[] to) {
+        sortIn(from);
+        return new MergedCursor(changes, from, to, store.scan(from, to), false);
+    }
+
+    @Override
     public Cursor descending(byte[] from, byte[] to) {
         sortIn(from);
         return new MergedCursor(changes, from, to, store.descending(from, to), true);

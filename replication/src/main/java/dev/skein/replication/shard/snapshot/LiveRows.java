@@ -37,16 +37,20 @@ final class LiveRows {
             }
             case Keys.ID_BLOCKS -> {
                 scan(view, Keys.start(table), Keys.numbered(table, 0), rows);
-                scan(view, Keys.numbered(table, IdBlocks.firstNumber(view)), Keys.end(table), rows);
+                copy(view.scan(Keys.numbered(table, IdBlocks.firstNumber(view)), Keys.end(table)), rows);
             }
             default -> scan(view, Keys.start(table), Keys.end(table), rows);
         }
     }
 
     static void heads(StoreView view, SnapshotRows rows) throws IOException {
-        try (Cursor heads = view.heads()) {
-            while (heads.next()) {
-                rows.row(heads.key(), heads.value());
+        copy(view.heads(), rows);
+    }
+
+    private static void copy(Cursor cursor, SnapshotRows rows) throws IOException {
+        try (cursor) {
+            while (cursor.next()) {
+                rows.row(cursor.key(), cursor.value());
             }
         }
     }
