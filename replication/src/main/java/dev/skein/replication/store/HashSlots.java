@@ -3,6 +3,7 @@ package dev.skein.replication.store;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.function.IntPredicate;
 
 /**
  * A multimap from a hash to numbers that are not 0, in one array: open addressing with linear probing. The owner
@@ -19,6 +20,9 @@ public final class HashSlots {
     private long[] slots = new long[SLOTS_MIN];
 
     private int size;
+
+    /** Where {@link #removeIf} continues. */
+    private int hand;
 
     /** Keeps the compiler from dropping the reads of {@link #prefetch}. */
     @SuppressWarnings("UnusedVariable")
@@ -91,9 +95,34 @@ public final class HashSlots {
         while (free != ABSENT && number(free) != number) {
             free = next(hash, free);
         }
-        if (free == ABSENT) {
-            return;
+        if (free != ABSENT) {
+            removeAt(free);
+            shrink();
         }
+    }
+
+    /**
+     * Removes the pairs whose number passes a test from the next part of the table.
+     *
+     * @param share of the table; 1 or more for all of it
+     */
+    public void removeIf(IntPredicate removed, double share) {
+        int slot = wrap(hand);
+        for (int left = (int) Math.ceil(Math.min(1, share) * slots.length); left > 0; ) {
+            if (slots[slot] != 0 && removed.test(number(slot))) {
+                // Another pair may move into this slot.
+                removeAt(slot);
+            } else {
+                slot = wrap(slot + 1);
+                left--;
+            }
+        }
+        hand = slot;
+        shrink();
+    }
+
+    private void removeAt(int removed) {
+        int free = removed;
         for (int slot = wrap(free + 1); slots[slot] != 0; slot = wrap(slot + 1)) {
             if (wrap(slot - hashOf(slots[slot])) >= wrap(slot - free)) {
                 slots[free] = slots[slot];
@@ -101,8 +130,16 @@ public final class HashSlots {
             }
         }
         slots[free] = 0;
-        if (--size < slots.length / 8 && slots.length > SLOTS_MIN) {
-            resize(slots.length / 2);
+        size--;
+    }
+
+    private void shrink() {
+        int length = slots.length;
+        while (size < length / 8 && length > SLOTS_MIN) {
+            length /= 2;
+        }
+        if (length < slots.length) {
+            resize(length);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.dedup;
 
 import com.google.common.collect.Lists;
+import dev.skein.replication.shard.dedup.BlockSummaries.Summary;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.RowReader;
@@ -44,6 +45,10 @@ public final class IdBlocks {
     /** Of the newest id in the first block; null if that was not read yet. */
     private @Nullable Long firstMillis;
 
+    // Of the open block.
+    private int openIds;
+    private long openMillis;
+
     // Of the last id in the open block.
     private long shardSerial;
     private long timeMillis;
@@ -57,9 +62,10 @@ public final class IdBlocks {
         this.lookup = new IdLookup(writes, budget);
         first = firstNumber(store);
         next = first;
-        try (Cursor blocks = store.ascending(key(first), Keys.end(Keys.ID_BLOCKS))) {
+        try (Cursor blocks = store.scan(key(first), Keys.end(Keys.ID_BLOCKS))) {
             while (blocks.next()) {
-                if (lookup.load(next++, Lists.transform(decode(blocks.value()), Original::key))) {
+                List<Original> block = decode(blocks.value());
+                if (lookup.load(next++, Lists.transform(block, Original::key), newestMillis(block))) {
                     store.write(writes);
                     writes.clear();
                 }
@@ -91,8 +97,12 @@ public final class IdBlocks {
             lookup.open(next);
             shardSerial = 0;
             timeMillis = 0;
+            openIds = 0;
+            openMillis = message.timeMillis;
         }
         lookup.add(message.key);
+        openIds++;
+        openMillis = Math.max(openMillis, message.timeMillis);
         open.bytes(message.key)
                 .number(message.serial)
                 .signed(message.shardSerial - shardSerial)
@@ -107,6 +117,7 @@ public final class IdBlocks {
     /** Must be called at the end of each entry. */
     void closeBlock() {
         if (open.size() > 0) {
+            lookup.close(openIds, openMillis);
             writes.put(key(next++), open.done());
             open.clear(2 * BLOCK_BYTES);
         }
@@ -118,7 +129,8 @@ public final class IdBlocks {
             return Long.MAX_VALUE;
         }
         if (firstMillis == null) {
-            firstMillis = newestMillis(read(first));
+            Summary summary = lookup.summaryOfOldest(first);
+            firstMillis = summary != null ? summary.newestMillis() : newestMillis(read(first));
         }
         return firstMillis;
     }
@@ -129,21 +141,27 @@ public final class IdBlocks {
         if (first == next || (firstMillis != null && !expired.test(firstMillis))) {
             return;
         }
-        // One cursor reads ahead, where a lookup per block would wait for the disk each time.
-        try (Cursor rows = writes.ascending(key(first), key(next))) {
-            for (long blocks = 0, ids = 0; rows.next(); blocks++) {
-                List<Original> block = decode(rows.value());
-                firstMillis = newestMillis(block);
+        try (BlockReader reader = new BlockReader()) {
+            for (long blocks = 0, ids = 0; first < next; blocks++) {
+                Summary summary = lookup.summaryOfOldest(first);
+                List<Original> spilled = summary == null ? reader.read(first) : List.of();
+                firstMillis = summary == null ? newestMillis(spilled) : summary.newestMillis();
                 if (!expired.test(firstMillis) || (blocks >= SWEEP_BLOCKS && ids >= idsMax)) {
                     break;
                 }
-                lookup.remove(first, Lists.transform(block, Original::key));
-                ids += block.size();
+                if (summary == null) {
+                    lookup.removeSpilled(first, Lists.transform(spilled, Original::key));
+                    ids += spilled.size();
+                } else {
+                    lookup.remove(summary);
+                    ids += summary.ids();
+                }
                 writes.remove(key(first++));
                 firstMillis = null;
             }
         }
         if (first > before) {
+            lookup.reclaim();
             writes.put(Keys.start(Keys.ID_BLOCKS), new RowWriter().number(first).done());
         }
     }
@@ -151,9 +169,13 @@ public final class IdBlocks {
     private List<Original> read(long block) {
         byte[] row = block == next ? open.done() : writes.get(key(block));
         if (row == null) {
-            throw new StateBrokenException("block " + block + " of message ids is missing");
+            throw missing(block);
         }
         return decode(row);
+    }
+
+    private static StateBrokenException missing(long block) {
+        return new StateBrokenException("block " + block + " of message ids is missing");
     }
 
     private static List<Original> decode(byte[] row) {
@@ -176,5 +198,29 @@ public final class IdBlocks {
 
     private static byte[] key(long number) {
         return Keys.numbered(Keys.ID_BLOCKS, number);
+    }
+
+    /** Reads blocks in ascending order. One cursor reads ahead, where a lookup would wait for the disk each time. */
+    private final class BlockReader implements AutoCloseable {
+        private @Nullable Cursor rows;
+
+        List<Original> read(long block) {
+            if (rows == null) {
+                rows = writes.scan(key(block), key(next));
+            }
+            while (rows.next()) {
+                if (Keys.number(rows.key()) == block) {
+                    return decode(rows.value());
+                }
+            }
+            throw missing(block);
+        }
+
+        @Override
+        public void close() {
+            if (rows != null) {
+                rows.close();
+            }
+        }
     }
 }

@@ -59,6 +59,51 @@ class IdBlocksTest {
         assertEquals(7, blocks.find(key(7)).serial());
     }
 
+    @Test
+    void idsInMemoryExpireWithoutReadingTheirBlocks() {
+        IdBlocks blocks = open(1 << 20);
+        for (int id = 1; id <= 3; id++) {
+            add(blocks, id, 10L * id);
+            endEntry(blocks, 0);
+        }
+        // A read of any block would now fail.
+        store.clear();
+        endEntry(blocks, 20);
+        assertEquals(30, blocks.oldestMillis());
+        assertNull(blocks.find(key(1)));
+    }
+
+    @Test
+    void aBlockOfRestoredIdsExpiresWithItsNewestOne() {
+        IdBlocks blocks = open(1 << 20);
+        add(blocks, 1, 50);
+        add(blocks, 2, 20);
+        endEntry(blocks, 0);
+        add(blocks, 3, 30);
+        add(blocks, 4, 10);
+        endEntry(blocks, 49);
+        assertEquals(1, blocks.find(key(1)).serial());
+        assertEquals(50, open(1 << 20).oldestMillis());
+        endEntry(blocks, 50);
+        assertEquals(Long.MAX_VALUE, blocks.oldestMillis());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2_000, 1 << 20})
+    void aBudgetRemovesTheSameBlocksWhateverMemoryAReplicaHas(long memory) {
+        IdBlocks blocks = open(memory);
+        for (int id = 0; id < 400; id++) {
+            add(blocks, id, 1 + id / 2);
+            if (id % 2 == 1) {
+                endEntry(blocks, 0);
+            }
+        }
+        blocks.sweep(301, time -> true);
+        assertEquals(151, IdBlocks.firstNumber(writes));
+        assertNull(blocks.find(key(301)));
+        assertEquals(302, blocks.find(key(302)).serial());
+    }
+
     private IdBlocks open(long memory) {
         return new IdBlocks(store, writes, new MemoryBudget(memory));
     }
