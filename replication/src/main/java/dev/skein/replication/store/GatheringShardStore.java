@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GatheringShardStore implements ShardStore {
 
-    /** Rows are given on at the first write after this long, so that a crash leaves seconds of a log to replay and not minutes. */
+    /** Rows are stored after this long, so that a crash leaves little to replay and a quiet shard holds no heap. */
     static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
     /** Rows are given on after so many writes: whoever does that holds the shard up, some microseconds for each row. */
@@ -75,7 +75,7 @@ final class GatheringShardStore implements ShardStore {
         heads.put(headKeys, headRows, version);
         writes++;
         boolean enough = writes >= WRITES_ENOUGH && rows.size() >= ROWS_PER_HEAD * heads.pendingRows();
-        if (enough || rows.bytes() + heads.pendingBytes() >= bytesMax.getAsLong() || now - sinceNanos > AGE_NANOS_MAX) {
+        if (enough || rows.bytes() + heads.pendingBytes() >= bytesMax.getAsLong() || isOverdue(now)) {
             flush();
         }
     }
@@ -84,9 +84,13 @@ final class GatheringShardStore implements ShardStore {
         rows.put(key, value, version);
     }
 
-    /** Evicts some heads if other shards need the memory, even without writes. */
+    private boolean isOverdue(long now) {
+        return writes > 0 && now - sinceNanos > AGE_NANOS_MAX;
+    }
+
+    /** Frees memory even without writes: stores overdue rows, and evicts some heads if other shards need the space. */
     synchronized void shrink() {
-        if (heads.isOverBudget()) {
+        if (heads.isOverBudget() || isOverdue(nanoTime.getAsLong())) {
             writes++;
             flush();
         }

@@ -249,7 +249,7 @@ public final class RocksStore implements AutoCloseable {
         });
     }
 
-    /** Lets quiet shards give up cached heads that others need the memory of. To be called periodically. */
+    /** Lets quiet shards give up their gathered rows, and heads whose memory others need. Call it periodically. */
     public void shrinkCaches() {
         gathering.values().forEach(GatheringShardStore::shrink);
     }

@@ -87,6 +87,17 @@ final class GatheringShardStoreTest extends ShardStoreContract {
         assertEquals(3, stored());
     }
 
+    @Test
+    void aQuietShardStoresItsRowsWithoutAnotherWrite() {
+        write("a", "1");
+        nanos.addAndGet(GatheringShardStore.AGE_NANOS_MAX);
+        store.shrink();
+        assertEquals(0, stored());
+        nanos.incrementAndGet();
+        store.shrink();
+        assertEquals(1, stored());
+    }
+
     private int stored() {
         int count = 0;
         try (Cursor rows = below.ascending(new byte[0], new byte[] {(byte) 0xFF})) {
