@@ -36,6 +36,9 @@ final class History {
     private static final int IN_FLIGHT_MAX = 4_000;
     private static final Duration RECOVERY_MAX = Duration.ofMinutes(5);
 
+    /** A shard buffers writes for up to 15 s. How full that buffer is depends on the moment, and not on the history. */
+    private static final Duration REST = Duration.ofSeconds(18);
+
     /** The costs at one size, of the average node. */
     private record Costs(long messages, double heapBytes, Recovery recovery, double snapshotBytes) {}
 
@@ -95,10 +98,15 @@ final class History {
         // them.
         publisher.trickle(32 * Clusters.SHARDS);
         run.say(text("measuring at %,d messages", publisher.acked()));
-        double heap = run.plan().has(Part.HEAP) ? average(Gauges::liveHeapBytes) : 0;
+        double heap = run.plan().has(Part.HEAP) ? heapAtRest() : 0;
         Recovery recovery = run.plan().has(Part.CRASH) ? crash() : new Recovery(0, 0);
         double snapshots = run.plan().has(Part.SNAPSHOT) ? snapshotBytes() : 0;
         return new Costs(publisher.acked(), heap, recovery, snapshots);
+    }
+
+    private double heapAtRest() throws IOException {
+        Waiting.pass(REST);
+        return average(Gauges::liveHeapBytes);
     }
 
     private void report(Costs small, Costs large) {
