@@ -7,6 +7,7 @@ import dev.skein.proto.node.v1.NodeServiceGrpc;
 import dev.skein.proto.replication.v1.RaftLinkGrpc;
 import dev.skein.server.config.Address;
 import dev.skein.server.config.NodeConfig;
+import dev.skein.server.runtime.loop.ReadTurns;
 import dev.skein.server.runtime.startup.PortInUse;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -15,6 +16,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -81,7 +83,9 @@ public final class GrpcPort implements AutoCloseable {
             EventLoops loops,
             Consumer<NettyServerBuilder> protection) {
         String option = node.clientListen().equals(node.self().client()) ? "node.client" : "node.listen.client";
-        return open(option, address, services, loops, loops.io(), protection);
+        Consumer<NettyServerBuilder> fairness =
+                builder -> builder.withChildOption(ChannelOption.RECVBUF_ALLOCATOR, new ReadTurns(System::nanoTime));
+        return open(option, address, services, loops, loops.io(), protection.andThen(fairness));
     }
 
     /**
