@@ -65,6 +65,7 @@ final class StoreUpkeep implements Runnable {
                     + log.indexBytesOnDisk()
                     + (1L + NodeThreads.STORAGE_THREADS) * snapshotBytesMax.getAsLong());
             present.shrinkCaches();
+            present.enableBlobs();
             long written = log.bytesWritten();
             if (written - flushedLogBytes >= FLUSH_LOG_BYTES && time.nanoTime() - flushAgainNanos >= 0) {
                 flushAgainNanos = restAfter(present::flush, FLUSH_REST);
@@ -73,7 +74,7 @@ final class StoreUpkeep implements Runnable {
             store.rewrites().serve(present, disk::hasRoomToMakeRoom);
             boolean due = !disk.hasRoom() || time.nanoTime() - compactAgainNanos >= 0;
             if (due && present.compactedBytes().stream().anyMatch(disk::hasRoomToMakeRoom)) {
-                compactAgainNanos = restAfter(present::compact, COMPACTION_REST);
+                compactAgainNanos = restAfter(present::reclaim, COMPACTION_REST);
             }
             if (disk.hasRoomToMakeRoom(log.indexBytesOnDisk())) {
                 log.compactIndex();

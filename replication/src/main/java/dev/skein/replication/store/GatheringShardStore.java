@@ -24,6 +24,9 @@ final class GatheringShardStore implements ShardStore {
     /** But not before there are so many other rows for each head that is not journaled. */
     static final int ROWS_PER_HEAD = 3;
 
+    /** Nor before they have so many bytes for each of a journaled head, which is stored once however often it changed. */
+    static final int BYTES_PER_HEAD_BYTE = 8;
+
     private final ShardStore store;
     private final LongSupplier bytesMax;
     private final LongSupplier nanoTime;
@@ -57,6 +60,10 @@ final class GatheringShardStore implements ShardStore {
         heads.startJournal();
     }
 
+    synchronized boolean journalsHeads() {
+        return heads.isJournaling();
+    }
+
     @Override
     public synchronized void write(StoreChanges changes) {
         long now = nanoTime.getAsLong();
@@ -74,10 +81,16 @@ final class GatheringShardStore implements ShardStore {
         });
         heads.put(headKeys, headRows, version);
         writes++;
-        boolean enough = writes >= WRITES_ENOUGH && rows.size() >= ROWS_PER_HEAD * heads.pendingRows();
+        boolean enough = writes >= WRITES_ENOUGH && outweighsHeads();
         if (enough || rows.bytes() + heads.pendingBytes() >= bytesMax.getAsLong() || isOverdue(now)) {
             flush();
         }
+    }
+
+    private boolean outweighsHeads() {
+        return heads.isJournaling()
+                ? rows.bytes() >= BYTES_PER_HEAD_BYTE * heads.pendingBytes()
+                : rows.size() >= ROWS_PER_HEAD * heads.pendingRows();
     }
 
     private void gather(byte[] key, byte @Nullable [] value) {

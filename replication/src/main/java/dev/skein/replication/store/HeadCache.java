@@ -127,6 +127,10 @@ final class HeadCache {
         return values;
     }
 
+    boolean isJournaling() {
+        return journaling;
+    }
+
     void startJournal() {
         journaling = true;
     }
@@ -175,9 +179,9 @@ final class HeadCache {
         return pendingBytes;
     }
 
-    /** How many heads the next flush writes one by one. */
+    /** How many heads the next flush stores. */
     int pendingRows() {
-        return journaling ? 0 : pendingHeads;
+        return pendingHeads;
     }
 
     /** Passes on the rows that record every change so far. They must be stored atomically. */

@@ -14,8 +14,10 @@ import org.rocksdb.Slice;
 /**
  * Estimates the share of a database's table files that a full compaction would keep. It reads the live rows of evenly
  * spaced key ranges, 4 MiB in all, and compares their size with what the ranges take on disk.
+ *
+ * @param hasBlobs whether large values are in {@link BlobFiles}
  */
-record LiveShare(RocksDB db) {
+record LiveShare(RocksDB db, boolean hasBlobs) {
 
     private static final int SAMPLES = 32;
     private static final long SAMPLE_BYTES = 128 << 10;
@@ -85,12 +87,16 @@ record LiveShare(RocksDB db) {
             for (rows.seekToFirst(); rows.isValid(); rows.next()) {
                 byte[] key = rows.key();
                 // A table file leaves out what a key shares with the one before.
-                bytes += key.length - Arrays.mismatch(previous, key) + rows.value().length + ROW_OVERHEAD_BYTES;
+                bytes += key.length - Arrays.mismatch(previous, key) + stored(rows.value()) + ROW_OVERHEAD_BYTES;
                 previous = key;
             }
             rows.status();
             return bytes;
         }
+    }
+
+    private int stored(byte[] value) {
+        return hasBlobs && value.length >= BlobFiles.VALUE_BYTES_MIN ? BlobFiles.REFERENCE_BYTES : value.length;
     }
 
     private static Slice slice(BigInteger key) {

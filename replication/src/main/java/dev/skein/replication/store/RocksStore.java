@@ -6,16 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
@@ -62,24 +59,15 @@ public final class RocksStore implements AutoCloseable {
     /** What gathers writes, by shard number. */
     private final Map<Integer, GatheringShardStore> gathering = new ConcurrentHashMap<>();
 
-    /** A smaller store is not worth a compaction. */
-    private static final long COMPACTED_BYTES_MIN = 256 << 10;
-
-    private static final double LIVE_SHARE_MAX = 0.6;
-
-    /** The live share is estimated again once the deletions have changed by one part in this many. */
-    private static final int RESAMPLE_RATIO = 32;
-
-    /** The compaction under way, so that closing can cancel it. */
-    private final List<CompactRangeOptions> compactions = Collections.synchronizedList(new ArrayList<>());
-
-    private volatile boolean droppedShard;
-    private volatile boolean closing;
-    private volatile @Nullable Sample sample;
+    private final BlobFiles blobs;
+    private final StoreCompaction compaction;
+    private volatile boolean writesBlobs;
 
     private RocksStore(RocksOptions options, RocksDB db) {
         this.options = options;
         this.db = db;
+        this.blobs = new BlobFiles(db);
+        this.compaction = new StoreCompaction(db, blobs);
     }
 
     /**
@@ -152,65 +140,40 @@ public final class RocksStore implements AutoCloseable {
         return Integer.parseInt(inside(() -> db.getProperty("rocksdb.num-files-at-level0"))) > RocksOptions.RUNS_MAX;
     }
 
-    /** Bytes of the table files. A compaction may need as many again. */
+    /** Bytes of the table and blob files. A compaction may need as many again. */
     public long bytesOnDisk() {
-        return inside(() -> db.getLongProperty("rocksdb.live-sst-files-size"));
+        return inside(() -> db.getLongProperty("rocksdb.live-sst-files-size")
+                + blobs.usage().bytes());
     }
 
-    /** About the bytes that a compaction would write; empty unless it would free about half of the store. */
+    /** About the bytes that {@link #reclaim} would write; empty unless it is worth that. */
     public OptionalLong compactedBytes() {
-        long bytes = 0;
-        long rows = 0;
-        long deletions = 0;
-        for (LiveFileMetaData file : inside(db::getLiveFilesMetaData)) {
-            bytes += file.size();
-            rows += file.numEntries();
-            deletions += file.numDeletions();
-        }
-        // Heads are many small rows that stay. Counting them would hide the deletion of far larger rows.
-        long headBytes = gathering.values().stream()
-                .mapToLong(GatheringShardStore::cachedHeadBytes)
-                .sum();
-        if (2 * headBytes < bytes) {
-            rows = Math.max(
-                    deletions + 1,
-                    rows
-                            - gathering.values().stream()
-                                    .mapToLong(GatheringShardStore::cachedHeads)
-                                    .sum());
-        }
-        // A deletion is a row itself, and makes one more useless.
-        if (bytes < COMPACTED_BYTES_MIN || (3 * deletions < rows && !droppedShard)) {
-            return OptionalLong.empty();
-        }
-        // Counts alone mislead: a deletion may be of a small row, or of one that an earlier compaction has dropped.
-        Sample known = sample;
-        if (known == null || Math.abs(deletions - known.deletions) > known.deletions / RESAMPLE_RATIO) {
-            known = new Sample(deletions, inside(new LiveShare(db)::estimate));
-            sample = known;
-        }
-        return droppedShard || known.liveShare <= LIVE_SHARE_MAX
-                ? OptionalLong.of((long) (bytes * known.liveShare))
-                : OptionalLong.empty();
+        return dueCompaction().stream().mapToLong(StoreCompaction.Plan::bytes).findAny();
     }
 
-    private record Sample(long deletions, double liveShare) {}
+    /** Frees the space of deleted rows, if much of the store may be such. Blocks until done or the store closes. */
+    public void reclaim() {
+        dueCompaction().ifPresent(plan -> compact(plan.rewritesBlobs()));
+    }
 
-    /** Rewrites all table files without deleted rows. Blocks until that is done or the store closes. */
+    /** Rewrites all files without deleted rows. Blocks until that is done or the store closes. */
     public void compact() {
-        droppedShard = false;
-        sample = null;
+        compact(true);
+    }
+
+    private void compact(boolean rewritesBlobs) {
         inside(() -> {
-            try (CompactRangeOptions all = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
-                compactions.add(all);
-                try {
-                    db.compactRange(db.getDefaultColumnFamily(), null, null, all.setCanceled(closing));
-                } finally {
-                    compactions.remove(all);
-                }
-            }
+            compaction.run(rewritesBlobs);
             return null;
         });
+    }
+
+    private Optional<StoreCompaction.Plan> dueCompaction() {
+        Collection<GatheringShardStore> shards = gathering.values();
+        long heads = shards.stream().mapToLong(GatheringShardStore::cachedHeads).sum();
+        long headBytes =
+                shards.stream().mapToLong(GatheringShardStore::cachedHeadBytes).sum();
+        return inside(() -> compaction.due(heads, headBytes));
     }
 
     /** RocksDB's number of the last write. */
@@ -237,12 +200,11 @@ public final class RocksStore implements AutoCloseable {
             if (known != null) {
                 int number = ByteBuffer.wrap(known).getInt();
                 gathering.remove(number);
-                droppedShard = true;
                 try (WriteBatch batch = new WriteBatch()) {
                     batch.delete(numberKey(shard));
                     batch.deleteRange(prefix(number), prefix(number + 1));
                     db.write(options.writes, batch);
-                    sample = null;
+                    compaction.shardDropped();
                 }
             }
             return null;
@@ -252,6 +214,20 @@ public final class RocksStore implements AutoCloseable {
     /** Lets quiet shards give up their gathered rows, and heads whose memory others need. Call it periodically. */
     public void shrinkCaches() {
         gathering.values().forEach(GatheringShardStore::shrink);
+    }
+
+    /**
+     * Starts to use {@link BlobFiles} once a shard has format 7: earlier releases would never free them. Call it
+     * periodically; the one call that changes something blocks for the disk.
+     */
+    public void enableBlobs() {
+        if (!writesBlobs && gathering.values().stream().anyMatch(GatheringShardStore::journalsHeads)) {
+            writesBlobs = true;
+            inside(() -> {
+                blobs.enable();
+                return null;
+            });
+        }
     }
 
     /** Makes everything written so far survive a crash; blocks for the disk. */
@@ -266,7 +242,7 @@ public final class RocksStore implements AutoCloseable {
     }
 
     /**
-     * Reads every table file again, past the cache, until one is damaged: {@link #damage} then says so.
+     * Reads every table file and live blob again, past the cache, until one is damaged: {@link #damage} then says so.
      *
      * @param pace told of bytes read; may block
      */
@@ -277,6 +253,23 @@ public final class RocksStore implements AutoCloseable {
                 return;
             }
             pace.accept(file.size());
+        }
+        if (inside(blobs::usage).files() > 0) {
+            verifyBlobs(pace);
+        }
+    }
+
+    private void verifyBlobs(LongConsumer pace) {
+        try {
+            for (Optional<byte[]> next = Optional.of(new byte[0]); next.isPresent(); ) {
+                byte[] from = next.get();
+                next = inside(() -> blobs.verifyFrom(from));
+                pace.accept(BlobFiles.VERIFIED_BYTES);
+            }
+        } catch (StoreException failed) {
+            if (!failed.damaged()) {
+                throw failed;
+            }
         }
     }
 
@@ -314,8 +307,7 @@ public final class RocksStore implements AutoCloseable {
 
     @Override
     public void close() {
-        closing = true;
-        compactions.forEach(compaction -> compaction.setCanceled(true));
+        compaction.cancel();
         try {
             gathering.values().forEach(GatheringShardStore::flush);
         } catch (RuntimeException e) {
@@ -345,8 +337,13 @@ public final class RocksStore implements AutoCloseable {
     static StoreException failure(String what, Exception cause) {
         boolean damaged = cause instanceof RocksDBException rocks
                 && rocks.getStatus() != null
-                && rocks.getStatus().getCode() == Status.Code.Corruption;
+                && (rocks.getStatus().getCode() == Status.Code.Corruption || isMissingBlobFile(rocks));
         return new StoreException(what + ": " + cause.getMessage(), damaged, cause);
+    }
+
+    /** RocksDB finds that out at the first read, and its Java status has no code for it. */
+    private static boolean isMissingBlobFile(RocksDBException failure) {
+        return String.valueOf(failure.getMessage()).contains(".blob: No such file");
     }
 
     private int assign(byte[] numberKey) throws RocksDBException {

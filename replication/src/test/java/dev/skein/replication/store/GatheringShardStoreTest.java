@@ -67,6 +67,22 @@ final class GatheringShardStoreTest extends ShardStoreContract {
     }
 
     @Test
+    void journaledHeadsAreASmallPartOfWhatIsStored() {
+        byte[] head = {ShardStore.HEADS};
+        store.journalHeads();
+        store.write(change -> change.accept(head, new byte[1_000]));
+        store.flush();
+        int before = stored();
+        for (int i = 0; i < 2 * GatheringShardStore.WRITES_ENOUGH; i++) {
+            store.write(change -> change.accept(head, new byte[1_000]));
+        }
+        assertEquals(before, stored());
+
+        write("a", "x".repeat(GatheringShardStore.BYTES_PER_HEAD_BYTE * 1_500));
+        assertTrue(stored() > before);
+    }
+
+    @Test
     void valuesThatWereReplacedCountAgainstTheLimit() {
         write("a", "x".repeat(BYTES_MAX / 2));
         assertEquals(0, stored());

@@ -122,7 +122,7 @@ public final class StorageFault implements Fault {
             case MISSING_LOG -> DataFiles.removeOne(data.resolve("log"), ".log", random);
             case FLIP_VOTE -> DataFiles.flipAllSlots(data.resolve("groups"), "raft-meta", random);
             case MISSING_VOTE -> DataFiles.removeOne(data.resolve("groups"), "raft-meta", random);
-            case FLIP_STORE -> DataFiles.flipOne(data.resolve("store"), ".sst", random);
+            case FLIP_STORE -> flipStore(data.resolve("store"));
             case FLIP_SNAPSHOT -> DataFiles.flipOneUnder(data.resolve("groups"), "snapshot", random);
             case MISSING_IDENTITY -> DataFiles.removeOne(data, "identity", random);
             case ROLLED_BACK -> {
@@ -139,6 +139,11 @@ public final class StorageFault implements Fault {
                 yield Optional.of("an empty directory");
             }
         };
+    }
+
+    private Optional<String> flipStore(Path store) throws IOException {
+        Optional<String> inBlob = random.nextBoolean() ? DataFiles.flipOne(store, ".blob", random) : Optional.empty();
+        return inBlob.isPresent() ? inBlob : DataFiles.flipOne(store, ".sst", random);
     }
 
     private Optional<String> flipSegment(Path data) throws IOException {
