@@ -55,12 +55,13 @@ final class ApplyCost {
                         any -> Optional.empty(),
                         TimeSource.system(),
                         new ShardMetrics(new MetricRegistry()))) {
-            new ApplyCost(machine).simulate(run);
+            new ApplyCost(machine).simulate(run, store);
         }
     }
 
-    private void simulate(Run run) {
+    private void simulate(Run run, RocksStore store) {
         apply(Entries.policy());
+        store.enableBlobs();
         long started = System.nanoTime();
         List<Double> days = new ArrayList<>();
         while (days.size() < DAYS && (days.size() < STEADY_DAY || secondsSince(started) < SECONDS_MAX)) {

@@ -38,6 +38,7 @@ final class DrivenShard {
     private static final double SNAPSHOT_BYTES_PER_DISTANCE = 32 << 20;
 
     private final GroupLog log;
+    private final RocksStore store;
     private final ShardMachine machine;
     private final long snapshotEntries;
     private Path snapshot;
@@ -46,6 +47,7 @@ final class DrivenShard {
 
     DrivenShard(ShardId shard, GroupLog log, RocksStore store, Path directory, long snapshotEntries) {
         this.log = log;
+        this.store = store;
         this.snapshot = directory.resolve("snapshot").resolve("snapshot_0");
         this.snapshotEntries = snapshotEntries;
         this.machine = new ShardMachine(
@@ -81,6 +83,7 @@ final class DrivenShard {
         ApplyBatch batch = machine.begin();
         records.forEach(record -> batch.apply(record.index(), 1, UnsafeByteOperations.unsafeWrap(record.payload())));
         batch.finish();
+        store.enableBlobs();
         log.committed(log.lastIndex(), 1);
         double distance = snapshotEntries * Math.max(1, snapshotBytes / SNAPSHOT_BYTES_PER_DISTANCE);
         if (log.lastIndex() - snapshotIndex >= distance) {

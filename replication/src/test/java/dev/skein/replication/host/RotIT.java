@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.skein.core.ShardId;
 import dev.skein.proto.admin.v1.NamespaceSpec;
+import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.replication.ReplicaRole;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.jraft.GroupNames;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,7 @@ class RotIT {
     private static final ShardId SHARD = new ShardId("chat", 0);
     private static final ByteString PRODUCER = ByteString.copyFromUtf8("0123456789abcdef");
     private static final int MESSAGES = 40;
+    private static final int CHANNELS = 60;
     private static final String NODE = "ap-a";
 
     @TempDir
@@ -152,6 +155,36 @@ class RotIT {
             eventually("goes on", () -> cluster.holds(NODE, SHARD, MESSAGES + 1));
             cluster.awaitEqualReplicas(SHARD);
         }
+    }
+
+    @Test
+    void aStoreWithACorruptBlobFileIsRebuilt() throws Exception {
+        try (TestCluster cluster = filled(cluster().scrubbing())) {
+            Path store = cluster.directoryOf(NODE).resolve("store");
+            AtomicInteger published = new AtomicInteger(MESSAGES);
+            eventually("a blob file", () -> {
+                cluster.publish(SHARD, toManyChannels(published.getAndAdd(CHANNELS) + 1));
+                cluster.awaitEqualReplicas(SHARD);
+                cluster.node(NODE).replica(SHARD).orElseThrow().snapshot().join();
+                return !files(store, ".blob").isEmpty();
+            });
+            Path blobs = files(store, ".blob").get(0);
+            // The first blob is an entry row, which stays live.
+            flipAt(blobs, 200);
+
+            eventually("found", () -> cluster.node(NODE).scrubbed().found() > 0);
+            eventually("rebuilt", () -> !Files.exists(blobs) && cluster.holds(NODE, SHARD, published.get()));
+            cluster.awaitEqualReplicas(SHARD);
+        }
+    }
+
+    /** Its entry row is large enough for a blob file. */
+    private static PublishSection toManyChannels(long sequence) {
+        PublishSection.Builder all = PublishSection.newBuilder();
+        for (int i = 0; i < CHANNELS; i++) {
+            all.mergeFrom(section("chat:room-" + i, PRODUCER, sequence, "text"));
+        }
+        return all.build();
     }
 
     @Test
