@@ -1,6 +1,10 @@
 package dev.skein.replication.store;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -33,6 +37,8 @@ record BlobFiles(RocksDB db) {
     /** A scrub holds its iterator, which keeps replaced files on disk, for this many bytes. */
     static final long VERIFIED_BYTES = 1 << 20;
 
+    private static final Pattern FAILED_OPEN = Pattern.compile("While open a file for random read: (.+\\.blob): ");
+
     /** @param garbageBytes of the blobs whose keys compactions have dropped */
     record Usage(long files, long bytes, long garbageBytes) {
 
@@ -45,6 +51,12 @@ record BlobFiles(RocksDB db) {
             return garbageBytes > GARBAGE_SHARE_MAX * (bytes + tableBytes)
                     || (files > SMALL_FILES_MAX && liveBytes() < files * SMALL_FILE_BYTES);
         }
+    }
+
+    /** Whether a read failed because its blob file is gone. The Java API has no status code for that. */
+    static boolean isMissing(RocksDBException failure) {
+        Matcher opening = FAILED_OPEN.matcher(String.valueOf(failure.getMessage()));
+        return opening.find() && Files.notExists(Path.of(opening.group(1)));
     }
 
     Usage usage() throws RocksDBException {

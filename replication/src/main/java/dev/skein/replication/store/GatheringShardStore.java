@@ -24,7 +24,7 @@ final class GatheringShardStore implements ShardStore {
     /** But not before there are so many other rows for each head that is not journaled. */
     static final int ROWS_PER_HEAD = 3;
 
-    /** Nor before they have so many bytes for each of a journaled head, which is stored once however often it changed. */
+    /** The same in bytes, for journaled heads. A head is stored once per flush, however often it changed. */
     static final int BYTES_PER_HEAD_BYTE = 8;
 
     private final ShardStore store;

@@ -112,8 +112,7 @@ final class RocksOptions implements AutoCloseable {
                 // The index is written far more than it is read: fewer times over, at the price of room on disk.
                 .setCompactionStyle(CompactionStyle.UNIVERSAL)
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
-                // RocksDB does not read ahead in blob files. Without the kernel's readahead, a scan waits for each
-                // blob.
+                // RocksDB does not read ahead in blob files, so scans need the kernel's readahead.
                 .setAdviseRandomOnOpen(false)
                 .setMaxOpenFiles(OPEN_FILES_MAX)
                 .setTableCacheNumshardbits(CACHE_SHARD_BITS)

@@ -337,13 +337,8 @@ public final class RocksStore implements AutoCloseable {
     static StoreException failure(String what, Exception cause) {
         boolean damaged = cause instanceof RocksDBException rocks
                 && rocks.getStatus() != null
-                && (rocks.getStatus().getCode() == Status.Code.Corruption || isMissingBlobFile(rocks));
+                && (rocks.getStatus().getCode() == Status.Code.Corruption || BlobFiles.isMissing(rocks));
         return new StoreException(what + ": " + cause.getMessage(), damaged, cause);
-    }
-
-    /** RocksDB finds that out at the first read, and its Java status has no code for it. */
-    private static boolean isMissingBlobFile(RocksDBException failure) {
-        return String.valueOf(failure.getMessage()).contains(".blob: No such file");
     }
 
     private int assign(byte[] numberKey) throws RocksDBException {
