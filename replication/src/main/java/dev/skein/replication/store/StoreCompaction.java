@@ -11,9 +11,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Full compactions, which free deleted rows without waiting for more writes. Compacting the table files also shows which
- * blobs are garbage; rewriting the {@link BlobFiles} is a second, more costly step. The caller keeps the database open,
- * and runs one compaction at a time.
+ * Full compactions, which free deleted rows without waiting for more writes. Compacting the table files also shows
+ * which blobs are garbage; rewriting the {@link BlobFiles} is a second, more costly step. The caller keeps the database
+ * open, and runs one compaction at a time.
  */
 final class StoreCompaction {
 

@@ -7,8 +7,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of what expiry must know about blocks of message ids, so that it does not read them. A block may hold a single
- * id, so the summaries are delta encoded, in about four bytes each. Owned by the apply thread.
+ * A queue of what expiry must know about blocks of message ids, so that it does not read them. A block may hold a
+ * single id, so the summaries are delta encoded, in about four bytes each. Owned by the apply thread.
  */
 final class BlockSummaries {
 
