@@ -174,10 +174,11 @@ final class PublishLane {
             retry(each, true, pauseMillis());
         } else if (Refusals.early(reason) && waitsForEarlier(each)) {
             retry(each, false, pauseMillis());
+        } else if (each.maybeProposed() && !Refusals.coversEveryAttempt(reason, each.publish)) {
+            String text = "an earlier attempt may still be stored; the last one was refused: " + error.getText();
+            answer(each, new Refused(Errors.of(Reason.REASON_OUTCOME_UNKNOWN, text)));
         } else {
-            // Said before anybody looked at the publish: an earlier attempt may have been taken all the same.
-            boolean open = reason == Reason.REASON_DISK_FULL && each.maybeProposed();
-            answer(each, open ? new Refused(Errors.of(Reason.REASON_OUTCOME_UNKNOWN, error.getText())) : refused);
+            answer(each, refused);
         }
     }
 

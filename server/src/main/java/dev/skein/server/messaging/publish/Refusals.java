@@ -34,6 +34,25 @@ public final class Refusals {
         return reason == Reason.REASON_SEQUENCE_GAP || reason == Reason.REASON_UNKNOWN_PRODUCER;
     }
 
+    /**
+     * Whether the refusal also holds for a copy of the publish that is still in transit. It does if the producer
+     * sequence is consumed, because the shard then repeats its decision. Any other cause may be gone when the copy
+     * arrives: a gap is filled, a disk is freed, or a channel reaches the expected serial.
+     */
+    static boolean coversEveryAttempt(Reason reason, CheckedPublish publish) {
+        return switch (reason) {
+            case REASON_SEQUENCE_REUSED,
+                    REASON_SEQUENCE_TOO_OLD,
+                    REASON_CONDITION_FAILED,
+                    REASON_MESSAGE_ID_CONFLICT,
+                    REASON_TARGET_NOT_FOUND,
+                    REASON_NOT_AUTHOR,
+                    REASON_VERSION_CONFLICT,
+                    REASON_TOO_MANY_CHANGES -> !publish.section().producer().isEmpty();
+            default -> false;
+        };
+    }
+
     /** Whether the node refused because it doesn't lead, rather than because it is busy. */
     static boolean wrongNode(Reason reason) {
         return notProposed(reason) && reason != Reason.REASON_OVERLOADED;

@@ -32,6 +32,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PublishLaneTest {
 
@@ -47,6 +49,7 @@ class PublishLaneTest {
     private final List<String> answers = new ArrayList<>();
     private final long startMillis = loop.wallMillis();
     private PublishLane lane = lane(List.of());
+    private ByteString producer = PRODUCER;
 
     private PublishLane lane(List<LoopbackShard> shards) {
         LoopbackReplication replication = new LoopbackReplication(SELF, shards);
@@ -238,6 +241,45 @@ class PublishLaneTest {
         assertEquals(List.of("1 OUTCOME_UNKNOWN", "2 DISK_FULL"), answers);
     }
 
+    /** The first attempt is delayed on its link. It applies if the gap is filled before it arrives. */
+    @Test
+    void aGapIsAnUnknownOutcomeWhileAnEarlierAttemptMayArrive() {
+        submit(5);
+        gossip.leader = NEW;
+        tickUntil(100);
+        wire.refuse(5, Reason.REASON_SEQUENCE_GAP);
+        assertEquals(List.of("5@old", "5@new"), wire.sent);
+        assertEquals(List.of("5 OUTCOME_UNKNOWN"), answers);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, UNKNOWN_PRODUCER, OUTCOME_UNKNOWN",
+        "true, WRONG_EPOCH, OUTCOME_UNKNOWN",
+        "true, UNKNOWN_NAMESPACE, OUTCOME_UNKNOWN",
+        "true, SEQUENCE_REUSED, SEQUENCE_REUSED",
+        "true, SEQUENCE_TOO_OLD, SEQUENCE_TOO_OLD",
+        "true, CONDITION_FAILED, CONDITION_FAILED",
+        "true, MESSAGE_ID_CONFLICT, MESSAGE_ID_CONFLICT",
+        "true, TARGET_NOT_FOUND, TARGET_NOT_FOUND",
+        "true, NOT_AUTHOR, NOT_AUTHOR",
+        "true, VERSION_CONFLICT, VERSION_CONFLICT",
+        "true, TOO_MANY_CHANGES, TOO_MANY_CHANGES",
+        "false, CONDITION_FAILED, OUTCOME_UNKNOWN",
+        "false, TARGET_NOT_FOUND, OUTCOME_UNKNOWN"
+    })
+    void afterAnUnknownAttemptOnlyARefusalThatConsumedTheSequenceIsAFailure(
+            boolean withProducer, String refusal, String expected) {
+        producer = withProducer ? PRODUCER : ByteString.EMPTY;
+        submit(1);
+        wire.refuse(1, Reason.REASON_OUTCOME_UNKNOWN);
+        loop.advance(300);
+        wire.refuse(1, Reason.valueOf("REASON_" + refusal));
+        submit(2);
+        wire.refuse(2, Reason.valueOf("REASON_" + refusal));
+        assertEquals(List.of("1 " + expected, "2 " + refusal), answers);
+    }
+
     @Test
     void repeatsWhatIsNotRepeatableWhenNothingWasProposed() {
         submit(1, false, 5_000);
@@ -360,10 +402,10 @@ class PublishLaneTest {
                 new PendingPublish(publish, loop.nanoTime(), outcome -> answers.add(sequence + " " + word(outcome))));
     }
 
-    private static SectionView section(long sequence) {
+    private SectionView section(long sequence) {
         try {
             return SectionView.of(PublishSection.newBuilder()
-                    .setProducer(PRODUCER)
+                    .setProducer(producer)
                     .setFirstSequence(sequence)
                     .addChannels(SectionChannel.newBuilder()
                             .setChannel("default:room")
