@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,12 +68,8 @@ class HelmClusterSystemTest {
                 "POST",
                 "/apis/storage.k8s.io/v1/storageclasses",
                 "{metadata: {name: growing}, provisioner: test, allowVolumeExpansion: true}");
-        for (String region : REGIONS) {
-            host.shell(Release.render(host, region, "").certificateCommands()).succeeded();
-        }
-        host.shell("kubectl create secret generic skein-root-key --from-literal root.key=root."
-                        + "0123456789abcdef".repeat(4)
-                        + " && kubectl create secret tls web --cert tls/gateway-eu.pem --key tls/gateway-eu-key.pem")
+        Release.createSecrets(host, REGIONS);
+        host.shell("kubectl create secret tls web --cert tls/gateway-eu.pem --key tls/gateway-eu-key.pem")
                 .succeeded();
         Files.writeString(directory.resolve("values.yaml"), VALUES);
         for (var release : Map.of(
@@ -89,7 +84,7 @@ class HelmClusterSystemTest {
                             "--set=region=" + release.getKey() + "," + release.getValue())
                     .succeeded();
         }
-        awaitStorage(3);
+        kubelet.awaitStorage(3);
     }
 
     @AfterAll
@@ -183,7 +178,7 @@ class HelmClusterSystemTest {
     @Test
     @Order(5)
     void whileOneVoterIsDownNoOtherIsEvictedOrUpdatedAndThenTheyTakeTurns() throws IOException {
-        awaitStorage(3);
+        kubelet.awaitStorage(3);
         List<Pod> before = REGIONS.stream()
                 .map(region -> kubelet.pod("skein-" + region + "-0"))
                 .toList();
@@ -199,7 +194,7 @@ class HelmClusterSystemTest {
         kubelet.held.clear();
 
         before.forEach(pod -> assertEquals(0, pod.running().exitCode(), pod.running()::output));
-        awaitStorage(3);
+        kubelet.awaitStorage(3);
         assertEquals(1, kubelet.downMax.get());
     }
 
@@ -221,7 +216,7 @@ class HelmClusterSystemTest {
                 others.stream().allMatch(pod -> pod.running().process().isAlive())));
         assertTrue(others.stream().anyMatch(pod -> pod.passes("readinessProbe")));
         others.forEach(pod -> assertEquals(0, pod.running().exitCode()));
-        awaitStorage(3);
+        kubelet.awaitStorage(3);
     }
 
     @Test
@@ -229,7 +224,7 @@ class HelmClusterSystemTest {
     void aRegionGrowsAndSoDoItsVolumes() throws IOException {
         Pod first = kubelet.pod("skein-us-0");
         upgrade("us", "storage.replicas=2,storage.volume.size=1500Mi").succeeded();
-        awaitStorage(4);
+        kubelet.awaitStorage(4);
         eventually(() -> assertEquals(
                 List.of("1Gi", "1Gi", "1500Mi", "1500Mi"),
                 elements(api.get("persistentvolumeclaims").get("items")).stream()
@@ -246,7 +241,7 @@ class HelmClusterSystemTest {
         upgrade("us", "storage.config.misspelt=1").succeeded();
         awaitOutput("skein-us-1", "misspelt");
         host.start("helm", "rollback", "us").succeeded();
-        awaitStorage(4);
+        kubelet.awaitStorage(4);
         assertEquals(first, kubelet.pod("skein-us-0"));
     }
 
@@ -266,7 +261,7 @@ class HelmClusterSystemTest {
         skein("remove skein-us-1");
 
         eventually(() -> upgrade("us", "storage.replicas=1").succeeded());
-        awaitStorage(3);
+        kubelet.awaitStorage(3);
         eventually(() -> skein("status --check"));
         assertTrue(skein("history greetings").contains("through the gateway"));
     }
@@ -301,18 +296,6 @@ class HelmClusterSystemTest {
                 .succeeded();
         eventually(() -> kubelet.pod(name));
         return kubelet.pod(name).running().succeeded();
-    }
-
-    private static void awaitStorage(int pods) {
-        eventually(() -> {
-            List<JsonNode> all = elements(api.get("pods?labelSelector=app.kubernetes.io/component%3Dstorage")
-                    .get("items"));
-            assertEquals(pods, all.size());
-            all.forEach(pod -> assertTrue(Kubelet.isReady(pod), () -> kubelet.pod(
-                            pod.at("/metadata/name").asText())
-                    .running()
-                    .output()));
-        });
     }
 
     private static void awaitOutput(String pod, String text) {

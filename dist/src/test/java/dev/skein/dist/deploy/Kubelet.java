@@ -1,6 +1,9 @@
 package dev.skein.dist.deploy;
 
 import static dev.skein.dist.deploy.DeployFiles.elements;
+import static dev.skein.dist.deploy.Slowly.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.MoreExecutors;
@@ -58,7 +61,19 @@ final class Kubelet implements AutoCloseable {
                 .toList();
     }
 
-    static boolean isReady(JsonNode pod) {
+    /** Waits until there are this many storage pods, and all are ready. */
+    void awaitStorage(int count) {
+        eventually(() -> {
+            List<JsonNode> all = elements(api.get("pods?labelSelector=app.kubernetes.io/component%3Dstorage")
+                    .get("items"));
+            assertEquals(count, all.size());
+            all.forEach(pod -> assertTrue(
+                    isReady(pod),
+                    () -> pod(pod.at("/metadata/name").asText()).running().output()));
+        });
+    }
+
+    private static boolean isReady(JsonNode pod) {
         return !pod.get("metadata").has("deletionTimestamp")
                 && elements(pod.at("/status/conditions")).stream()
                         .anyMatch(condition -> condition.get("type").asText().equals("Ready")

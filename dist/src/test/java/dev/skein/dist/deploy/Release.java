@@ -35,6 +35,16 @@ record Release(List<JsonNode> resources, String certificateCommands) {
                 find(resources, "Notes", "notes").orElseThrow().get("commands").asText());
     }
 
+    /** Creates the certificates as the chart's notes say, and the root key. */
+    static void createSecrets(Host host, List<String> regions) throws IOException {
+        for (String region : regions) {
+            host.shell(render(host, region, "").certificateCommands()).succeeded();
+        }
+        host.shell("kubectl create secret generic skein-root-key --from-literal root.key=root."
+                        + "0123456789abcdef".repeat(4))
+                .succeeded();
+    }
+
     static Host.Running template(Host host, String region, String values, String... options) throws IOException {
         Path chart = host.directory().resolve("chart");
         if (!Files.exists(chart)) {
