@@ -34,6 +34,9 @@ public final class RaftThreads implements Executor {
 
     private static final RaftThreads HEARTBEATS = new RaftThreads("raft-heartbeat", 1);
 
+    /** More than the processors, because a candidate syncs its vote on one of them. */
+    private static final RaftThreads RESPONSES = new RaftThreads("raft-response", 8);
+
     private static final ThreadLocal<@Nullable Executor> DIVERTED = new ThreadLocal<>();
 
     private final String name;
@@ -58,6 +61,11 @@ public final class RaftThreads implements Executor {
     /** Those that send heartbeats, which must not queue behind anything: one, and more while some wait for a group's lock. */
     public static RaftThreads heartbeats() {
         return HEARTBEATS;
+    }
+
+    /** Those for responses to votes, reads and snapshots, so that elections do not delay other groups' steps. */
+    public static RaftThreads responses() {
+        return RESPONSES;
     }
 
     /** Queues a step of one group: on the {@link #shared} threads, unless the caller is inside {@link #divert}. */

@@ -59,8 +59,9 @@
  *   <li>{@code LeaderSleep} and {@code FollowerSleep} replace the heartbeats of idle groups by one beat per stream.
  *       Assumes: a leader sends a periodic heartbeat only after the last response; listeners learn of every destroyed
  *       replicator. Guard: {@code SleepIT}.
- *   <li>{@code JRaftFields} advances two private timestamps for each beat, and ends each replica's read scanner.
- *       Assumes: the fields keep their names and their clock. Guard: {@code SleepIT}.
+ *   <li>{@code JRaftFields} advances two private timestamps for each beat, ends each replica's read scanner, and
+ *       replaces its pool for responses. Assumes: the fields keep their names and their clock; JRaft reads the pool's
+ *       field for each request. Guard: {@code SleepIT}.
  *   <li>{@code LoopSteps} runs small proposals, appends, reads and responses on event loops. Assumes: JRaft syncs under
  *       its lock only for a new term or vote, and reorders responses. Guard: {@code LoopStepsTest}, {@code BrokenDiskIT}.
  *   <li>{@code GroupThreads} runs callbacks on the same threads. Assumes: JRaft only submits tasks to a group's pool.

@@ -14,6 +14,8 @@
  *       group locks.
  *   <li>{@code raft-election-timer, raft-heartbeat*} (2, 2): timers and heartbeats of all groups. Blocks on group
  *       locks.
+ *   <li>{@code raft-response-*} (up to 8, more while blocked): responses to votes, reads and snapshots. Blocks on disk,
+ *       group locks.
  *   <li>{@code JRaft-*} (on demand): JRaft's closures. Blocks on nothing.
  *   <li>{@code NODE-link-{timer,control,install,disk}} (up to 1, 4, 4, 2): pings; votes; snapshots; entry fetches.
  *       Blocks on disk.

@@ -93,7 +93,7 @@ public record JRaftRuntime(
         options.setRpcDefaultTimeout(2_000);
         // Covers loading a long history. A broken link ends the call sooner, and a copy resumes where it stopped.
         options.setRpcInstallSnapshotTimeout((int) TimeUnit.HOURS.toMillis(1));
-        // The transport has its own threads; JRaft divides this by three for its core threads.
+        // GroupNode replaces this pool. JRaft divides the size by three for its core threads.
         options.setRpcProcessorThreadPoolSize(3);
         return options;
     }

@@ -99,6 +99,7 @@ public final class GroupNode extends NodeImpl {
     public boolean init(NodeOptions options) {
         boolean started = super.init(options);
         JRaftFields.stopReadScanner(this);
+        JRaftFields.replaceResponsePool(this, GroupThreads.newResponsePool());
         readLock.lock();
         try {
             last = sight();

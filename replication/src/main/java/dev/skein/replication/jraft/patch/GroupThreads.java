@@ -1,9 +1,11 @@
 package dev.skein.replication.jraft.patch;
 
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
+import com.google.common.util.concurrent.MoreExecutors;
 import dev.skein.jraft.threads.RaftThreads;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 public final class GroupThreads {
 
     private static final Set<String> SERVED = ConcurrentHashMap.newKeySet();
-    private static final Pool POOL = new Pool();
+    private static final Pool POOL = new Pool(RaftThreads::step);
 
     private GroupThreads() {}
 
@@ -31,16 +33,24 @@ public final class GroupThreads {
         ThreadPoolsFactory.runInThread(group, task);
     }
 
-    /** What JRaft's registry takes. It has no thread of its own. */
+    /** A pool for one replica that handles its responses one at a time, on threads that all replicas share. */
+    static ThreadPoolExecutor newResponsePool() {
+        return new Pool(MoreExecutors.newSequentialExecutor(RaftThreads.responses()));
+    }
+
+    /** The type that JRaft takes. It has no thread of its own. */
     private static final class Pool extends ThreadPoolExecutor {
 
-        Pool() {
+        private final Executor threads;
+
+        Pool(Executor threads) {
             super(0, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(1));
+            this.threads = threads;
         }
 
         @Override
         public void execute(Runnable task) {
-            RaftThreads.step(task);
+            threads.execute(task);
         }
     }
 }

@@ -4,10 +4,12 @@ import com.alipay.sofa.jraft.ReadOnlyService;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
 import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.util.ThreadId;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The private fields of JRaft that this project uses. If one is missing, no replica starts. Thread-safe. */
@@ -18,6 +20,8 @@ public final class JRaftFields {
     private static final VarHandle READS = field(NodeImpl.class, "readOnlyService", ReadOnlyService.class);
     private static final VarHandle SCANNER =
             field(ReadOnlyServiceImpl.class, "scheduledExecutorService", ScheduledExecutorService.class);
+    private static final VarHandle RESPONSES =
+            field(AbstractClientService.class, "rpcExecutor", ThreadPoolExecutor.class);
 
     private JRaftFields() {}
 
@@ -38,6 +42,19 @@ public final class JRaftFields {
     static void stopReadScanner(NodeImpl node) {
         if (READS.get(node) instanceof ReadOnlyServiceImpl reads) {
             ((ScheduledExecutorService) SCANNER.get(reads)).shutdown();
+        }
+    }
+
+    /**
+     * Replaces the pool that JRaft creates for each replica's responses. That pool keeps a thread from the replica's
+     * first election on, and a queue of 10,000 slots.
+     */
+    static void replaceResponsePool(NodeImpl node, ThreadPoolExecutor pool) {
+        if (node.getRpcService() instanceof AbstractClientService client
+                && RESPONSES.getAndSet(client, pool) instanceof ThreadPoolExecutor own) {
+            // Not shut down, because a request may already have named it.
+            own.setKeepAliveTime(1, TimeUnit.SECONDS);
+            own.allowCoreThreadTimeOut(true);
         }
     }
 

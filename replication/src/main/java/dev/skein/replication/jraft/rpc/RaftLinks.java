@@ -119,6 +119,7 @@ public final class RaftLinks implements AutoCloseable {
     private static void relieve() {
         RaftThreads.shared().relieve();
         RaftThreads.heartbeats().relieve();
+        RaftThreads.responses().relieve();
     }
 
     /** Ends all links. The Raft nodes must have been shut down. */

@@ -72,8 +72,8 @@ class SleepIT {
             awaitBeats(10);
             return sent("bytes") - bytes < 20 * (sent("frames") - frames);
         });
-        eventually("no scanner", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().startsWith("ReadOnlyService")));
+        eventually("no thread of a single replica", () -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().matches("(ReadOnlyService|JRaft-RPC-Processor).*")));
     }
 
     @Test
