@@ -34,7 +34,7 @@ public final class RaftThreads implements Executor {
 
     private static final RaftThreads HEARTBEATS = new RaftThreads("raft-heartbeat", 1);
 
-    /** More than the processors, because a candidate syncs its vote on one of them. */
+    /** Sized for the disk and not by the processors, because a candidate syncs its vote on one of them. */
     private static final RaftThreads RESPONSES = new RaftThreads("raft-response", 8);
 
     private static final ThreadLocal<@Nullable Executor> DIVERTED = new ThreadLocal<>();
