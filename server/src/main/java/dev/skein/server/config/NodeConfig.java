@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param snapshotEntries entries applied after which a shard takes a snapshot
  * @param snapshotBytes bytes applied after which a shard takes a snapshot
  * @param logSegmentBytes size of the node log's files
+ * @param auditLogBytes how much of the audit log it keeps
  * @param disk when its disk counts as sick
  * @param scrub how it looks for rot
  * @param catchUpBytesPerSecond limit on what it copies from other nodes to catch up
@@ -48,6 +49,7 @@ public record NodeConfig(
         long snapshotEntries,
         long snapshotBytes,
         long logSegmentBytes,
+        long auditLogBytes,
         DiskRules disk,
         ScrubConfig scrub,
         long catchUpBytesPerSecond,

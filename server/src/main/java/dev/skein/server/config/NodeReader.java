@@ -47,6 +47,7 @@ final class NodeReader {
                 section.get(Options.SNAPSHOT_ENTRIES),
                 section.get(Options.SNAPSHOT_BYTES),
                 section.get(Options.LOG_SEGMENT_BYTES),
+                section.get(Options.AUDIT_LOG_BYTES),
                 disk(section),
                 new ScrubConfig(section.get(Options.SCRUB_RATE), section.get(Options.SCRUB_PAUSE)),
                 section.get(Options.CATCH_UP_RATE),

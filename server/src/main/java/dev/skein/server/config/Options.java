@@ -331,6 +331,9 @@ final class Options {
             .details("Applied bytes after which a shard takes a snapshot. Higher and lower: as for entries.");
     static final Option<Long> LOG_SEGMENT_BYTES = NODE.size("logSegmentBytes", 64L << 20, 4 << 20, 1L << 30)
             .help("Size of the log's files. Higher: space is freed later. Lower: more files.");
+    static final Option<Long> AUDIT_LOG_BYTES = NODE.size("auditLogBytes", 64L << 20, 256 << 10, 1L << 30)
+            .help("How much of the audit log it keeps. Higher: older records, and a search that reads more.")
+            .details("Each action takes about 650 bytes. Use the same value on all storage nodes.");
     static final Option<Duration> DISK_STALL =
             NODE.duration("diskStall", DiskRules.STANDARD.stallAfter(), ofMillis(100), ofSeconds(10))
             .help("After a write or fsync this slow, the node gives up its leaderships. Higher: longer stalls.")

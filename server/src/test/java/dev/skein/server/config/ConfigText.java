@@ -109,6 +109,7 @@ final class ConfigText {
               snapshotEntries: 1000
               snapshotBytes: 1GiB
               logSegmentBytes: 8MiB
+              auditLogBytes: 128MiB
               diskStall: 2s
               diskStallEnd: 1m
               diskFreeMin: 1GB

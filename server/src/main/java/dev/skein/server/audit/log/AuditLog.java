@@ -18,6 +18,7 @@ import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
 import dev.skein.server.audit.Audit;
+import dev.skein.server.config.NodeConfig;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.PeerErrors;
 import dev.skein.server.peer.Reply;
@@ -68,10 +69,11 @@ public final class AuditLog implements Audit, AutoCloseable {
 
     public AuditLog(NodeContext context, Replication replication, PeerCalls peers) {
         this.self = context.id();
-        this.gateway = context.config().node().isGateway();
+        NodeConfig node = context.config().node();
+        this.gateway = node.isGateway();
         this.time = context.time();
         this.replication = replication;
-        this.local = new LocalCopy(context.config().node().dataDirectory().resolve("audit"), self, time);
+        this.local = new LocalCopy(node.dataDirectory().resolve("audit"), node.auditLogBytes(), self, time);
         this.copies = new PeerCopies(local, peers, this::otherNodes);
         this.recorded = context.metrics().meter("audit.actions");
         this.unrecorded = context.metrics().meter("audit.entries_unconfirmed");

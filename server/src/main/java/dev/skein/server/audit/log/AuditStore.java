@@ -20,30 +20,36 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A node's copy of the audit log: the entries of all nodes, in order of arrival, in a bounded number of files. Memory
- * holds only a summary of each file. Owned by the audit thread.
+ * A node's copy of the audit log: the entries of all nodes, in order of arrival, in files of a bounded total size.
+ * Memory holds only a summary of each file. Owned by the audit thread.
  *
  * <p>A file is named {@code NUMBER-DROPPED.log}. DROPPED is the time up to which entries had been dropped when it was
  * created. Entries up to that time are not taken back, or nodes would pass their oldest ones around for ever.
  */
 final class AuditStore {
 
-    static final int SEGMENT_BYTES = 1 << 20;
-    static final int SEGMENTS_MAX = 64;
+    /** A file is read whole. */
+    private static final int SEGMENT_BYTES_MAX = 1 << 20;
+
+    /** A small log has smaller files, so that it loses little with each one that is dropped. */
+    private static final int SEGMENTS_MIN = 64;
+
     private static final int SYNC_BYTES_MAX = 256 << 10;
     private static final Pattern NAME = Pattern.compile("(\\d{10})-(\\d{1,18})\\.log");
 
     private final Path directory;
-    private final int segmentBytes;
+    private final long bytesMax;
+    private final long segmentBytes;
     private final TimeSource time;
     private final Deque<AuditSegment> segments = new ArrayDeque<>();
     private long lastNumber;
     private long droppedThroughMs;
 
     /** Opens the directory, which is created if it is missing. */
-    AuditStore(Path directory, int segmentBytes, TimeSource time) throws IOException {
+    AuditStore(Path directory, long bytesMax, TimeSource time) throws IOException {
         this.directory = Directories.create(directory);
-        this.segmentBytes = segmentBytes;
+        this.bytesMax = bytesMax;
+        this.segmentBytes = Math.min(SEGMENT_BYTES_MAX, bytesMax / SEGMENTS_MIN);
         this.time = time;
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.sorted().toList()) {
@@ -72,11 +78,9 @@ final class AuditStore {
         if (added.isEmpty()) {
             return;
         }
-        if (segments.isEmpty() || segments.getLast().bytes() >= segmentBytes) {
-            roll();
-        }
+        int obsolete = segments.isEmpty() || segments.getLast().bytes() >= segmentBytes ? roll() : 0;
         segments.getLast().append(added);
-        while (segments.size() > SEGMENTS_MAX) {
+        for (int i = 0; i < obsolete; i++) {
             segments.getFirst().delete();
             segments.removeFirst();
         }
@@ -123,13 +127,18 @@ final class AuditStore {
         return search.page().setDroppedThroughMs(droppedThroughMs).build();
     }
 
-    private void roll() {
-        if (segments.size() >= SEGMENTS_MAX) {
+    /** Begins a file. Returns how many of the oldest files to delete once it is durable. */
+    private int roll() {
+        long excess = segments.stream().mapToLong(AuditSegment::bytes).sum() + segmentBytes - bytesMax;
+        int obsolete = 0;
+        for (Iterator<AuditSegment> oldestFirst = segments.iterator(); excess > 0; obsolete++) {
+            AuditSegment segment = oldestFirst.next();
+            excess -= segment.bytes();
             // One node's wrong clock must not make this node refuse all entries up to a future time.
-            long newestDropped = Math.min(segments.getFirst().newestMs(), time.wallMillis());
-            droppedThroughMs = Math.max(droppedThroughMs, newestDropped);
+            droppedThroughMs = Math.max(droppedThroughMs, Math.min(segment.newestMs(), time.wallMillis()));
         }
         String name = String.format(Locale.ROOT, "%010d-%d.log", ++lastNumber, droppedThroughMs);
         segments.addLast(new AuditSegment(directory.resolve(name)));
+        return obsolete;
     }
 }

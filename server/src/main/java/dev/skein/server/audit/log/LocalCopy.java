@@ -36,6 +36,7 @@ final class LocalCopy implements AutoCloseable {
     private record Write(List<AuditEntry> entries, CompletableFuture<Void> durable) {}
 
     private final Path directory;
+    private final long bytesMax;
     private final TimeSource time;
     private final ExecutorService thread;
     private final BlockingQueue<Write> writes = new ArrayBlockingQueue<>(WAITING_MAX);
@@ -44,8 +45,9 @@ final class LocalCopy implements AutoCloseable {
     private @Nullable AuditStore store;
     private boolean failing;
 
-    LocalCopy(Path directory, NodeId self, TimeSource time) {
+    LocalCopy(Path directory, long bytesMax, NodeId self, TimeSource time) {
         this.directory = directory;
+        this.bytesMax = bytesMax;
         this.time = time;
         this.thread = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
             Thread named = new Thread(task, "skein-audit-" + self);
@@ -147,7 +149,7 @@ final class LocalCopy implements AutoCloseable {
 
     private AuditStore store() throws IOException {
         if (store == null) {
-            store = new AuditStore(directory, AuditStore.SEGMENT_BYTES, time);
+            store = new AuditStore(directory, bytesMax, time);
         }
         return store;
     }

@@ -27,16 +27,21 @@ class AuditStoreTest {
 
     private static final long ORIGIN = 7;
 
+    /** Gives each write a file of its own. */
+    private static final long SMALL = 1_280;
+
+    private static final long LARGE = 64 << 20;
+
     @TempDir
     private Path directory;
 
     @Test
     void anOutcomeReplacesTheBeginningInEitherOrder() throws IOException {
-        AuditStore store = open("a", 1);
+        AuditStore store = open("a", SMALL);
         store.add(List.of(entry(1, "a1", 10, ""), entry(4, "a2", 20, "done")));
         store.add(List.of(entry(2, "a1", 10, "done"), entry(3, "a2", 20, ""), entry(5, "a3", 30, "")));
 
-        assertEquals(List.of("a3 ", "a2 done", "a1 done"), all(open("a", 1), 100));
+        assertEquals(List.of("a3 ", "a2 done", "a1 done"), all(open("a", SMALL), 100));
     }
 
     @Test
@@ -48,7 +53,7 @@ class AuditStoreTest {
         List<String> expected =
                 IntStream.range(0, 30).mapToObj(i -> "a" + (39 - i) + " done").toList();
         Collections.shuffle(entries, new Random(1));
-        AuditStore store = open("a", 1);
+        AuditStore store = open("a", SMALL);
         for (int i = 0; i < entries.size(); i += 3) {
             store.add(entries.subList(i, i + 3));
         }
@@ -59,43 +64,54 @@ class AuditStoreTest {
 
     @Test
     void aCorruptEntryAndATornTailAreSkippedAndFetchedAgain() throws IOException {
-        List<AuditEntry> entries = LongStream.rangeClosed(1, 5)
-                .mapToObj(i -> entry(i, "a" + i, i, "done"))
-                .toList();
-        AuditStore healthy = open("healthy", AuditStore.SEGMENT_BYTES);
+        List<AuditEntry> entries = entries(1, 5);
+        AuditStore healthy = open("healthy", LARGE);
         healthy.add(entries);
-        open("damaged", AuditStore.SEGMENT_BYTES).add(entries);
+        open("damaged", LARGE).add(entries);
         Path file = files("damaged").get(0);
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 2] ^= 1;
         Files.write(file, Arrays.copyOf(bytes, bytes.length - 3));
 
-        AuditStore damaged = open("damaged", AuditStore.SEGMENT_BYTES);
+        AuditStore damaged = open("damaged", LARGE);
         assertEquals(List.of("a4 done", "a2 done", "a1 done"), all(damaged, 100));
         damaged.add(healthy.missingFrom(damaged.holdings()).getEntriesList());
 
-        assertEquals(all(healthy, 100), all(open("damaged", AuditStore.SEGMENT_BYTES), 100));
+        assertEquals(all(healthy, 100), all(open("damaged", LARGE), 100));
     }
 
     @Test
     void theLogIsBoundedAndDoesNotTakeDroppedEntriesBack() throws IOException {
-        AuditStore small = open("small", 1);
-        AuditStore large = open("large", AuditStore.SEGMENT_BYTES);
-        List<AuditEntry> entries = LongStream.rangeClosed(1, AuditStore.SEGMENTS_MAX + 6)
-                .mapToObj(i -> entry(i, "a" + i, i, "done"))
-                .toList();
+        AuditStore small = open("small", SMALL);
+        AuditStore large = open("large", LARGE);
+        List<AuditEntry> entries = entries(10, 99);
         large.add(entries);
         for (AuditEntry entry : entries) {
             small.add(List.of(entry, entry));
         }
 
-        AuditStore reopened = open("small", 1);
-        assertEquals(AuditStore.SEGMENTS_MAX, files("small").size());
-        assertEquals(
-                6,
-                reopened.read(new AuditSearch(ReadAuditRequest.getDefaultInstance()))
-                        .getDroppedThroughMs());
+        AuditStore reopened = open("small", SMALL);
+        assertFull("small", SMALL);
+        assertEquals(99 - all(reopened, 100).size(), droppedThroughMs(reopened));
         assertEquals(List.of(), large.missingFrom(reopened.holdings()).getEntriesList());
+    }
+
+    @Test
+    void aHigherLimitDropsNothingAndALowerOneAppliesWithTheNextFile() throws IOException {
+        AuditStore store = open("a", SMALL);
+        for (AuditEntry entry : entries(10, 97)) {
+            store.add(List.of(entry));
+        }
+        int kept = all(store, 100).size();
+
+        store = open("a", 2 * SMALL);
+        store.add(entries(98, 98));
+        assertEquals(kept + 1, all(store, 100).size());
+
+        store = open("a", SMALL / 2);
+        store.add(entries(99, 99));
+        assertFull("a", SMALL / 2);
+        assertEquals(99 - all(store, 100).size(), droppedThroughMs(open("a", SMALL)));
     }
 
     @Test
@@ -108,8 +124,26 @@ class AuditStoreTest {
                 .startsWith("page_token: "));
     }
 
-    private AuditStore open(String name, int segmentBytes) throws IOException {
-        return new AuditStore(directory.resolve(name), segmentBytes, TimeSource.system());
+    private AuditStore open(String name, long bytesMax) throws IOException {
+        return new AuditStore(directory.resolve(name), bytesMax, TimeSource.system());
+    }
+
+    /** The files take the limit, give or take two entries. */
+    private void assertFull(String name, long bytesMax) throws IOException {
+        long bytes =
+                files(name).stream().mapToLong(file -> file.toFile().length()).sum();
+        assertEquals((double) bytesMax, (double) bytes, 64);
+    }
+
+    private static long droppedThroughMs(AuditStore store) throws IOException {
+        return store.read(new AuditSearch(ReadAuditRequest.getDefaultInstance()))
+                .getDroppedThroughMs();
+    }
+
+    private static List<AuditEntry> entries(long first, long last) {
+        return LongStream.rangeClosed(first, last)
+                .mapToObj(i -> entry(i, "a" + i, i, "done"))
+                .toList();
     }
 
     private List<Path> files(String name) throws IOException {
