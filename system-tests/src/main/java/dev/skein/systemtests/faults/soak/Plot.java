@@ -1,6 +1,7 @@
 package dev.skein.systemtests.faults.soak;
 
 import com.google.common.math.Quantiles;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +30,11 @@ record Plot(String title, double noise, List<Sample> samples) {
 
     Plot(String title, double noise) {
         this(title, noise, new ArrayList<>());
+    }
+
+    /** Whether a run is long enough for a trend. */
+    static boolean isJudged(Duration run) {
+        return run.toSeconds() / 60.0 > WARM_UP_MINUTES + JUDGED_MINUTES_MIN;
     }
 
     /** The trend that is nearest to its limit, or farthest beyond it; empty if the run was too short. */

@@ -15,8 +15,8 @@ final class Resources {
     private final Plot descriptors = new Plot("open descriptors", 10);
     private final Plot threads = new Plot("threads", 5);
 
-    /** A log segment and a write buffer of RocksDB come and go. */
-    private final Plot disk = new Plot("disk, MiB", 12);
+    /** A log segment comes and goes. */
+    private final Plot disk = new Plot("disk, MiB", 4);
 
     private final Plot p99 = new Plot("publish p99, ms", 20);
 

@@ -63,7 +63,10 @@ final class SoakCluster implements AutoCloseable {
                 "webhooks",
                 Map.of("allow", List.of("http://127.0.0.1:*/soak")),
                 "logSegmentBytes",
-                "4MiB");
+                "4MiB",
+                // Small enough to be full, and to drop files throughout the run.
+                "auditLogBytes",
+                "256KiB");
         NamespacePlan chat = new NamespacePlan(
                 NAMESPACE,
                 plan.shards(),

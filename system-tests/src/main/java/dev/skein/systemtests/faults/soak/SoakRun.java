@@ -60,6 +60,9 @@ public final class SoakRun {
             cluster.awaitHealthy();
             try (Backends backends = new Backends(cluster, ledger, findings);
                     Browsers browsers = new Browsers(built, cluster, ledger, findings)) {
+                if (Plot.isJudged(plan.duration())) {
+                    PastDeletions.make(cluster.operator, plan.shards(), progress);
+                }
                 List<String> channels =
                         chat.rooms().stream().map(Conversation::channel).toList();
                 List<Chatter> chatters = new ArrayList<>();
