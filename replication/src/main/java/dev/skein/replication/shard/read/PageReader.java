@@ -105,7 +105,7 @@ final class PageReader {
         RunCursor runs = RunCursor.up(view, head, next);
         while (next <= last && !page.hasCostEnough()) {
             Run run = runs.next();
-            LongFunction<PlacedMessage> messages = entries.messages(channel, run, page::lookedThrough);
+            LongFunction<PlacedMessage> messages = entries.messagesInPassing(channel, run, page::lookedThrough);
             for (; next <= Math.min(last, run.lastSerial()); next++) {
                 if (!page.take(messages.apply(next))) {
                     return next;

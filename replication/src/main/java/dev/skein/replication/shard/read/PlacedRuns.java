@@ -13,12 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /** Reads a run's messages by their offsets, without the rest of their entry. */
 final class PlacedRuns {
 
     /** Two tags, a length, the producer and the longest sequence. */
     private static final int PRODUCER_FIELDS_BYTES = 3 + Keys.PRODUCER_BYTES + 10;
+
+    /** A slice takes four system calls. Each touches a page, and takes about as long as copying one. */
+    private static final int SLICE_OVERHEAD_BYTES = 4 * 4_096;
 
     private PlacedRuns() {}
 
@@ -27,16 +31,23 @@ final class PlacedRuns {
         return run.bytes() + 2L * BlockChecksums.BLOCK_BYTES * run.slices().size();
     }
 
+    /** How many bytes of a whole entry can be read in the time that {@link #read} takes, about. */
+    static long effort(Run run) {
+        return run.bytes() + (long) SLICE_OVERHEAD_BYTES * run.slices().size();
+    }
+
     /**
-     * The messages in serial order. Empty if the whole entry should be read: because the run is a large part of it, or
-     * because anything is wrong, which that read then reports or repairs.
+     * The messages in serial order. Empty if the whole entry should be read: because the run is a large part of it,
+     * because the caller prefers that, or because anything is wrong, which that read then reports or repairs.
+     *
+     * @param prefersWhole is given the entry's size
      */
-    static Optional<List<PlacedMessage>> read(EntrySource log, Run run) {
+    static Optional<List<PlacedMessage>> read(EntrySource log, Run run, IntPredicate prefersWhole) {
         if (run.slices().isEmpty() || run.slices().stream().anyMatch(slice -> slice.place() == null)) {
             return Optional.empty();
         }
         return log.open(run.index())
-                .filter(entry -> cost(run) + 3 * run.bytes() <= entry.size())
+                .filter(entry -> cost(run) + 3 * run.bytes() <= entry.size() && !prefersWhole.test(entry.size()))
                 .flatMap(entry -> read(entry, run));
     }
 

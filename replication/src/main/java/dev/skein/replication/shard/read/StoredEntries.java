@@ -7,6 +7,7 @@ import dev.skein.wire.ChannelKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 
 /**
@@ -24,6 +25,7 @@ final class StoredEntries {
     volatile boolean mayHoldErased;
 
     private final EntrySource log;
+    private final PartialReads partialReads = new PartialReads();
     private final Cache<Long, StoredEntry> shared = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumSize(SHARED_MAX)
@@ -37,11 +39,6 @@ final class StoredEntries {
     /** What the log has now; empty when it hasn't the entry. */
     Optional<StoredEntry> fromLog(long index) {
         return log.read(index).map(bytes -> new StoredEntry(index, bytes));
-    }
-
-    /** See {@link PlacedRuns#read}; also empty if the entry is in memory anyway. */
-    Optional<List<PlacedMessage>> placed(Run run) {
-        return inMemory(run.index()).isPresent() ? Optional.empty() : PlacedRuns.read(log, run);
     }
 
     /** The entry, if it is still in memory. */
@@ -66,7 +63,22 @@ final class StoredEntries {
      * @param cost is told how many bytes of the log that took
      */
     LongFunction<PlacedMessage> messages(ChannelKey channel, Run run, IntConsumer cost) {
-        Optional<List<PlacedMessage>> placed = placed(run);
+        return messages(channel, run, cost, entryBytes -> false);
+    }
+
+    /** The same for a reader that moves forward, as those of the entry's other channels may do at the same time. */
+    LongFunction<PlacedMessage> messagesInPassing(ChannelKey channel, Run run, IntConsumer cost) {
+        return messages(
+                channel,
+                run,
+                cost,
+                entryBytes -> partialReads.addsUpToWhole(run.index(), PlacedRuns.effort(run), entryBytes));
+    }
+
+    private LongFunction<PlacedMessage> messages(
+            ChannelKey channel, Run run, IntConsumer cost, IntPredicate prefersWhole) {
+        Optional<List<PlacedMessage>> placed =
+                inMemory(run.index()).isPresent() ? Optional.empty() : PlacedRuns.read(log, run, prefersWhole);
         if (placed.isPresent()) {
             cost.accept((int) PlacedRuns.cost(run));
             return serial -> placed.get().get((int) (serial - run.firstSerial()));

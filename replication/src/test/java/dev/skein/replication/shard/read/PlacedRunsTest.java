@@ -21,6 +21,7 @@ import dev.skein.replication.store.InMemoryShardStore;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -37,16 +38,19 @@ class PlacedRunsTest {
     private final class Disk implements EntrySource, RecordBytes {
         byte[] bytes;
         long bytesRead;
+        int reads;
 
         @Override
         public Optional<ByteString> read(long index) {
             bytesRead += size();
+            reads++;
             return Optional.of(shard.log.get(index));
         }
 
         @Override
         public byte[] read(int offset, int length) {
             bytesRead += length;
+            reads++;
             return Arrays.copyOfRange(bytes, offset, offset + length);
         }
 
@@ -72,6 +76,21 @@ class PlacedRunsTest {
                         .toByteString());
         assertSamePages();
         assertTrue(disk.bytesRead < CHANNELS * 2_500, () -> "read: " + disk.bytesRead);
+    }
+
+    @Test
+    void subscriptionsThatCatchUpTogetherShareTheWholeEntry() {
+        apply(section().toByteString());
+        readEveryChannel(false);
+        // By offset, each channel would take four. A garbage collection costs a few more.
+        assertTrue(disk.reads < CHANNELS, () -> "reads: " + disk.reads);
+    }
+
+    @Test
+    void openingManyRoomsNeverReadsTheWholeEntry() {
+        apply(section().toByteString());
+        readEveryChannel(true);
+        assertEquals(4 * CHANNELS, disk.reads);
     }
 
     @Test
@@ -138,6 +157,16 @@ class PlacedRunsTest {
         BlockChecksums.write(disk.bytes);
         shard.log.put(INDEX, ByteString.copyFrom(disk.bytes));
         shard.applyLogged(INDEX);
+    }
+
+    private void readEveryChannel(boolean backward) {
+        ChannelReader reader = new ChannelReader(shard.store, disk, TimeSource.system(), new LoadGuard());
+        for (int i = 0; i < CHANNELS; i++) {
+            ChannelQuery query = new ChannelQuery(channel(i), 2, backward, 10, 1 << 20, OptionalLong.empty());
+            ChannelPage page = reader.read(query);
+            assertEquals(2, page.messages().size());
+            assertEquals(shard.machine.read(query).messages(), page.messages());
+        }
     }
 
     private void assertSamePages() {

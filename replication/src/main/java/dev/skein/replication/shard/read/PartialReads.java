@@ -1,0 +1,31 @@
+package dev.skein.replication.shard.read;
+
+import java.lang.ref.WeakReference;
+
+/**
+ * Adds up what the reads by offset of each entry have cost. Once that is as much as reading the entry whole, the next
+ * reader does so, and shares it. Many subscriptions that catch up together then read each entry about once, and a lone
+ * one pays at most twice its cost. The sums last until the next garbage collection, as shared entries do. Thread-safe.
+ */
+final class PartialReads {
+
+    private static final int SLOTS = 512;
+
+    /** A Raft index and its sum per slot. An entry replaces the one that had its slot. */
+    private WeakReference<long[]> table = new WeakReference<>(null);
+
+    /** Adds the cost of a read, in bytes. Returns whether the entry should be read whole instead. */
+    synchronized boolean addsUpToWhole(long index, long cost, int entryBytes) {
+        long[] sums = table.get();
+        if (sums == null) {
+            sums = new long[2 * SLOTS];
+            table = new WeakReference<>(sums);
+        }
+        int slot = 2 * (int) (index % SLOTS);
+        long spent = sums[slot] == index ? sums[slot + 1] : 0;
+        boolean whole = spent >= entryBytes;
+        sums[slot] = index;
+        sums[slot + 1] = whole ? 0 : spent + cost;
+        return whole;
+    }
+}
