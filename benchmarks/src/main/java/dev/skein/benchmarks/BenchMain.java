@@ -359,7 +359,7 @@ public final class BenchMain implements Callable<Integer> {
         }
         Path repository = Path.of(System.getProperty("skein.bench.repository", "."));
         for (String commit : releases) {
-            wanted.add(targets.release(commit, ReleasedBuild.fromHistory(repository, commit, progress)));
+            wanted.addAll(targets.release(commit, ReleasedBuild.fromHistory(repository, commit, progress)));
         }
         peers.forEach(peer -> wanted.add(targets.peer(peer)));
         wanted.addAll(targets.ceilings());

@@ -17,18 +17,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Skein in three regions with five voters per shard, behind the WAN emulator with its profile {@code global}. */
-record SkeinWanTarget(SkeinJvm jvm) implements Target {
+record SkeinWanTarget(String name, SkeinJvm jvm) implements Target {
 
     /** The only ones that it is for. */
     static final Set<String> WORKLOADS = Set.of("wan-chat", "wan-idle");
 
     private static final List<String> REGIONS = SkeinRegionsTarget.REGIONS;
     private static final int VOTERS = 5;
-
-    @Override
-    public String name() {
-        return Targets.SKEIN;
-    }
 
     @Override
     public List<Durability> durabilities() {

@@ -38,8 +38,9 @@ public final class Targets {
     }
 
     /** The servers of a release, with today's client. Its name makes it a peer. */
-    public Target release(String commit, ReleasedBuild build) throws IOException {
-        return new SkeinTarget(commit, jvm.of(build), toLeaders, "");
+    public List<Target> release(String commit, ReleasedBuild build) throws IOException {
+        SkeinJvm released = jvm.of(build);
+        return List.of(new SkeinTarget(commit, released, toLeaders, ""), new SkeinWanTarget(commit, released));
     }
 
     /** Skein in circumstances that one workload is about. */
@@ -48,7 +49,7 @@ public final class Targets {
         return List.of(
                 new SkeinTarget(SKEIN + "-slow", slow, toLeaders, "slow-disk"),
                 new SkeinRegionsTarget(jvm),
-                new SkeinWanTarget(jvm));
+                new SkeinWanTarget(SKEIN, jvm));
     }
 
     /** @throws IllegalArgumentException naming the known ones */
