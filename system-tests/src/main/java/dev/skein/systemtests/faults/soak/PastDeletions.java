@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Makes a new cluster as full as an old one. Each shard remembers its last 4,096 deletions, and the soak's traffic would
- * take half a day to get there. Until then the disk would grow as if something leaked.
+ * Makes a new cluster as full as an old one. Each shard remembers its last 4,096 deletions, and the soak's traffic
+ * would take half a day to get there. Until then the disk would grow as if something leaked.
  */
 final class PastDeletions {
 
