@@ -3,6 +3,7 @@ package dev.skein.replication.store;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Small rows in one array, found by their keys. There is no object per row, so a lookup touches two cache lines and the
@@ -32,11 +33,19 @@ final class FlatRows {
     /** Lets counters grow without moving their row. */
     private static final int SPARE_BYTES = 4;
 
+    private static final AtomicInteger LAYOUTS = new AtomicInteger();
+
     private final long seed = ThreadLocalRandom.current().nextLong();
     private HashSlots slots = new HashSlots();
     private byte[] bytes = new byte[FIRST];
     private int end = FIRST;
     private int deadBytes;
+
+    /** Changes whenever the rows move, and differs between tables. Until then no offset is used for a second row. */
+    private int layout = LAYOUTS.incrementAndGet();
+
+    /** Of the copies at the end that lookups do not find yet. */
+    private int unindexedBytes;
 
     /** Keeps the compiler from dropping the reads of {@link #prefetch}. */
     @SuppressWarnings("UnusedVariable")
@@ -67,19 +76,57 @@ final class FlatRows {
      */
     int put(int found, byte[] key, byte[] value, long version) {
         int row = found;
-        if (row != ABSENT && value.length > u16(row + CAPACITY)) {
+        if (row != ABSENT && !canHold(row, value.length)) {
             remove(row);
             row = ABSENT;
         }
         if (row == ABSENT) {
             row = add(key, value.length + value.length / 4 + SPARE_BYTES);
         }
-        setU16(row + VALUE_LENGTH, value.length);
+        overwrite(row, value, 0, value.length, version);
+        return row;
+    }
+
+    boolean canHold(int row, int valueLength) {
+        return valueLength <= u16(row + CAPACITY);
+    }
+
+    /** The row must be able to hold the value. */
+    void overwrite(int row, byte[] source, int from, int length, long version) {
+        setU16(row + VALUE_LENGTH, length);
         setU16(row + VERSION, version >>> 32);
         setU16(row + VERSION + 2, version >>> 16);
         setU16(row + VERSION + 4, version);
-        System.arraycopy(value, 0, bytes, valueAt(row), value.length);
-        return row;
+        System.arraycopy(source, from, bytes, valueAt(row), length);
+    }
+
+    /** Passes on a row's value without a copy, and its address. */
+    void read(int row, int ordinal, HeadConsumer consumer) {
+        int from = valueAt(row);
+        consumer.accept(ordinal, bytes, from, from + u16(row + VALUE_LENGTH), (long) layout << Integer.SIZE | row);
+    }
+
+    /** The row that was read at an address, which may be dead by now; {@link #ABSENT} if the rows have moved. */
+    int at(long address) {
+        return (int) (address >>> Integer.SIZE) == layout ? (int) address : ABSENT;
+    }
+
+    /**
+     * Appends a row of another table. Most copies are never looked up, so only {@link #scan} sees it at once. Any other
+     * use of this table must follow {@link #indexCopies}.
+     */
+    void appendCopy(FlatRows source, int row) {
+        int length = source.after(row) - row;
+        int copy = allocate(length);
+        System.arraycopy(source.bytes, row, bytes, copy, length);
+        unindexedBytes += length;
+    }
+
+    void indexCopies() {
+        for (int row = end - unindexedBytes; row < end; row = after(row)) {
+            slots.add(hash(row), row);
+        }
+        unindexedBytes = 0;
     }
 
     /** Finds several rows, with their cache misses overlapped. */
@@ -172,6 +219,7 @@ final class FlatRows {
         if (deadBytes <= end / 6) {
             return offset;
         }
+        layout = LAYOUTS.incrementAndGet();
         slots = new HashSlots();
         int moved = FIRST;
         int to = FIRST;
@@ -202,12 +250,16 @@ final class FlatRows {
         return copy.new Scan(version);
     }
 
-    private int add(byte[] key, int capacity) {
-        int row = end;
-        end += HEADER_BYTES + key.length + capacity;
+    private int allocate(int length) {
+        end += length;
         if (end > bytes.length) {
             bytes = Arrays.copyOf(bytes, end + end / 4);
         }
+        return end - length;
+    }
+
+    private int add(byte[] key, int capacity) {
+        int row = allocate(HEADER_BYTES + key.length + capacity);
         setFlags(row, 0);
         setU16(row + KEY_LENGTH, key.length);
         setU16(row + CAPACITY, capacity);

@@ -37,7 +37,11 @@ final class GatheredRows implements StoreChanges {
     }
 
     void put(byte[] key, byte @Nullable [] value, long version) {
-        rows.merge(key, new Change(value, version, null), (earlier, first) -> new Change(value, version, earlier));
+        // Most keys are new, and a merge would search for those twice.
+        Change earlier = rows.putIfAbsent(key, new Change(value, version, null));
+        if (earlier != null) {
+            rows.put(key, new Change(value, version, earlier));
+        }
         bytes += ROW_BYTES + key.length + (value == null ? 0 : value.length);
     }
 

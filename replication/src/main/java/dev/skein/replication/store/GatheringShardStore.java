@@ -1,7 +1,6 @@
 package dev.skein.replication.store;
 
 import dev.skein.replication.store.RocksCursor.Access;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -69,21 +68,19 @@ final class GatheringShardStore implements ShardStore {
         long now = nanoTime.getAsLong();
         sinceNanos = writes == 0 ? now : sinceNanos;
         version++;
-        List<byte[]> headKeys = new ArrayList<>();
-        List<byte @Nullable []> headRows = new ArrayList<>();
-        changes.forEach((key, value) -> {
-            if (HeadCache.isHead(key)) {
-                headKeys.add(key);
-                headRows.add(value);
-            } else {
-                gather(key, value);
-            }
-        });
-        heads.put(headKeys, headRows, version);
+        changes.forEach(this::change, batch -> heads.put(batch, version));
         writes++;
         boolean enough = writes >= WRITES_ENOUGH && outweighsHeads();
         if (enough || rows.bytes() + heads.pendingBytes() >= bytesMax.getAsLong() || isOverdue(now)) {
             flush();
+        }
+    }
+
+    private void change(byte[] key, byte @Nullable [] value) {
+        if (HeadCache.isHead(key)) {
+            heads.put(key, value, version);
+        } else {
+            gather(key, value);
         }
     }
 
@@ -137,14 +134,8 @@ final class GatheringShardStore implements ShardStore {
     }
 
     @Override
-    public synchronized List<byte @Nullable []> getHeads(List<byte[]> keys) {
-        List<byte @Nullable []> found = heads.get(keys);
-        for (int i = 0; i < keys.size() && !heads.isComplete(); i++) {
-            if (found.get(i) == null) {
-                found.set(i, get(keys.get(i)));
-            }
-        }
-        return found;
+    public synchronized void readHeads(List<byte[]> keys, HeadConsumer found) {
+        heads.read(keys, found, key -> changedOrStored(rows.find(key, version), store, key));
     }
 
     @Override

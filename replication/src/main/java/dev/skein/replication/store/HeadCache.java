@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +90,7 @@ final class HeadCache {
                 byte[] key = heads.key();
                 if (rows.find(key) == FlatRows.ABSENT) {
                     byte[] value = heads.value();
-                    complete = rows.bytes() < bytesMax && fits(key, value);
+                    complete = rows.bytes() < bytesMax && fits(key, value.length);
                     if (complete) {
                         rows.put(FlatRows.ABSENT, key, value, 0);
                     }
@@ -98,8 +99,8 @@ final class HeadCache {
         }
     }
 
-    private static boolean fits(byte[] key, byte[] value) {
-        return key.length + value.length <= FlatRows.ROW_BYTES_MAX;
+    private static boolean fits(byte[] key, int valueLength) {
+        return key.length + valueLength <= FlatRows.ROW_BYTES_MAX;
     }
 
     int size() {
@@ -118,13 +119,19 @@ final class HeadCache {
         return complete;
     }
 
-    /** Null for each head that is not cached. */
-    List<byte @Nullable []> get(List<byte[]> keys) {
-        List<byte @Nullable []> values = new ArrayList<>(keys.size());
-        for (int row : rows.find(keys)) {
-            values.add(row == FlatRows.ABSENT ? null : rows.value(row));
+    /** See {@link StoreReader#readHeads}. The function reads a head that is not cached. */
+    void read(List<byte[]> keys, HeadConsumer consumer, Function<byte[], byte @Nullable []> uncached) {
+        int[] found = rows.find(keys);
+        for (int i = 0; i < found.length; i++) {
+            if (found[i] != FlatRows.ABSENT) {
+                rows.read(found[i], i, consumer);
+            } else if (!complete) {
+                byte[] row = uncached.apply(keys.get(i));
+                if (row != null) {
+                    consumer.accept(i, row, 0, row.length, HeadBatch.NO_ADDRESS);
+                }
+            }
         }
-        return values;
     }
 
     boolean isJournaling() {
@@ -141,22 +148,36 @@ final class HeadCache {
         return row == FlatRows.ABSENT ? null : rows.value(row);
     }
 
-    /** Changes heads in order, with their cache misses overlapped. A null value removes its head. */
-    void put(List<byte[]> keys, List<byte @Nullable []> values, long version) {
-        for (int from = 0; from < keys.size(); from += PREFETCHED_ROWS) {
-            int[] found = rows.find(new ArrayList<>(keys.subList(from, Math.min(keys.size(), from + PREFETCHED_ROWS))));
-            for (int i = 0; i < found.length; i++) {
-                byte[] key = keys.get(from + i);
-                // An earlier change of the same head may have added, moved or removed its row.
-                int row = rows.has(found[i], FlatRows.LIVE) ? found[i] : rows.find(key);
-                put(row, key, values.get(from + i), version);
+    /** Changes heads with their cache misses overlapped. Most are overwritten where they were read. */
+    void put(HeadBatch batch, long version) {
+        int[] found = new int[batch.size];
+        for (int i = 0; i < found.length; i++) {
+            found[i] = rows.at(batch.addresses[i]);
+        }
+        for (int i = 0; i < found.length; i++) {
+            if (i % PREFETCHED_ROWS == 0) {
+                rows.prefetch(found, i, Math.min(found.length, i + PREFETCHED_ROWS));
+            }
+            int row = rows.has(found[i], FlatRows.LIVE) ? found[i] : rows.find(batch.keys[i]);
+            int length = batch.offsets[i + 1] - batch.offsets[i];
+            if (row != FlatRows.ABSENT && rows.canHold(row, length) && fits(batch.keys[i], length)) {
+                preserve(row);
+                rows.overwrite(row, batch.values, batch.offsets[i], length, version);
+                markPending(row);
+            } else {
+                put(row, batch.keys[i], batch.value(i), version);
             }
         }
     }
 
+    /** A null value removes the head. */
+    void put(byte[] key, byte @Nullable [] value, long version) {
+        put(rows.find(key), key, value, version);
+    }
+
     private void put(int row, byte[] key, byte @Nullable [] value, long version) {
         int end = rows.end();
-        if (value == null || !fits(key, value)) {
+        if (value == null || !fits(key, value.length)) {
             complete &= value == null;
             if (row != FlatRows.ABSENT) {
                 release(row);
@@ -211,13 +232,17 @@ final class HeadCache {
         if (departedVersion > version) {
             return Optional.empty();
         }
-        List<byte[]> keys = new ArrayList<>();
-        for (int row = FlatRows.FIRST; row < rows.end() && keys.size() <= keysMax; row = rows.after(row)) {
+        ImmutableIntArray.Builder changed = ImmutableIntArray.builder();
+        int count = 0;
+        for (int row = FlatRows.FIRST; row < rows.end(); row = rows.after(row)) {
             if (rows.has(row, FlatRows.LIVE) && rows.version(row) > version) {
-                keys.add(rows.key(row));
+                if (++count > keysMax) {
+                    return Optional.empty();
+                }
+                changed.add(row);
             }
         }
-        return keys.size() > keysMax ? Optional.empty() : Optional.of(keys);
+        return Optional.of(changed.build().stream().mapToObj(rows::key).toList());
     }
 
     /** The cache as it is now, until the result is closed. */
@@ -293,7 +318,7 @@ final class HeadCache {
         for (int i = 0; i < views.size(); i++) {
             Frozen view = views.get(i);
             if (rows.version(row) <= view.version) {
-                view.replaced.put(FlatRows.ABSENT, rows.key(row), rows.value(row), 0);
+                view.replaced.appendCopy(rows, row);
             }
         }
     }
@@ -314,6 +339,7 @@ final class HeadCache {
             if (row != FlatRows.ABSENT && rows.version(row) <= version) {
                 return rows.value(row);
             }
+            replaced.indexCopies();
             int copy = replaced.find(key);
             return copy == FlatRows.ABSENT ? null : replaced.value(copy);
         }

@@ -1,6 +1,5 @@
 package dev.skein.replication.store;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +28,13 @@ public interface StoreReader {
         return get(key);
     }
 
-    /** The rows of several heads, null where there is none. Fetching them together overlaps their cache misses. */
-    default List<byte @Nullable []> getHeads(List<byte[]> keys) {
-        List<byte @Nullable []> rows = new ArrayList<>(keys.size());
-        keys.forEach(key -> rows.add(get(key)));
-        return rows;
+    /** Passes on the rows of those heads that have one. Fetching them together overlaps their cache misses. */
+    default void readHeads(List<byte[]> keys, HeadConsumer rows) {
+        for (int i = 0; i < keys.size(); i++) {
+            byte[] row = get(keys.get(i));
+            if (row != null) {
+                rows.accept(i, row, 0, row.length, HeadBatch.NO_ADDRESS);
+            }
+        }
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.HashMultiset;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
+import dev.skein.replication.shard.row.PendingWrites;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -61,6 +62,36 @@ class HeadCacheTest {
             }
         }
         views.forEach(HeadCacheTest::checkAndClose);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2000", "2, 5000", "3, 1000000"})
+    void aBatchReachesItsHeadsHoweverOldItsAddressesAre(long seed, long memory) {
+        Random random = new Random(seed);
+        InMemoryShardStore model = new InMemoryShardStore();
+        GatheringShardStore store = open(memory);
+        long[] addresses = new long[100];
+        for (int step = 0; step < 600; step++) {
+            store.journalHeads();
+            if (step % 20 == 0) {
+                readAll(store, model, addresses);
+            }
+            OpenView before = new OpenView(store.view(), model.view());
+            for (StoreChanges changes : List.of(batch(random, addresses), changes(random, false))) {
+                store.write(changes);
+                model.write(changes);
+                assertSameRows(before.expected(), before.actual());
+            }
+            checkAndClose(before);
+            if (step % 5 == 0) {
+                store.flush();
+                assertSameRows(model, open(memory));
+            }
+            if (step % 150 == 3) {
+                store.clear();
+                model.clear();
+            }
+        }
     }
 
     @Test
@@ -120,6 +151,30 @@ class HeadCacheTest {
             changes.put(key, random.nextInt(10) == 0 ? null : value);
         }
         return changes::forEach;
+    }
+
+    private static void readAll(StoreReader store, StoreReader model, long[] addresses) {
+        List<byte[]> keys = IntStream.range(0, addresses.length)
+                .mapToObj(HeadCacheTest::head)
+                .toList();
+        byte[][] found = new byte[keys.size()][];
+        store.readHeads(keys, (ordinal, array, from, to, address) -> {
+            found[ordinal] = Arrays.copyOfRange(array, from, to);
+            addresses[ordinal] = address;
+        });
+        assertArrayEquals(keys.stream().map(model::get).toArray(), found);
+    }
+
+    private StoreChanges batch(Random random, long[] addresses) {
+        HeadBatch batch = new HeadBatch(10);
+        byte[] buffer = new byte[60];
+        for (int number : random.ints(10, 0, addresses.length).distinct().toArray()) {
+            random.nextBytes(buffer);
+            batch.add(head(number), addresses[number], buffer, random.nextInt(buffer.length));
+        }
+        PendingWrites writes = new PendingWrites(below);
+        writes.changeHeads(batch);
+        return writes;
     }
 
     private static byte[] head(int number) {

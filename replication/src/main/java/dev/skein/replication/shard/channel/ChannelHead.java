@@ -8,6 +8,7 @@ import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.RecentRow;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
+import dev.skein.replication.store.HeadBatch;
 import dev.skein.replication.store.StoreReader;
 import dev.skein.wire.ByteRange;
 import dev.skein.wire.ChannelKey;
@@ -71,6 +72,9 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
     int lastOffset;
     long trimmedIndex;
 
+    /** See {@link HeadBatch}. Not part of the row. */
+    long address = HeadBatch.NO_ADDRESS;
+
     ChannelHead(byte[] key) {
         this.key = key;
     }
@@ -85,18 +89,15 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
     }
 
     static ChannelHead read(byte[] key, byte @Nullable [] row, boolean withRuns) {
-        return new ChannelHead(key).load(row, withRuns);
-    }
-
-    /** Fills a new head from its row, if it has one. */
-    ChannelHead load(byte @Nullable [] row, boolean withRuns) {
+        ChannelHead head = new ChannelHead(key);
         if (row != null) {
-            read(new RowReader(row), withRuns);
+            head.load(new RowReader(row), withRuns);
         }
-        return this;
+        return head;
     }
 
-    private void read(RowReader row, boolean withRuns) {
+    /** Fills a new head from its row, and keeps no reference to it. */
+    void load(RowReader row, boolean withRuns) {
         lastSerial = row.number();
         firstSerial = row.number();
         if (firstSerial == 0) {
@@ -170,12 +171,17 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
 
     /** The row. A 0 in place of the first serial announces the fields of postings. */
     public byte[] value() {
-        return value(new RowWriter());
+        return write(new RowWriter()).done();
     }
 
-    /** The same, written through a buffer that the caller reuses. */
-    byte[] value(RowWriter row) {
-        row.clear(Integer.MAX_VALUE);
+    /** Adds the row to a batch, through a buffer that the caller reuses. */
+    void addTo(HeadBatch batch, RowWriter buffer) {
+        buffer.clear(Integer.MAX_VALUE);
+        write(buffer);
+        batch.add(key, address, buffer.bytes(), buffer.size());
+    }
+
+    private RowWriter write(RowWriter row) {
         row.number(lastSerial);
         if (postedFrom != NO_POSTINGS) {
             row.number(0)
@@ -188,7 +194,7 @@ public final class ChannelHead extends RecentRow<ChannelKey> {
         if (postedFrom != 0) {
             row.number(firstBlock).number(open().firstSerial()).bytes(open().bytes(), 0, open().size());
         }
-        return marks.write(row).done();
+        return marks.write(row);
     }
 
     /** The channel's newest run is a posting at this offset of its entry's row. */

@@ -5,8 +5,10 @@ import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.row.RecentRows;
+import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.replication.shard.row.StateBrokenException;
+import dev.skein.replication.store.HeadBatch;
 import dev.skein.wire.ChannelKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,7 +20,6 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The channels' heads and the index of their messages. Serials are given out here: contiguous per channel and per shard. Owned by
@@ -125,9 +126,13 @@ public final class ChannelTable {
         for (int i = 0; i < channels.length; i++) {
             found[i] = heads.get(channels[i], loadLater);
         }
-        List<byte @Nullable []> rows = keys.isEmpty() ? List.of() : writes.getHeads(keys);
-        for (int i = 0; i < rows.size(); i++) {
-            missing.get(i).load(rows.get(i), true);
+        if (!keys.isEmpty()) {
+            RowReader reader = new RowReader(new byte[0]);
+            writes.readHeads(keys, (ordinal, array, from, to, address) -> {
+                ChannelHead head = missing.get(ordinal);
+                head.load(reader.moveTo(array, from, to), true);
+                head.address = address;
+            });
         }
         return found;
     }
@@ -221,33 +226,40 @@ public final class ChannelTable {
 
     /** Takes the oldest run away from its channel. */
     void trim(ChannelHead head, Run run) {
+        trim(head, run.lastSerial(), run.bytes(), run.index(), run.timeMillis());
+        if (head.hasLabels()) {
+            labels.trimmed(head, run);
+        }
+    }
+
+    /** The same by the run's numbers, without regard to labels. */
+    void trim(ChannelHead head, long lastSerial, long bytes, long index, long timeMillis) {
         takeOldest(head);
-        head.firstSerial = run.lastSerial() + 1;
-        head.bytes -= run.bytes();
-        head.trimmedTime = run.timeMillis();
+        head.firstSerial = lastSerial + 1;
+        head.bytes -= bytes;
+        head.trimmedTime = timeMillis;
         if (head.postedFrom == 0) {
-            head.trimmedIndex = run.index();
+            head.trimmedIndex = index;
         } else if (head.isEmpty() || head.firstSerial == head.postedFrom) {
             removeBlock(head);
             head.openBlock();
             head.postedFrom = head.isEmpty() ? head.postedFrom : 0;
         }
         heads.changed(head);
-        progress.digest.add(run.index());
+        progress.digest.add(index);
         progress.digest.add(head.firstSerial);
-        if (head.hasLabels()) {
-            labels.trimmed(head, run);
-        }
     }
 
     public void settle() {
         RowWriter buffer = new RowWriter();
-        Consumer<ChannelHead> write = head -> writes.change(head.key(), head.value(buffer));
+        HeadBatch batch = new HeadBatch(heads.changes());
+        Consumer<ChannelHead> write = head -> head.addTo(batch, buffer);
         if (isCheapToDecode()) {
             heads.settleAndClear(write);
         } else {
             heads.settle(write);
         }
+        writes.changeHeads(batch);
     }
 
     /** What is left of the first block; when nothing is, the block goes and the next one is the first. */

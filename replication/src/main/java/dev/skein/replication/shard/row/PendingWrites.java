@@ -1,6 +1,8 @@
 package dev.skein.replication.shard.row;
 
 import dev.skein.replication.store.Cursor;
+import dev.skein.replication.store.HeadBatch;
+import dev.skein.replication.store.HeadConsumer;
 import dev.skein.replication.store.StoreChanges;
 import dev.skein.replication.store.StoreReader;
 import java.util.ArrayList;
@@ -8,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +31,7 @@ public final class PendingWrites implements StoreReader, StoreChanges {
     // New rows that aren't among the changes yet, keys and values in turn.
     private final List<byte[]> appended = new ArrayList<>();
 
-    private final List<byte[]> changing = new ArrayList<>();
+    private @Nullable HeadBatch heads;
 
     public PendingWrites(StoreReader store) {
         this.store = store;
@@ -43,10 +46,9 @@ public final class PendingWrites implements StoreReader, StoreChanges {
         appended.add(value);
     }
 
-    /** A row that changes with most batches, once the batch is complete: it isn't found here. */
-    public void change(byte[] key, byte[] value) {
-        changing.add(key);
-        changing.add(value);
+    /** Sets the changed heads once the batch is complete. Reads do not find them here. */
+    public void changeHeads(HeadBatch changed) {
+        heads = changed;
     }
 
     public void put(byte[] key, byte[] value) {
@@ -61,7 +63,7 @@ public final class PendingWrites implements StoreReader, StoreChanges {
     public void clear() {
         changes.clear();
         appended.clear();
-        changing.clear();
+        heads = null;
     }
 
     @Override
@@ -100,12 +102,17 @@ public final class PendingWrites implements StoreReader, StoreChanges {
 
     @Override
     public void forEach(BiConsumer<byte[], byte @Nullable []> change) {
+        forEach(change, batch -> batch.forEach(change));
+    }
+
+    @Override
+    public void forEach(BiConsumer<byte[], byte @Nullable []> change, Consumer<HeadBatch> changedHeads) {
         for (int i = 0; i < appended.size(); i += 2) {
             change.accept(appended.get(i), appended.get(i + 1));
         }
         changes.forEach((key, value) -> change.accept(key, value == REMOVED ? null : value));
-        for (int i = 0; i < changing.size(); i += 2) {
-            change.accept(changing.get(i), changing.get(i + 1));
+        if (heads != null) {
+            changedHeads.accept(heads);
         }
     }
 
@@ -120,8 +127,12 @@ public final class PendingWrites implements StoreReader, StoreChanges {
     }
 
     @Override
-    public List<byte @Nullable []> getHeads(List<byte[]> keys) {
+    public void readHeads(List<byte[]> keys, HeadConsumer rows) {
         byte[] changed = changes.ceilingKey(Keys.start(Keys.HEADS));
-        return changed != null && changed[0] == Keys.HEADS ? StoreReader.super.getHeads(keys) : store.getHeads(keys);
+        if (changed != null && changed[0] == Keys.HEADS) {
+            StoreReader.super.readHeads(keys, rows);
+        } else {
+            store.readHeads(keys, rows);
+        }
     }
 }

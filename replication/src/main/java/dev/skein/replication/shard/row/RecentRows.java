@@ -79,6 +79,11 @@ public final class RecentRows<K, V extends RecentRow<K>> {
         }
     }
 
+    /** No more rows than this are handed out next. */
+    public int changes() {
+        return changed.size();
+    }
+
     public void remove(K key) {
         int slot = find(key, key.hashCode() * SPREAD);
         V row = slots[slot];

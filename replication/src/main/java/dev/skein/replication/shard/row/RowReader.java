@@ -7,20 +7,30 @@ import java.nio.charset.StandardCharsets;
 /** Reads what {@link RowWriter} wrote. A row that ends early is a broken state. */
 public final class RowReader {
 
-    private final byte[] bytes;
+    private byte[] bytes;
     private int at;
+    private int end;
 
     public RowReader(byte[] bytes) {
         this.bytes = bytes;
+        this.end = bytes.length;
     }
 
     /** Starts at an offset. */
     public RowReader(byte[] bytes, int at) {
         this(bytes);
-        if (at < 0 || at > bytes.length) {
+        moveTo(bytes, at, bytes.length);
+    }
+
+    /** Continues with a row that is a part of an array. */
+    public RowReader moveTo(byte[] array, int from, int to) {
+        bytes = array;
+        at = from;
+        end = to;
+        if (from < 0 || from > to) {
             throw broken();
         }
-        this.at = at;
+        return this;
     }
 
     public int position() {
@@ -29,20 +39,29 @@ public final class RowReader {
 
     /** Like {@link #bytes}, without a copy. */
     public ByteRange range() {
-        int length = count(1);
-        at += length;
-        return new ByteRange(bytes, at - length, at);
+        int from = skipRange();
+        return new ByteRange(bytes, from, at);
+    }
+
+    /** Passes a {@link #range}, and returns where its bytes begin. */
+    public int skipRange() {
+        long length = number();
+        if (length < 0 || length > end - at) {
+            throw broken();
+        }
+        at += (int) length;
+        return at - (int) length;
     }
 
     public long number() {
-        return at < bytes.length && bytes[at] >= 0 ? bytes[at++] : longNumber();
+        return at < end && bytes[at] >= 0 ? bytes[at++] : longNumber();
     }
 
     /** Passes so many numbers without decoding them. */
     public void skipNumbers(int count) {
         int next = at;
         for (int left = count; left > 0; left -= ~bytes[next++] >>> 31) {
-            if (next == bytes.length) {
+            if (next == end) {
                 throw broken();
             }
         }
@@ -53,7 +72,7 @@ public final class RowReader {
         byte[] row = bytes;
         int next = at;
         long value = 0;
-        for (int shift = 0; shift < Long.SIZE && next < row.length; shift += 7) {
+        for (int shift = 0; shift < Long.SIZE && next < end; shift += 7) {
             byte part = row[next++];
             value |= (long) (part & 0x7F) << shift;
             if (part >= 0) {
@@ -76,7 +95,7 @@ public final class RowReader {
     /** A count of things that follow, each of at least so many bytes: more than the row can hold isn't believed. */
     public int count(int bytesEach) {
         int value = count();
-        if (value > (bytes.length - at) / bytesEach) {
+        if (value > (end - at) / bytesEach) {
             throw broken();
         }
         return value;
@@ -101,7 +120,7 @@ public final class RowReader {
 
     public ByteString bytes() {
         int length = count();
-        if (length > bytes.length - at) {
+        if (length > end - at) {
             throw broken();
         }
         ByteString value = ByteString.copyFrom(bytes, at, length);
@@ -110,7 +129,7 @@ public final class RowReader {
     }
 
     public boolean hasMore() {
-        return at < bytes.length;
+        return at < end;
     }
 
     public String text() {
@@ -121,7 +140,7 @@ public final class RowReader {
     }
 
     private byte take() {
-        if (at == bytes.length) {
+        if (at == end) {
             throw broken();
         }
         return bytes[at++];

@@ -3,12 +3,12 @@ package dev.skein.replication.shard.snapshot;
 import dev.skein.core.FeatureLevel;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.Progress;
+import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.replication.shard.snapshot.SnapshotFile.SnapshotRows;
 import dev.skein.replication.store.StoreView;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The tables of a {@link SnapshotFile}: each is its byte, its rows, a 0 and their count. */
@@ -17,6 +17,7 @@ final class SnapshotTables {
     static final byte END_OF_TABLES = 0;
 
     private static final int KEY_BYTES_MAX = 4 << 10;
+    private static final int SMALL_ROWS_BYTES = 4 << 10;
 
     /** The ids of one entry make one row, each with the name of its channel: 46 MB at most. */
     private static final int VALUE_BYTES_MAX = 64 << 20;
@@ -60,15 +61,20 @@ final class SnapshotTables {
     static long writeTable(DataOutputStream out, byte table, RowSource source) throws IOException {
         out.writeByte(table);
         long[] count = new long[1];
+        // A write to the stream costs more than a head's bytes, so small rows share one.
+        RowWriter small = new RowWriter();
         source.forEach((key, value) -> {
-            out.write(ByteBuffer.allocate(2 * Integer.BYTES + key.length)
-                    .putInt(key.length)
-                    .put(key)
-                    .putInt(value.length)
-                    .array());
-            out.write(value);
+            small.fixed(key.length).raw(key, 0, key.length).fixed(value.length);
+            if (small.size() + value.length < SMALL_ROWS_BYTES) {
+                small.raw(value, 0, value.length);
+            } else {
+                out.write(small.bytes(), 0, small.size());
+                out.write(value);
+                small.clear(Integer.MAX_VALUE);
+            }
             count[0]++;
         });
+        out.write(small.bytes(), 0, small.size());
         out.writeInt(0);
         out.writeLong(count[0]);
         return count[0];
