@@ -1,7 +1,6 @@
 package dev.skein.replication.shard.read;
 
 import dev.skein.replication.nodelog.IndexRange;
-import dev.skein.replication.shard.channel.EntryRuns;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
@@ -38,28 +37,9 @@ public record RetainedEntries(long from, List<IndexRange> gaps) {
 
     /** Adds the gaps within a range of entries, both ends included; returns how many entries of it have a row. */
     public static long findGaps(StoreReader state, long from, long to, List<IndexRange> gaps) {
-        long retained = 0;
-        long next = from;
-        try (Cursor rows = ChannelReader.retained(state, from)) {
-            while (rows.next()) {
-                long index = Keys.number(rows.key());
-                if (index > to) {
-                    break;
-                }
-                if (!EntryRuns.isHollow(rows.value())) {
-                    addUnlessEmpty(gaps, next, index - 1);
-                    next = index + 1;
-                }
-                retained++;
-            }
-        }
-        addUnlessEmpty(gaps, next, to);
+        GapFinder finder = new GapFinder(from, gaps);
+        long retained = finder.scan(state, to);
+        finder.endAt(to);
         return retained;
-    }
-
-    private static void addUnlessEmpty(List<IndexRange> gaps, long from, long to) {
-        if (from <= to) {
-            gaps.add(new IndexRange(from, to));
-        }
     }
 }

@@ -6,6 +6,7 @@ import dev.skein.replication.shard.channel.Run;
 import dev.skein.replication.shard.channel.RunBlock;
 import dev.skein.replication.shard.index.PostingRow;
 import dev.skein.replication.shard.read.ChannelReader;
+import dev.skein.replication.shard.read.GapFinder;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
@@ -15,8 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Writes the rows of a range of entries from one view of the store into index files. Used by one thread. */
-record IndexExport(IndexFiles files, StoreReader view, long asOf) {
+/**
+ * Writes the rows of a range of entries from one view of the store into index files. Used by one thread.
+ *
+ * @param gaps gets each of those rows
+ */
+record IndexExport(IndexFiles files, StoreReader view, long asOf, GapFinder gaps) {
 
     /** Bytes of {@link Keys#ENTRIES} rows that end a file. Bounds the heap that its channels take. */
     private static final long ENTRIES_BYTES_MAX = 4 << 20;
@@ -64,6 +69,7 @@ record IndexExport(IndexFiles files, StoreReader view, long asOf) {
                     break;
                 }
                 byte[] value = rows.value();
+                gaps.add(Keys.number(key), value);
                 boolean posted = PostingRow.hasPostings(value);
                 if (!(posted && Mutation.SNAPSHOT_LACKS_A_RUN.isOn() && Keys.number(key) % 16 == 0)) {
                     out.row(key, value);

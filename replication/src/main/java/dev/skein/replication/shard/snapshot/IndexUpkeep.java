@@ -2,6 +2,7 @@ package dev.skein.replication.shard.snapshot;
 
 import dev.skein.replication.nodelog.IndexRange;
 import dev.skein.replication.shard.channel.ChannelLimits;
+import dev.skein.replication.shard.read.GapFinder;
 import dev.skein.replication.shard.read.RetainedEntries;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.shard.snapshot.IndexFiles.Piece;
@@ -82,8 +83,12 @@ final class IndexUpkeep {
         } else {
             unfinished = false;
         }
-        RetainedEntries.findGaps(view, Math.max(oldest, raftFirstIndex), progress.index, gaps);
-        export(new IndexExport(files, view, progress.index), pieces, rewritten);
+        // The export reads the rows after the last file that stays, so only the earlier ones need a scan.
+        GapFinder finder = new GapFinder(Math.max(oldest, raftFirstIndex), gaps);
+        int lastKept = rewritten.previousClearBit(pieces.size() - 1);
+        finder.scan(view, lastKept < 0 ? 0 : pieces.get(lastKept).to());
+        export(new IndexExport(files, view, progress.index, finder), pieces, rewritten);
+        finder.endAt(progress.index);
         return new RetainedEntries(oldest, gaps);
     }
 
