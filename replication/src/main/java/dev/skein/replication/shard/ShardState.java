@@ -139,7 +139,7 @@ final class ShardState {
         sections = new SectionApplier(progress, channels, producers, ids, changes, tails);
         letters = new LetterTables(writes, progress, channels, this::hide, section -> sections.apply(section, 0));
         presence = new PresenceTable(writes, progress, store);
-        retention.onTrim(consumers::trimmed);
+        retention.onTrim(consumers::trimmed, consumers::hasGroups);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.channel;
 
 import dev.skein.core.FeatureLevel;
+import dev.skein.replication.shard.index.PostingCursor;
 import dev.skein.replication.shard.index.PostingRow;
 import dev.skein.replication.shard.index.SortedPostings;
 import dev.skein.replication.shard.row.Keys;
@@ -8,7 +9,6 @@ import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
-import dev.skein.wire.ByteRange;
 import dev.skein.wire.ChannelKey;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
@@ -129,16 +129,8 @@ public final class Expiry {
     }
 
     private ChannelHead[] headsOf(List<EntryRuns.Name> runs) {
-        ChannelKey[] keys = new ChannelKey[runs.size()];
-        for (int i = 0; i < keys.length; i++) {
-            ByteRange name = runs.get(i).name();
-            keys[i] = i > 0 && isSame(name, runs.get(i - 1).name()) ? keys[i - 1] : ChannelKey.of(name);
-        }
-        return channels.heads(keys);
-    }
-
-    private static boolean isSame(ByteRange one, ByteRange other) {
-        return Arrays.equals(one.array(), one.from(), one.to(), other.array(), other.from(), other.to());
+        return channels.heads(
+                runs.stream().map(run -> ChannelKey.of(run.name())).toArray(ChannelKey[]::new));
     }
 
     private static Cursor entries(StoreReader store, Progress progress, long below) {
@@ -150,40 +142,50 @@ public final class Expiry {
     /** The postings below the watermark, and how many of them are done. */
     private final class Sweep {
         final List<byte[]> rowKeys = new ArrayList<>();
-        private final SortedPostings postings = new SortedPostings();
+        private final SortedPostings postings;
         private int position;
 
         Sweep() {
+            List<PostingRow> entries = new ArrayList<>();
             try (Cursor rows = entries(writes, progress, progress.expiryWatermark)) {
                 while (rows.next()) {
                     rowKeys.add(rows.key());
-                    postings.add(new PostingRow(rows.value()));
+                    entries.add(new PostingRow(rows.value()));
                 }
             }
-            postings.sort();
+            postings = new SortedPostings(entries);
         }
 
         /** Returns whether no retained run is left. */
         boolean advance(long runsMax) {
+            PostingCursor run = new PostingCursor();
+            int[] ends = new int[CHUNK_RUNS];
             for (long left = runsMax; position < postings.size(); ) {
-                List<EntryRuns.Name> runs = nextChunk();
-                ChannelHead[] heads = headsOf(runs);
-                for (int i = 0; i < heads.length; i++, position++) {
-                    if (left == 0 && heads[i].retains(runs.get(i).firstSerial())) {
-                        return false;
+                ChannelHead[] heads = nextHeads(ends, left);
+                for (int i = 0; i < heads.length; i++) {
+                    for (; position < ends[i]; position++) {
+                        if (heads[i].retains(postings.read(position, run).firstSerial())) {
+                            if (left-- == 0) {
+                                return false;
+                            }
+                            retention.expire(heads[i], run);
+                        }
                     }
-                    left -= retention.trimIfRetained(heads[i], runs.get(i)) ? 1 : 0;
                 }
             }
             return true;
         }
 
-        private List<EntryRuns.Name> nextChunk() {
-            List<EntryRuns.Name> runs = new ArrayList<>(CHUNK_RUNS);
-            for (int i = position; i < Math.min(postings.size(), position + CHUNK_RUNS); i++) {
-                runs.add(EntryRuns.Name.of(postings.get(i)));
+        /** The heads of the next runs, up to the first run beyond the budget. Notes where the runs of each end. */
+        private ChannelHead[] nextHeads(int[] ends, long budget) {
+            int limit = Math.min(postings.size(), position + 1 + (int) Math.min(budget, CHUNK_RUNS - 1));
+            ChannelKey[] keys = new ChannelKey[limit - position];
+            int count = 0;
+            for (int from = position; from < limit; from = ends[count++]) {
+                keys[count] = ChannelKey.of(postings.channel(from));
+                ends[count] = postings.endOfChannel(from, limit);
             }
-            return runs;
+            return channels.heads(Arrays.copyOf(keys, count));
         }
     }
 }

@@ -60,6 +60,11 @@ record HeadMarks(
         return holeMillis == 0 ? row : row.number(holeMillis);
     }
 
+    /** Whether trimming a run may have to change gaps, holes, keys, labels or the tally. */
+    boolean affectTrimming() {
+        return (firstGap | clearedThrough | keys | firstLabelled | tally.through()) != 0;
+    }
+
     HeadMarks inEra(long present) {
         return new HeadMarks(present, firstGap, clearedThrough, keys, lastExpiring, tally, holeMillis, firstLabelled);
     }

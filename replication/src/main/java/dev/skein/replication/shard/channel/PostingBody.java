@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.channel;
 
 import dev.skein.replication.shard.index.Posting;
+import dev.skein.replication.shard.index.PostingCursor;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.wire.ByteRange;
@@ -61,6 +62,29 @@ public final class PostingBody {
                 bytes,
                 List.of(slices),
                 details);
+    }
+
+    /** Of the run's bodies. */
+    static long bytes(PostingCursor posting) {
+        return posting.body().number();
+    }
+
+    /** The highest shard serial of the run's messages. */
+    static long lastShardSerial(PostingCursor posting) {
+        RowReader body = posting.body();
+        body.skipNumbers(1);
+        long first = 0;
+        long last = 0;
+        for (int left = body.count(); left > 0; left--) {
+            body.skipNumbers(2);
+            int count = body.count();
+            first += body.number();
+            last = Math.max(last, first + count - 1);
+            if (left > 1) {
+                place(body);
+            }
+        }
+        return last;
     }
 
     /** Writes a slice with its shard serial as the difference from a base. */

@@ -1,6 +1,7 @@
 package dev.skein.replication.shard.channel;
 
 import dev.skein.proto.client.v1.GapCause;
+import dev.skein.replication.shard.index.PostingCursor;
 import dev.skein.replication.shard.row.ErasureJournal;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.PendingWrites;
@@ -48,6 +49,7 @@ public final class Retention {
     private final KeyTable keys;
     private final List<String> leftOver = new ArrayList<>();
     private Listener listener = (head, run, readable) -> {};
+    private BooleanSupplier listening = () -> false;
     private ChannelLimits limits;
     private LimitRules rules;
 
@@ -73,9 +75,10 @@ public final class Retention {
         rules = new LimitRules(writes, progress.policy, limits);
     }
 
-    /** Sets the only listener. */
-    public void onTrim(Listener next) {
+    /** Sets the only listener, which may miss runs while it is not active. */
+    public void onTrim(Listener next, BooleanSupplier active) {
         listener = next;
+        listening = active;
     }
 
     /** The limits may have changed. */
@@ -262,6 +265,17 @@ public final class Retention {
         }
         entry.runs().forEach(run -> trimIfRetained(channels.head(run), run));
         return true;
+    }
+
+    /** Trims a channel's oldest run. If no other table refers to the channel, the run is not decoded in full. */
+    void expire(ChannelHead head, PostingCursor run) {
+        if (head.firstSerial != run.firstSerial() || head.marks.affectTrimming() || listening.getAsBoolean()) {
+            trimIfRetained(head, EntryRuns.Name.of(run.linked()));
+            return;
+        }
+        channels.trim(head, run.lastSerial(), PostingBody.bytes(run), run.index(), run.timeMillis());
+        totals.add();
+        totals.batch().add(head, PostingBody.lastShardSerial(run));
     }
 
     /** For a run of the oldest entry. */

@@ -12,13 +12,19 @@ public final class TrimmedChannels {
     private long lastShardSerial;
 
     void add(ChannelHead head, Run run) {
+        long last = 0;
+        for (Slice slice : run.slices()) {
+            last = Math.max(last, slice.shardSerial() + slice.count() - 1);
+        }
+        add(head, last);
+    }
+
+    void add(ChannelHead head, long trimmedShardSerial) {
         if (!head.listedAsTrimmed) {
             head.listedAsTrimmed = true;
             heads.add(head);
         }
-        for (Slice slice : run.slices()) {
-            lastShardSerial = Math.max(lastShardSerial, slice.shardSerial() + slice.count() - 1);
-        }
+        lastShardSerial = Math.max(lastShardSerial, trimmedShardSerial);
     }
 
     /** The highest shard serial of a trimmed message; 0 if there is none. */

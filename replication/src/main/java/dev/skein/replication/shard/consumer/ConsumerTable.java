@@ -139,6 +139,10 @@ public final class ConsumerTable {
         }
     }
 
+    public boolean hasGroups() {
+        return !groups.isEmpty();
+    }
+
     /** Adds the batch's changes to the pending writes. */
     public void settle() {
         for (GroupRows group : used) {

@@ -16,15 +16,13 @@ import java.util.List;
  * @param encoded per posting: messages, differences of index and time, and body
  */
 record PostingList(
-        int hash,
         ByteRange channel,
         long firstSerial,
         long lastSerial,
         long previousIndex,
         long lastIndex,
         int count,
-        ByteRange encoded)
-        implements Comparable<PostingList> {
+        ByteRange encoded) {
 
     static int hash(ByteRange channel) {
         return ChannelHash.checksum(channel.array(), channel.from(), channel.to());
@@ -34,29 +32,27 @@ record PostingList(
         return Arrays.compareUnsigned(one.array(), one.from(), one.to(), other.array(), other.from(), other.to());
     }
 
-    /** The result is valid until the buffer is used again. */
-    static PostingList of(int hash, List<PostingRow.Linked> postings, RowWriter buffer) {
-        PostingRow.Linked first = postings.get(0);
-        Posting last = postings.get(postings.size() - 1).posting();
+    /** Appends the list of the first {@code count} postings to a block. The buffer is overwritten. */
+    static void write(RowWriter block, PostingCursor[] postings, int count, RowWriter buffer) {
+        PostingCursor first = postings[0];
+        PostingCursor last = postings[count - 1];
         buffer.clear(Integer.MAX_VALUE);
         long time = 0;
-        for (int i = 0; i < postings.size(); i++) {
-            Posting posting = postings.get(i).posting();
+        for (int i = 0; i < count; i++) {
+            PostingCursor posting = postings[i];
             buffer.number(posting.count())
                     .number(last.index() - posting.index())
-                    .signed(posting.timeMillis() - time)
-                    .bytes(posting.body());
+                    .signed(posting.timeMillis() - time);
+            posting.writeBody(buffer);
             time = posting.timeMillis();
         }
-        return new PostingList(
-                hash,
-                first.channel(),
-                first.posting().firstSerial(),
-                last.lastSerial(),
-                first.previousIndex(),
-                last.index(),
-                postings.size(),
-                new ByteRange(buffer.bytes(), 0, buffer.size()));
+        first.writeChannel(block);
+        block.number(first.firstSerial())
+                .number(last.lastSerial() - first.firstSerial())
+                .number(last.index())
+                .number(last.index() - first.previousIndex())
+                .number(count)
+                .bytes(buffer.bytes(), 0, buffer.size());
     }
 
     static PostingList read(RowReader block) {
@@ -65,24 +61,7 @@ record PostingList(
         long last = first + block.number();
         long lastIndex = block.number();
         return new PostingList(
-                hash(channel),
-                channel,
-                first,
-                last,
-                lastIndex - block.number(),
-                lastIndex,
-                block.count(),
-                block.range());
-    }
-
-    void write(RowWriter block) {
-        block.bytes(channel)
-                .number(firstSerial)
-                .number(lastSerial - firstSerial)
-                .number(lastIndex)
-                .number(lastIndex - previousIndex)
-                .number(count)
-                .bytes(encoded);
+                channel, first, last, lastIndex - block.number(), lastIndex, block.count(), block.range());
     }
 
     void decodeInto(List<Posting> postings) {
@@ -98,10 +77,9 @@ record PostingList(
         }
     }
 
-    @Override
-    public int compareTo(PostingList other) {
-        int order =
-                hash != other.hash ? Integer.compareUnsigned(hash, other.hash) : compareNames(channel, other.channel);
-        return order != 0 ? order : Long.compare(lastSerial, other.lastSerial);
+    /** The order of two lists whose channels have the same hash. */
+    boolean precedes(PostingList other) {
+        int order = compareNames(channel, other.channel);
+        return order != 0 ? order < 0 : lastSerial < other.lastSerial;
     }
 }

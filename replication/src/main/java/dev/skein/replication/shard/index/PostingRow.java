@@ -3,6 +3,7 @@ package dev.skein.replication.shard.index;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.wire.ByteRange;
+import dev.skein.wire.ChannelHash;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 
@@ -22,7 +23,9 @@ public final class PostingRow {
 
     private static final int POSTING_NUMBERS = 5;
     private static final int POSTING_BYTES_MIN = POSTING_NUMBERS + 2;
-    private static final int POSTING_BYTES = 48;
+
+    /** The usual size of a posting. */
+    static final int POSTING_BYTES = 48;
 
     private final byte[] row;
     private final long timeMillis;
@@ -59,9 +62,9 @@ public final class PostingRow {
 
     /** Whether any posting passes a test; reads no further than that one. */
     public boolean anyMatch(Predicate<Linked> test) {
-        RowReader reader = new RowReader(row, firstOffset);
-        for (int i = 0; i < count; i++) {
-            if (test.test(read(reader))) {
+        PostingCursor cursor = new PostingCursor();
+        for (int i = 0, offset = firstOffset; i < count; i++, offset = cursor.end()) {
+            if (test.test(cursor.moveTo(this, offset).linked())) {
                 return true;
             }
         }
@@ -70,21 +73,21 @@ public final class PostingRow {
 
     /** Passes on the offset of each posting, and the posting. */
     public void forEach(ObjIntConsumer<Linked> action) {
-        RowReader reader = new RowReader(row, firstOffset);
-        for (int i = 0; i < count; i++) {
-            int offset = reader.position();
-            action.accept(read(reader), offset);
+        PostingCursor cursor = new PostingCursor();
+        for (int i = 0, offset = firstOffset; i < count; i++, offset = cursor.end()) {
+            action.accept(cursor.moveTo(this, offset).linked(), offset);
         }
     }
 
-    /** Like {@link #forEach}, but decodes only the channel. */
-    void forEachChannel(ObjIntConsumer<ByteRange> action) {
+    /** Like {@link #forEach}, but only hashes the channel. */
+    void forEachHash(HashConsumer action) {
         RowReader reader = new RowReader(row, firstOffset);
         for (int i = 0; i < count; i++) {
             int offset = reader.position();
-            action.accept(reader.range(), offset);
+            int name = reader.skipRange();
+            action.accept(ChannelHash.checksum(row, name, reader.position()), offset);
             reader.skipNumbers(POSTING_NUMBERS);
-            reader.range();
+            reader.skipRange();
         }
     }
 
@@ -92,23 +95,24 @@ public final class PostingRow {
         return count;
     }
 
-    /** Reads a byte from each end of a usual posting. */
-    int touch(int offset) {
-        return row[offset] + row[Math.min(row.length - 1, offset + POSTING_BYTES)];
+    byte[] bytes() {
+        return row;
+    }
+
+    long index() {
+        return index;
+    }
+
+    long timeMillis() {
+        return timeMillis;
     }
 
     Linked at(int offset) {
-        return read(new RowReader(row, offset));
+        return new PostingCursor().moveTo(this, offset).linked();
     }
 
-    private Linked read(RowReader reader) {
-        ByteRange channel = reader.range();
-        long firstSerial = reader.number();
-        int messages = reader.count();
-        int previousOffset = reader.count();
-        long previousIndex = index - reader.number();
-        Posting posting = new Posting(firstSerial, messages, index, timeMillis - reader.number(), reader.range());
-        return new Linked(channel, posting, previousIndex, previousOffset);
+    interface HashConsumer {
+        void accept(int channelHash, int offset);
     }
 
     /** Writes one row. */

@@ -5,41 +5,49 @@ import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.StoreReader;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.PriorityQueue;
+import java.util.Objects;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Merges segments in bounded steps. It holds no cursor between them, because its inputs never change. */
 final class SegmentMerge {
 
     private static final int BLOCKS_PER_READ = 16;
+    private static final long ENDED = Long.MAX_VALUE;
 
     private final StoreReader store;
     private final List<PostingSegment> inputs;
     private final SegmentWriter output;
-    private final PriorityQueue<Next> queue = new PriorityQueue<>((one, other) -> one.list.compareTo(other.list));
+    private final Input[] readers;
 
-    private record Next(PostingList list, Input input) {}
+    /** By input: the unsigned hash of its next list, or {@link #ENDED}. Scanning so few costs less than a heap. */
+    private final long[] hashes;
 
     SegmentMerge(StoreReader store, List<PostingSegment> inputs, SegmentWriter output) {
         this.store = store;
         this.inputs = inputs;
         this.output = output;
-        inputs.forEach(segment -> new Input(segment.id()).advance());
+        readers = inputs.stream().map(segment -> new Input(segment.id())).toArray(Input[]::new);
+        hashes = Arrays.stream(readers).mapToLong(Input::advance).toArray();
     }
 
     /** Copies the retained lists among about so many postings. Returns whether the merge is complete. */
     boolean step(int postings, Predicate<PostingList> retained) {
-        for (int left = postings; left > 0 && !queue.isEmpty(); ) {
-            Next next = queue.remove();
-            if (retained.test(next.list)) {
-                output.add(next.list);
+        int next = least();
+        for (int left = postings; left > 0 && hashes[next] != ENDED; next = least()) {
+            Input input = readers[next];
+            PostingList list = input.list();
+            if (retained.test(list)) {
+                output.copy(list, input.offset);
             }
-            left -= next.list.count();
-            next.input.advance();
+            left -= list.count();
+            hashes[next] = input.advance();
         }
-        return queue.isEmpty();
+        output.endStep();
+        return hashes[next] == ENDED;
     }
 
     void replaceInputs(SegmentList list) {
@@ -47,27 +55,54 @@ final class SegmentMerge {
         list.add(output.finish(inputs.get(inputs.size() - 1).lastIndex()));
     }
 
+    /** The input whose list is next. */
+    private int least() {
+        int least = 0;
+        for (int i = 1; i < hashes.length; i++) {
+            least = hashes[i] < hashes[least] ? i : least;
+        }
+        long hash = hashes[least];
+        for (int i = least + 1; i < hashes.length && hash != ENDED; i++) {
+            if (hashes[i] == hash && readers[i].list().precedes(readers[least].list())) {
+                least = i;
+            }
+        }
+        return least;
+    }
+
     private final class Input {
         private final Deque<RowReader> blocks = new ArrayDeque<>();
         private final byte[] end;
         private byte[] from;
+        private @Nullable PostingList list;
+
+        /** Of the list in its block. */
+        private int offset;
 
         Input(long id) {
             from = PostingSegment.start(id);
             end = PostingSegment.start(id + 1);
         }
 
-        void advance() {
+        PostingList list() {
+            return Objects.requireNonNull(list);
+        }
+
+        /** Reads the next list, and returns its hash. */
+        long advance() {
             if (blocks.isEmpty()) {
                 readBlocks();
             }
             RowReader block = blocks.peek();
-            if (block != null) {
-                queue.add(new Next(PostingList.read(block), this));
-                if (!block.hasMore()) {
-                    blocks.remove();
-                }
+            if (block == null) {
+                return ENDED;
             }
+            offset = block.position();
+            list = PostingList.read(block);
+            if (!block.hasMore()) {
+                blocks.remove();
+            }
+            return Integer.toUnsignedLong(PostingList.hash(list.channel()));
         }
 
         private void readBlocks() {

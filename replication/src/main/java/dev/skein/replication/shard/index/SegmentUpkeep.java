@@ -6,7 +6,9 @@ import dev.skein.replication.shard.row.PendingWrites;
 import dev.skein.replication.shard.row.Progress;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.ShardStore;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -45,28 +47,30 @@ final class SegmentUpkeep {
 
     /** Seals the oldest entries that are in no segment. */
     void seal(Progress progress) {
-        SortedPostings postings = new SortedPostings();
+        List<PostingRow> entries = new ArrayList<>();
+        int postings = 0;
         long through = progress.index;
         long from = Math.max(list.sealedIndex + 1, progress.trimmedBelow);
         try (Cursor rows = store.ascending(
                 Keys.numbered(Keys.ENTRIES, from), Keys.numbered(Keys.ENTRIES, Math.max(from, through + 1)))) {
             for (int seen = 0; rows.next(); seen++) {
-                if (seen >= 4 * limits.sealEntries() || postings.size() >= 2 * limits.sealMessages()) {
+                if (seen >= 4 * limits.sealEntries() || postings >= 2 * limits.sealMessages()) {
                     through = Keys.number(rows.key()) - 1;
                     break;
                 }
                 byte[] row = rows.value();
                 if (PostingRow.hasPostings(row)) {
-                    postings.add(new PostingRow(row));
+                    PostingRow entry = new PostingRow(row);
+                    entries.add(entry);
+                    postings += entry.count();
                 }
             }
         }
         SegmentWriter segment = new SegmentWriter(list.nextId++, limits.blockBytes(), writes);
-        postings.sort();
-        new Sealer().write(postings, segment);
+        new Sealer(new SortedPostings(entries), segment).write();
         list.add(segment.finish(through));
         list.sealedIndex = through;
-        list.sealedSerial = through == progress.index ? progress.shardSerial : list.sealedSerial + postings.size();
+        list.sealedSerial = through == progress.index ? progress.shardSerial : list.sealedSerial + postings;
         commit();
     }
 
@@ -111,14 +115,16 @@ final class SegmentUpkeep {
     }
 
     private void deleteBlocks(long id) {
-        try (Cursor blocks =
-                store.scan(deleteFrom == null ? PostingSegment.start(id) : deleteFrom, PostingSegment.start(id + 1))) {
-            for (int deleted = 0; blocks.next(); deleted++) {
-                if (deleted == BLOCKS_DELETED_PER_STEP) {
-                    deleteFrom = blocks.key();
+        boolean listed = BlockDirectory.exists(store, id);
+        LongFunction<byte[]> start = listed ? BlockDirectory::start : PostingSegment::start;
+        try (Cursor rows = store.scan(deleteFrom == null ? start.apply(id) : deleteFrom, start.apply(id + 1))) {
+            for (int deleted = 0; rows.next(); ) {
+                if (deleted >= BLOCKS_DELETED_PER_STEP) {
+                    deleteFrom = rows.key();
                     return;
                 }
-                writes.remove(blocks.key());
+                deleted += listed ? BlockDirectory.removeBlocks(rows.value(), writes) : 1;
+                writes.remove(rows.key());
             }
         }
         deleteFrom = null;

@@ -1,8 +1,8 @@
 package dev.skein.replication.shard.index;
 
 import dev.skein.replication.shard.row.PendingWrites;
+import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
-import org.jspecify.annotations.Nullable;
 
 /** Packs sorted lists into the blocks of one segment. */
 final class SegmentWriter {
@@ -11,7 +11,9 @@ final class SegmentWriter {
     private final int blockBytes;
     private final PendingWrites writes;
     private final RowWriter block = new RowWriter();
-    private @Nullable PostingList last;
+    private final RowWriter buffer = new RowWriter();
+    private final BlockDirectory directory;
+    private int lastListOffset;
     private long postings;
     private long bytes;
 
@@ -19,28 +21,50 @@ final class SegmentWriter {
         this.id = id;
         this.blockBytes = blockBytes;
         this.writes = writes;
+        this.directory = new BlockDirectory(id, writes);
     }
 
-    void add(PostingList list) {
-        list.write(block);
-        last = list;
-        postings += list.count();
+    /** Adds the first {@code count} postings as one list. */
+    void add(PostingCursor[] list, int count) {
+        lastListOffset = block.size();
+        PostingList.write(block, list, count, buffer);
+        added(count);
+    }
+
+    /** Adds a list that was read from this offset of another block. */
+    void copy(PostingList list, int offset) {
+        lastListOffset = block.size();
+        block.raw(list.encoded().array(), offset, list.encoded().to() - offset);
+        added(list.count());
+    }
+
+    /** Must be called before the blocks of an unfinished segment are committed. */
+    void endStep() {
+        directory.flush();
+    }
+
+    PostingSegment finish(long lastIndex) {
+        closeBlock();
+        endStep();
+        return new PostingSegment(id, lastIndex, postings, bytes);
+    }
+
+    private void added(int count) {
+        postings += count;
         if (block.size() >= blockBytes) {
             closeBlock();
         }
     }
 
-    PostingSegment finish(long lastIndex) {
-        closeBlock();
-        return new PostingSegment(id, lastIndex, postings, bytes);
-    }
-
     private void closeBlock() {
-        if (last != null) {
-            writes.append(PostingSegment.key(id, last.channel(), last.lastSerial()), block.done());
-            bytes += block.size();
+        if (block.size() > 0) {
+            byte[] row = block.done();
+            PostingList last = PostingList.read(new RowReader(row, lastListOffset));
+            byte[] key = PostingSegment.key(id, last.channel(), last.lastSerial());
+            writes.append(key, row);
+            directory.add(key);
+            bytes += row.length;
             block.clear(Integer.MAX_VALUE);
-            last = null;
         }
     }
 }
