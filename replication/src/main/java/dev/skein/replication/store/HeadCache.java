@@ -150,10 +150,7 @@ final class HeadCache {
 
     /** Changes heads with their cache misses overlapped. Most are overwritten where they were read. */
     void put(HeadBatch batch, long version) {
-        int[] found = new int[batch.size];
-        for (int i = 0; i < found.length; i++) {
-            found[i] = rows.at(batch.addresses[i]);
-        }
+        int[] found = locate(batch);
         for (int i = 0; i < found.length; i++) {
             if (i % PREFETCHED_ROWS == 0) {
                 rows.prefetch(found, i, Math.min(found.length, i + PREFETCHED_ROWS));
@@ -168,6 +165,25 @@ final class HeadCache {
                 put(row, batch.keys[i], batch.value(i), version);
             }
         }
+    }
+
+    /** A row that was found by its address may have been moved or removed since. */
+    private int[] locate(HeadBatch batch) {
+        int[] found = new int[batch.size];
+        List<byte[]> unaddressed = new ArrayList<>();
+        for (int i = 0; i < found.length; i++) {
+            found[i] = rows.at(batch.addresses[i]);
+            if (found[i] == FlatRows.ABSENT) {
+                unaddressed.add(batch.keys[i]);
+            }
+        }
+        int[] lookedUp = rows.find(unaddressed);
+        for (int i = 0, next = 0; next < lookedUp.length; i++) {
+            if (found[i] == FlatRows.ABSENT) {
+                found[i] = lookedUp[next++];
+            }
+        }
+        return found;
     }
 
     /** A null value removes the head. */

@@ -161,7 +161,7 @@ public final class Expiry {
             PostingCursor run = new PostingCursor();
             int[] ends = new int[CHUNK_RUNS];
             for (long left = runsMax; position < postings.size(); ) {
-                ChannelHead[] heads = nextHeads(ends, left);
+                ChannelHead[] heads = nextHeads(ends);
                 for (int i = 0; i < heads.length; i++) {
                     for (; position < ends[i]; position++) {
                         if (heads[i].retains(postings.read(position, run).firstSerial())) {
@@ -176,9 +176,9 @@ public final class Expiry {
             return true;
         }
 
-        /** The heads of the next runs, up to the first run beyond the budget. Notes where the runs of each end. */
-        private ChannelHead[] nextHeads(int[] ends, long budget) {
-            int limit = Math.min(postings.size(), position + 1 + (int) Math.min(budget, CHUNK_RUNS - 1));
+        /** The heads of the next runs. Notes where the runs of each end. */
+        private ChannelHead[] nextHeads(int[] ends) {
+            int limit = Math.min(postings.size(), position + CHUNK_RUNS);
             ChannelKey[] keys = new ChannelKey[limit - position];
             int count = 0;
             for (int from = position; from < limit; from = ends[count++]) {

@@ -82,7 +82,10 @@ public final class Keys {
     /** Raft index to the first of the entries up to it that may lack a row of {@link #EXPIRIES}. */
     public static final byte EXPIRY_SCANS = 'W';
 
-    /** Segment, then channel and serial, to a block of postings; the table byte alone to the list of segments. Local. */
+    /**
+     * Segment, then channel and serial, to a block of postings. A segment with its highest bit set, then a number, to
+     * the keys of its blocks. The table byte alone to the list of segments. Local.
+     */
     public static final byte SEGMENTS = 's';
 
     /** Number to a block of message ids; the table byte alone to the first of those numbers. From level 7 on. */

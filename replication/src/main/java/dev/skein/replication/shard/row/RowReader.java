@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 public final class RowReader {
 
     private byte[] bytes;
+    private int start;
     private int at;
     private int end;
 
@@ -19,12 +20,16 @@ public final class RowReader {
     /** Starts at an offset. */
     public RowReader(byte[] bytes, int at) {
         this(bytes);
-        moveTo(bytes, at, bytes.length);
+        if (at < 0 || at > end) {
+            throw broken();
+        }
+        this.at = at;
     }
 
     /** Continues with a row that is a part of an array. */
     public RowReader moveTo(byte[] array, int from, int to) {
         bytes = array;
+        start = from;
         at = from;
         end = to;
         if (from < 0 || from > to) {
@@ -147,6 +152,7 @@ public final class RowReader {
     }
 
     public StateBrokenException broken() {
-        return new StateBrokenException("row of " + bytes.length + " bytes ends early or holds a bad number at " + at);
+        return new StateBrokenException(
+                "row of " + (end - start) + " bytes ends early or holds a bad number at " + (at - start));
     }
 }
