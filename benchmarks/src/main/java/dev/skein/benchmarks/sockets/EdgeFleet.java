@@ -33,6 +33,9 @@ public final class EdgeFleet implements AutoCloseable {
     private final Semaphore opening = new Semaphore(OPENING_MAX);
     private volatile boolean closed;
 
+    /** While all are being opened, a retry goes to the first address too. Elsewhere it would miss the outage. */
+    private volatile boolean pinned;
+
     /** Where clients connect. Called by any thread. */
     public interface Addresses {
         /** @param attempt 0 for the client's first connection */
@@ -52,6 +55,7 @@ public final class EdgeFleet implements AutoCloseable {
     EdgeFleet(List<String> addresses, List<String> channels) throws IOException {
         this((client, attempt) ->
                 addresses.get(attempt == 0 ? 0 : 1 + (client + attempt - 1) % (addresses.size() - 1)));
+        pinned = true;
         try {
             for (String channel : channels) {
                 if (!opening.tryAcquire(START_SECONDS, TimeUnit.SECONDS)) {
@@ -67,6 +71,7 @@ public final class EdgeFleet implements AutoCloseable {
             close();
             throw new IOException("interrupted while opening WebSockets", e);
         }
+        pinned = false;
         if (subscribed.get() < channels.size()) {
             close();
             throw new IOException(channels.size() - subscribed.get() + " WebSockets did not start");
@@ -145,6 +150,7 @@ public final class EdgeFleet implements AutoCloseable {
 
         void dial() {
             if (!left) {
+                attempt = pinned ? 0 : attempt;
                 socket = new EdgeSocket(channel, position, this);
                 dialer.dial(addresses.of(number, attempt++), socket);
             }
