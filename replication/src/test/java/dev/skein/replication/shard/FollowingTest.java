@@ -6,6 +6,8 @@ import static dev.skein.replication.shard.TestShard.to;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import dev.skein.core.FeatureLevel;
+import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.proto.replication.v1.ShardEntry;
 import dev.skein.replication.ShardReplica.Following;
 import dev.skein.replication.ShardReplica.TailListener;
@@ -82,6 +84,32 @@ final class FollowingTest {
                 .forEach(each -> lifetimes.add(each.expiresMillis() - each.timeMillis()))));
         shard.publish(TestShard.bodies(TestShard.mortal("a", 100)));
         assertEquals(List.of(100L), lifetimes);
+    }
+
+    @Test
+    void reportsWhatASweepHasTrimmed() {
+        List<Long> trimmedThrough = new ArrayList<>();
+        shard.policy(policy -> policy.setFeatureLevel(FeatureLevel.COMBINED));
+        shard.publish(to(ROOM, "a", "b"));
+        shard.publish(to(ROOM, "c"));
+        shard.now++;
+        shard.publish(to(ROOM, "stays"));
+        shard.machine.follow(ROOM, new TailListener() {
+            @Override
+            public void appended(TailBatch batch) {}
+
+            @Override
+            public void removed(HistoryGap gap) {
+                trimmedThrough.add(gap.getLastSerial());
+            }
+
+            @Override
+            public void lost() {}
+        });
+
+        shard.apply(TestShard.expiry(shard.machine, shard.now));
+
+        assertEquals(List.of(3L), trimmedThrough);
     }
 
     @Test
