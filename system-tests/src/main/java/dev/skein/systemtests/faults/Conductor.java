@@ -492,6 +492,9 @@ final class Conductor {
     private List<String> disquiet(LocalCluster cluster) throws IOException {
         StatusResponse status = cluster.status(false);
         List<String> disquiet = new ArrayList<>();
+        if (status.getControl().getLeader().isEmpty()) {
+            disquiet.add("the control group has no leader");
+        }
         Set<String> known = new HashSet<>();
         status.getNamespacesList().forEach(namespace -> known.add(namespace.getName()));
         homes.namespaces().stream()
