@@ -41,8 +41,11 @@ final class FlatRows {
     private int end = FIRST;
     private int deadBytes;
 
-    /** Changes whenever the rows move, and differs between tables. Until then no offset is used for a second row. */
-    private int layout = LAYOUTS.incrementAndGet();
+    /**
+     * Changes whenever the rows move, and differs between tables. Until then no offset is used for a second row. It is
+     * 0 until an address needs it: every view has a table, and numbering those would soon wrap the counter.
+     */
+    private int layout;
 
     /** Of the copies at the end that lookups do not find yet. */
     private int unindexedBytes;
@@ -102,6 +105,9 @@ final class FlatRows {
 
     /** Passes on a row's value without a copy, and its address. */
     void read(int row, int ordinal, HeadConsumer consumer) {
+        while (layout == 0) {
+            layout = LAYOUTS.incrementAndGet();
+        }
         int from = valueAt(row);
         consumer.accept(ordinal, bytes, from, from + u16(row + VALUE_LENGTH), (long) layout << Integer.SIZE | row);
     }
@@ -219,7 +225,7 @@ final class FlatRows {
         if (deadBytes <= end / 6) {
             return offset;
         }
-        layout = LAYOUTS.incrementAndGet();
+        layout = 0;
         slots = new HashSlots();
         int moved = FIRST;
         int to = FIRST;
