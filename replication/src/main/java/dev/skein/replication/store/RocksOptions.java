@@ -75,6 +75,12 @@ final class RocksOptions implements AutoCloseable {
     /** With fewer cores, writers rarely meet, and each row would pay for an atomic insertion. */
     private static final int PARALLEL_WRITES_CORES = 8;
 
+    /**
+     * The manifest grows with every flush and compaction, and a start replays it. RocksDB rewrites it at this size, or
+     * at six times that of its last rewrite if that is more. The default is 1 GiB.
+     */
+    private static final long MANIFEST_BYTES = 1L << 20;
+
     private static final int BLOOM_BITS = 10;
 
     final Options options;
@@ -118,6 +124,7 @@ final class RocksOptions implements AutoCloseable {
                 .setTableCacheNumshardbits(CACHE_SHARD_BITS)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
+                .setMaxManifestFileSize(MANIFEST_BYTES)
                 .setStatsDumpPeriodSec(0);
         writes = keep(new WriteOptions().setDisableWAL(true));
         reads = keep(new ReadOptions());

@@ -146,6 +146,27 @@ final class RocksStoreIT extends ShardStoreContract {
     }
 
     @Test
+    void theManifestDoesNotGrowWithTheNumberOfFlushes() throws IOException {
+        // The manifest records the first and last key of each file, so a long key stands in for days of flushes.
+        String longKey = "k".repeat(16 << 10);
+        for (int flush = 1; flush <= 60; flush++) {
+            put(store, longKey, "value " + flush);
+            rocks.flush();
+            rocks.compact();
+        }
+
+        try (Stream<Path> files = Files.list(directory.resolve("store"))) {
+            long bytes = files.filter(file -> file.getFileName().toString().startsWith("MANIFEST"))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+            assertTrue(bytes > 0 && bytes < 1_200_000, "bytes of the manifests: " + bytes);
+        }
+        rocks.close();
+        open();
+        assertArrayEquals(key("value 60"), store.get(key(longKey)));
+    }
+
+    @Test
     void verifyingFindsRotInRowsAndInTheFilter() throws IOException {
         // Rows this small leave a tenth of the file to the filter.
         store.write(change -> IntStream.range(0, 20_000).forEach(i -> change.accept(key("k" + i), new byte[0])));
