@@ -22,4 +22,11 @@ public record CheckedPublish(ShardId shard, SectionView section, boolean repeata
     boolean hasProducerOf(CheckedPublish other) {
         return section.producer().equals(other.section.producer());
     }
+
+    /** Whether the shard takes this publish only after the other one. */
+    boolean follows(CheckedPublish other) {
+        return !section.producer().isEmpty()
+                && hasProducerOf(other)
+                && section.firstSequence() > other.section.firstSequence();
+    }
 }

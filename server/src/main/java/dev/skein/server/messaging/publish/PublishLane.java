@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  * ones. One that overtakes is refused with SEQUENCE_GAP, or with UNKNOWN_PRODUCER at the very beginning; both mean "wait" as long as
  * an earlier one of the same producer is unanswered here.
  *
+ * <p>Why retries end: a resend arrives behind the later publishes that are in flight, so the shard refuses those. Nothing
+ * is sent past them until they have returned. Otherwise each new publish would overtake them and be refused in turn, and
+ * a steady publisher would pay two commits for every message until it paused.
+ *
  * <p>Why nothing is doubled: only repeatable publishes are sent again once something may have been proposed. The others are
  * answered OUTCOME_UNKNOWN then.
  *
@@ -72,6 +76,9 @@ final class PublishLane {
     /** Everything pending that is on its way went here; null: some may have gone elsewhere. */
     private @Nullable NodeId soleTarget;
 
+    /** The first publish in flight that has overtaken a resend of its producer. Later ones that wait are held back. */
+    private @Nullable PendingPublish overtaker;
+
     private boolean paused;
     private int failures;
 
@@ -95,10 +102,10 @@ final class PublishLane {
             expireDueNanos = publish.deadlineNanos;
         }
         pending.add(publish);
-        if (paused) {
+        if (paused || overtaker != null) {
             return;
         }
-        // Not paused means that nothing else waits.
+        // Nothing else waits.
         leaders.target(shard).ifPresentOrElse(target -> send(publish, target), () -> pause(LOOK_MILLIS));
     }
 
@@ -109,6 +116,7 @@ final class PublishLane {
     /** Gives up what waits and stops caring about the rest; the session is gone. */
     void abandon() {
         pending.clear();
+        overtaker = null;
     }
 
     /**
@@ -132,14 +140,20 @@ final class PublishLane {
             pause(LOOK_MILLIS);
             return;
         }
+        PendingPublish resent = null;
         for (PendingPublish each : List.copyOf(pending)) {
             if (each.waits()) {
                 send(each, target.get());
+                resent = each;
+            } else if (each == overtaker || (resent != null && each.publish.follows(resent.publish))) {
+                overtaker = each;
+                return;
             }
         }
     }
 
     private void send(PendingPublish each, NodeId target) {
+        overtaker = each == overtaker ? null : overtaker;
         int attempt = each.sendTo(target, time.nanoTime());
         soleTarget = pending.size() == 1 || target.equals(soleTarget) ? target : null;
         proposals.propose(
@@ -173,7 +187,8 @@ final class PublishLane {
         } else if (Refusals.unknown(reason) && each.publish.repeatable()) {
             retry(each, true, pauseMillis());
         } else if (Refusals.early(reason) && waitsForEarlier(each)) {
-            retry(each, false, pauseMillis());
+            // What an overtaker lacked has been resent already.
+            retry(each, false, each == overtaker ? 0 : pauseMillis());
         } else if (each.maybeProposed() && !Refusals.coversEveryAttempt(reason, each.publish)) {
             String text = "an earlier attempt may still be stored; the last one was refused: " + error.getText();
             answer(each, new Refused(Errors.of(Reason.REASON_OUTCOME_UNKNOWN, text)));
@@ -281,6 +296,10 @@ final class PublishLane {
     private void answer(PendingPublish each, PublishOutcome outcome) {
         if (pending.remove(each)) {
             each.answer(outcome);
+        }
+        if (each == overtaker) {
+            overtaker = null;
+            pause(0);
         }
     }
 }

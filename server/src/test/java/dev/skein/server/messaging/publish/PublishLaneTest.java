@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,9 +53,13 @@ class PublishLaneTest {
     private ByteString producer = PRODUCER;
 
     private PublishLane lane(List<LoopbackShard> shards) {
+        return lane(shards, wire);
+    }
+
+    private PublishLane lane(List<LoopbackShard> shards, Proposals proposals) {
         LoopbackReplication replication = new LoopbackReplication(SELF, shards);
         LeaderDirectory leaders = new LeaderDirectory(SELF, replication, gossip, new ShardMap(), loop);
-        return new PublishLane(SHARD, wire, leaders, loop, loop, new Random(1));
+        return new PublishLane(SHARD, proposals, leaders, loop, loop, new Random(1));
     }
 
     @Test
@@ -212,6 +217,80 @@ class PublishLaneTest {
         wire.accept(1);
         wire.accept(2);
         assertEquals(List.of("1 ok", "2 ok"), answers);
+    }
+
+    @Test
+    void aSteadyPublisherStopsRetryingAfterOneRefusal() {
+        SlowShard shard = new SlowShard(200, 10);
+        lane = lane(List.of(), shard);
+
+        for (int sequence = 1; sequence <= 200; sequence++) {
+            submit(sequence);
+            tickUntil(sequence * 50L);
+        }
+        tickUntil(11_000);
+
+        assertEquals(IntStream.rangeClosed(1, 200).mapToObj(n -> n + " ok").toList(), answers);
+        assertEquals(List.of(10L, 11L, 12L, 13L), shard.refused, "only those sent within one commit");
+    }
+
+    @Test
+    void sendsNothingPastAPublishThatOvertookAResend() {
+        overtakeTheFirst(5_000);
+        assertEquals(List.of("1@old", "2@old", "1@old"), wire.sent);
+
+        wire.refuse(2, Reason.REASON_SEQUENCE_GAP);
+        loop.advance(1);
+
+        assertEquals(List.of("2@old", "3@old"), wire.sent.subList(3, 5));
+    }
+
+    @Test
+    void continuesWhenTheOvertakerIsAcceptedAfterAll() {
+        overtakeTheFirst(5_000);
+
+        wire.accept(2);
+        loop.advance(1);
+
+        assertEquals(List.of("1@old", "2@old", "1@old", "3@old"), wire.sent);
+    }
+
+    @Test
+    void continuesWhenTheOvertakersDeadlinePasses() {
+        overtakeTheFirst(1_000);
+
+        tickUntil(1_100);
+
+        assertEquals(List.of("2 OUTCOME_UNKNOWN"), answers);
+        assertEquals(List.of("1@old", "2@old", "1@old", "3@old"), wire.sent);
+    }
+
+    @Test
+    void recallsAnOvertakerFromAnOldLeader() {
+        overtakeTheFirst(5_000);
+
+        gossip.leader = NEW;
+        tickUntil(400);
+
+        assertEquals(List.of("1@new", "2@new", "3@new"), wire.sent.subList(3, 6));
+    }
+
+    @Test
+    void aResendHoldsNothingBackWithoutAProducer() {
+        producer = ByteString.EMPTY;
+
+        overtakeTheFirst(5_000);
+
+        assertEquals(List.of("1@old", "2@old", "1@old", "3@old"), wire.sent);
+    }
+
+    /** The first publish is resent while the second is in flight, and then a third arrives. */
+    private void overtakeTheFirst(long secondTimeoutMillis) {
+        submit(1);
+        submit(2, true, secondTimeoutMillis);
+        wire.refuse(1, Reason.REASON_OUTCOME_UNKNOWN);
+        loop.advance(200);
+        submit(3);
     }
 
     @Test
@@ -460,6 +539,40 @@ class PublishLaneTest {
             pending.get(sequence).accept(outcome);
             loop.run();
         }
+    }
+
+    /** Takes sequences in order, responds after a commit's time, and loses the first attempt of one sequence. */
+    private final class SlowShard implements Proposals {
+
+        private final List<Long> refused = new ArrayList<>();
+        private final long commitMillis;
+        private final long lostSequence;
+        private long last;
+
+        SlowShard(long commitMillis, long lostSequence) {
+            this.commitMillis = commitMillis;
+            this.lostSequence = lostSequence;
+        }
+
+        @Override
+        public void propose(NodeId target, ShardId shard, SectionView section, Consumer<PublishOutcome> whenDone) {
+            PublishOutcome outcome = decide(section.firstSequence());
+            loop.schedule(commitMillis, () -> whenDone.accept(outcome));
+        }
+
+        private PublishOutcome decide(long sequence) {
+            boolean lost = sequence == lostSequence && refused.isEmpty();
+            if (lost || sequence > last + 1) {
+                refused.add(sequence);
+                return new Refused(Errors.of(lost ? Reason.REASON_OUTCOME_UNKNOWN : Reason.REASON_SEQUENCE_GAP, "no"));
+            }
+            last = Math.max(last, sequence);
+            return new Accepted(
+                    List.of(ReceiptRun.newBuilder().addSerials(sequence).build()));
+        }
+
+        @Override
+        public void inquire(ShardId shard) {}
     }
 
     /** Gossip says what the test says. */
