@@ -127,6 +127,8 @@ public final class BrowserRun {
             awaitHome(cluster, clients);
             probes.start();
             pacer.scheduleAtFixedRate(() -> tick(clients, chat), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+            // A cold cluster builds up a backlog. The first round can wait for its end only once it has begun.
+            Thread.sleep(CALM_MILLIS);
             long end = System.nanoTime() + plan.duration().toNanos();
             do {
                 outages.add(loseRegion(cluster, fleet, outages.size()));
