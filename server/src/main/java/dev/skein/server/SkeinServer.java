@@ -167,7 +167,7 @@ public final class SkeinServer implements AutoCloseable {
                     messaging.sessions(),
                     facts,
                     readiness);
-            shedder = new Shedder(context, facts, router, messaging.sessions());
+            shedder = new Shedder(context, facts, router, messaging.sessions(), draining);
             ControlPlane control = new ControlPlane(replication, peers, time, context.random());
             ClusterView view = new ClusterView(
                     id(),

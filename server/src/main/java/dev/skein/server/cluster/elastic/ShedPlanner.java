@@ -26,6 +26,9 @@ import java.util.random.RandomGenerator;
  *
  * <p>While a region has gateways that take sessions, only they share them: a storage node's fair share is zero. A gateway
  * also sheds when another one has less than it by the tolerance, so all of them end within the tolerance of the mean.
+ *
+ * <p>A node that is being removed takes no part in balancing. Its sessions would reach a replacement that is still
+ * copying their shards. They leave in its drain, with a slow start, because the replacement may never have served one.
  */
 public final class ShedPlanner {
 
@@ -34,6 +37,9 @@ public final class ShedPlanner {
 
     /** A longer time between turns is a pause of the process, and no reason for a burst. */
     private static final double TURN_SECONDS_MAX = 1;
+
+    /** The first rate of a slow start. It doubles every second. */
+    private static final double SLOW_START_PER_SECOND = 2;
 
     private final ShedRules rules;
     private final RandomGenerator random;
@@ -63,7 +69,7 @@ public final class ShedPlanner {
         double seconds = turned ? Math.min(TURN_SECONDS_MAX, (nowNanos - turnedNanos) / 1e9) : 0;
         turned = true;
         turnedNanos = nowNanos;
-        Wish wish = wish(fleet, settled);
+        Wish wish = wish(fleet, settled, nowNanos);
         if (wish.cause == Cause.NONE) {
             cause = Cause.NONE;
             budget.clear();
@@ -88,12 +94,12 @@ public final class ShedPlanner {
         static final Wish NONE = new Wish(Cause.NONE, 0, 0, List.of());
     }
 
-    private Wish wish(Fleet fleet, IntSupplier settled) {
+    private Wish wish(Fleet fleet, IntSupplier settled, long nowNanos) {
         NodeLoad self = fleet.self();
         if (self.leaving()) {
             return self.sessions() == 0
                     ? Wish.NONE
-                    : wished(Cause.DRAIN, self.sessions(), Double.MAX_VALUE, gatewaysIfAny(shelters(fleet)));
+                    : wished(Cause.DRAIN, self.sessions(), drainRate(fleet, nowNanos), gatewaysIfAny(shelters(fleet)));
         }
         Wish wish = self.overloaded() ? relief(fleet) : surplus(fleet);
         if (wish.cause == Cause.NONE) {
@@ -101,6 +107,15 @@ public final class ShedPlanner {
         }
         int movable = settled.getAsInt();
         return wished(wish.cause, Math.min(wish.sessions, movable), wish.perSecond, wish.targets);
+    }
+
+    /** Sessions per second. A drain without a removal may precede a stop, which has a deadline. */
+    private double drainRate(Fleet fleet, long nowNanos) {
+        if (!fleet.isRemoving(fleet.self())) {
+            return Double.MAX_VALUE;
+        }
+        double seconds = (nowNanos - sinceNanos - HEARSAY_NANOS) / 1e9;
+        return Math.min(Double.MAX_VALUE, SLOW_START_PER_SECOND * Math.pow(2, seconds));
     }
 
     /** Where there is nobody to send them to, sessions stay. */
@@ -125,11 +140,12 @@ public final class ShedPlanner {
     private Wish surplus(Fleet fleet) {
         NodeLoad self = fleet.self();
         List<NodeLoad> neighbours = neighbours(fleet);
-        if (neighbours.stream().anyMatch(node -> node.alive() && node.leaving() && node.shedding())) {
+        if (fleet.isRemoving(self)
+                || neighbours.stream().anyMatch(node -> node.alive() && node.leaving() && node.shedding())) {
             return Wish.NONE;
         }
         List<NodeLoad> sharing = new ArrayList<>(neighbours);
-        sharing.removeIf(node -> !node.takes());
+        sharing.removeIf(node -> !node.takes() || fleet.isRemoving(node));
         boolean handsOver = !self.gateway() && sharing.stream().anyMatch(NodeLoad::gateway);
         if (self.gateway() || handsOver) {
             sharing.removeIf(node -> !node.gateway());

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,6 +143,11 @@ public final class Draining implements Consumer<Boolean> {
     public synchronized void stopping() {
         stopping = true;
         apply();
+    }
+
+    /** The nodes that are being removed. Empty once this process stops, so that its drain runs at full speed. */
+    synchronized Set<String> removals() {
+        return stopping ? Set.of() : Set.copyOf(replication.control().getLeavingList());
     }
 
     private void apply() {

@@ -43,12 +43,14 @@ public final class Shedder implements Runnable {
     private final NodeFacts facts;
     private final RouterNode router;
     private final SessionRegistry sessions;
+    private final Draining draining;
     private final MetricRegistry metrics;
     private final TimeSource time;
     private final Random random;
     private volatile boolean shedding;
 
-    public Shedder(NodeContext context, NodeFacts facts, RouterNode router, SessionRegistry sessions) {
+    public Shedder(
+            NodeContext context, NodeFacts facts, RouterNode router, SessionRegistry sessions, Draining draining) {
         this.node = context.id().value();
         this.rules = context.config().node().shedding();
         this.random = new Random(context.random().nextLong());
@@ -56,6 +58,7 @@ public final class Shedder implements Runnable {
         this.facts = facts;
         this.router = router;
         this.sessions = sessions;
+        this.draining = draining;
         this.metrics = context.metrics();
         this.time = context.time();
         metrics.gauge("shed.waiting", () -> () -> shedding ? sessions.staying() : 0);
@@ -133,7 +136,7 @@ public final class Shedder implements Runnable {
                         .ifPresent(micros -> rtts.put(record.getRegion(), micros));
             }
         }
-        return new Fleet(self, others, rtts);
+        return new Fleet(self, others, rtts, draining.removals());
     }
 
     /** Of a node that doesn't say what it may have, an older version, it is what this one may. */

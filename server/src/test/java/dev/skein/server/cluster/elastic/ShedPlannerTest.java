@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,40 @@ class ShedPlannerTest {
         assertTrue(planner.turn(fleet, () -> 0, now).targets().size() <= 500);
     }
 
+    @Test
+    void aNodeThatIsBeingRemovedKeepsItsSurplusUntilItDrains() {
+        Fleet fleet = removing("us-a", node("us-a", "us", 900), node("us-b", "us", 0));
+
+        assertEquals(ShedOrder.NONE, begun(fleet));
+    }
+
+    @Test
+    void aNodeThatIsBeingRemovedReceivesNoSurplus() {
+        NodeLoad stays = node("us-c", "us", 0);
+        Fleet fleet = removing("us-b", node("us-a", "us", 900), node("us-b", "us", 0), stays);
+
+        assertEquals(Set.of(stays), Set.copyOf(begun(fleet).targets()));
+    }
+
+    @Test
+    void theDrainOfARemovalStartsSlowlyAndReachesTheFullRate() {
+        Fleet fleet = removing("us-a", leaving("us-a", "us", 9_000), node("us-b", "us", 0));
+        List<Integer> sent = new ArrayList<>(List.of(begun(fleet).targets().size()));
+        for (int i = 0; i < 3_000; i++) {
+            sent.add(turn(fleet).targets().size());
+        }
+
+        assertEquals(List.of(1, 1, 2, 3, 4), sent.subList(0, 5));
+        assertEquals(Set.of(250), Set.copyOf(sent.subList(16, sent.size())), "from the eighth second on");
+    }
+
+    @Test
+    void theRemovalOfAnotherNodeDoesNotSlowADrain() {
+        Fleet fleet = removing("eu-a", leaving("us-a", "us", 900), node("us-b", "us", 0));
+
+        assertEquals(250, begun(fleet).targets().size());
+    }
+
     private ShedOrder begun(Fleet fleet) {
         for (long waited = 0; waited < ShedPlanner.HEARSAY_NANOS; waited += TURN_NANOS) {
             turn(fleet);
@@ -116,7 +151,11 @@ class ShedPlannerTest {
     }
 
     private static Fleet fleet(NodeLoad self, NodeLoad... others) {
-        return new Fleet(self, List.of(others), Map.of("eu", 80_000L, "ap", 200_000L));
+        return new Fleet(self, List.of(others), Map.of("eu", 80_000L, "ap", 200_000L), Set.of());
+    }
+
+    private static Fleet removing(String node, NodeLoad self, NodeLoad... others) {
+        return new Fleet(self, List.of(others), Map.of(), Set.of(node));
     }
 
     private static List<String> regions(ShedOrder order) {

@@ -137,7 +137,10 @@ final class ShedWorld {
                     said.takesPerSecond(),
                     said.gateway())));
             Fleet fleet = new Fleet(
-                    load(true, clients.size() - told), others, Map.of("eu", 80_000L, "us", 80_000L, "ap", 200_000L));
+                    load(true, clients.size() - told),
+                    others,
+                    Map.of("eu", 80_000L, "us", 80_000L, "ap", 200_000L),
+                    Set.of());
             ShedOrder order =
                     planner.turn(fleet, () -> (int) staying(true).count(), TimeUnit.MILLISECONDS.toNanos(now));
             shedding = order.isShedding();
