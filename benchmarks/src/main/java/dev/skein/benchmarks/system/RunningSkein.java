@@ -15,10 +15,10 @@ import dev.skein.client.admin.ClusterStatus;
 import dev.skein.client.admin.NamespaceChange;
 import dev.skein.client.admin.Retention;
 import dev.skein.local.launch.NodeRecord;
-import dev.skein.local.process.ClusterException;
 import dev.skein.wire.ChannelHash;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +28,7 @@ import java.util.function.Predicate;
 final class RunningSkein implements RunningGateways {
 
     private static final Duration WHOLE_WITHIN = Duration.ofSeconds(120);
+    private static final Duration LEADER_WITHIN = Duration.ofSeconds(30);
 
     private final List<ServerProcess> servers;
     private final List<String> endpoints;
@@ -138,19 +139,28 @@ final class RunningSkein implements RunningGateways {
         }
     }
 
+    /** Waits out an election. Leaders also change without a failure, when a restarted node takes its share back. */
     @Override
     public ServerProcess leaderOf(String channel) throws IOException {
         int shard = ChannelHash.shardOf(SkeinTarget.NAMESPACE + ":" + channel, shards);
+        List<ServerProcess> found = new ArrayList<>();
         try (SkeinClient client = builder().build()) {
-            String leader = namespace(status(client)).shardStatus().stream()
+            Waiting.until("a leader of shard " + shard, LEADER_WITHIN, () -> found.addAll(liveLeader(client, shard)));
+        }
+        return found.get(0);
+    }
+
+    /** Empty during an election. */
+    private List<ServerProcess> liveLeader(SkeinClient client, int shard) {
+        try {
+            return namespace(status(client)).shardStatus().stream()
                     .filter(each -> each.shard() == shard)
-                    .map(ClusterStatus.Shard::leader)
-                    .findFirst()
-                    .orElse("");
-            return servers.stream()
-                    .filter(server -> server.name().equals(leader))
-                    .findFirst()
-                    .orElseThrow(() -> new ClusterException("shard " + shard + " has no leader"));
+                    .flatMap(each ->
+                            servers.stream().filter(server -> server.name().equals(each.leader())))
+                    .filter(ServerProcess::isAlive)
+                    .toList();
+        } catch (SkeinException notYet) {
+            return List.of();
         }
     }
 
