@@ -46,6 +46,9 @@ public final class LoopbackReplica implements ShardReplica {
     private final AtomicInteger reads = new AtomicInteger();
     private final CompletableFuture<Void> followed = new CompletableFuture<>();
     private final List<TailListener> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicInteger follows = new AtomicInteger();
+    private volatile Runnable beforeFollow = () -> {};
+    private volatile List<NodeId> voters = List.of();
     private volatile boolean lagging;
     private volatile boolean behind;
     private volatile boolean unconfirmed;
@@ -102,6 +105,21 @@ public final class LoopbackReplica implements ShardReplica {
         return followed;
     }
 
+    /** Follows that have started and were not closed. */
+    public int follows() {
+        return follows.get();
+    }
+
+    /** Sets what runs on a reader's thread before each follow starts. It may block or throw. */
+    public void beforeFollow(Runnable action) {
+        beforeFollow = action;
+    }
+
+    /** Sets the Raft configuration that this replica reports. */
+    public void voters(List<NodeId> configured) {
+        voters = configured;
+    }
+
     /** Pages read so far. */
     public int reads() {
         return reads.get();
@@ -155,7 +173,7 @@ public final class LoopbackReplica implements ShardReplica {
                 group.lastIndex(),
                 machine.appliedIndex(),
                 machine.digest(),
-                List.of(),
+                voters,
                 List.of(),
                 Optional.empty(),
                 0,
@@ -213,10 +231,23 @@ public final class LoopbackReplica implements ShardReplica {
 
     @Override
     public Following follow(String channel, TailListener listener) {
+        beforeFollow.run();
         Following following = machine.follow(channel, listener);
         listeners.add(listener);
+        follows.incrementAndGet();
         followed.complete(null);
-        return following;
+        return new Following() {
+            @Override
+            public ChannelExtent start() {
+                return following.start();
+            }
+
+            @Override
+            public void close() {
+                following.close();
+                follows.decrementAndGet();
+            }
+        };
     }
 
     @Override

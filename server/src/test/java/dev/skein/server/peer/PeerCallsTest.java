@@ -84,6 +84,17 @@ class PeerCallsTest {
     }
 
     @Test
+    void readsFromTheLeaderWhileNoPlacedReplicaServes() {
+        ControlState.Builder moving = state(false).toBuilder();
+        moving.getNamespacesBuilder(0).getPlacementsBuilder(0).clearVoters().addVoters("near");
+        replication.control(moving.build());
+        Error copying = Errors.of(Reason.REASON_NO_REPLICA, "copying");
+
+        assertEquals("far", result(calls.atReplica(SHARD, PeerCall.read(TIMEOUT, after(Errors.toStatus(copying))))));
+        assertEquals(List.of("near", "far"), asked);
+    }
+
+    @Test
     void laterRefusalsDoNotMakeALostWriteDefinite() {
         for (Reason later : List.of(Reason.REASON_NO_LEADER, Reason.REASON_NOT_FOUND)) {
             Throwable[] failures = Stream.concat(

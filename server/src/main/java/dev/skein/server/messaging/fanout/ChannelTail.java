@@ -1,6 +1,7 @@
 package dev.skein.server.messaging.fanout;
 
 import dev.skein.core.Backoff;
+import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.proto.client.v1.HistoryGap;
 import dev.skein.replication.ChannelExtent;
@@ -16,15 +17,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The live end of one channel on this node: a ring, and the follow that fills it. When the follow is lost another replica is
  * followed; what was missed in between is a hole that empties the ring, and the readers fetch it from the store.
+ *
+ * <p>A source that works is kept until a better one has started, so a slow or refusing replica delays nobody.
  *
  * <p>The choice of source belongs to one loop; the ring is filled on the source's threads.
  */
@@ -42,16 +47,14 @@ final class ChannelTail {
     private final Map<Loop, TailReaders> readers = new ConcurrentHashMap<>();
 
     // Owned by the loop.
-    private @Nullable Follow follow;
-    private @Nullable ChannelSource source;
     private final List<Runnable> unconfirmed = new ArrayList<>();
-
     private boolean closed;
 
-    private volatile boolean deleted;
+    // Guarded by the monitor, which a source holds while it fills the ring. Only the present one may do that.
+    private @Nullable Upstream present;
+    private @Nullable Upstream successor;
 
-    /** Tells a listener of an earlier follow from the present one. Written by the loop. */
-    private volatile int generation;
+    private volatile boolean deleted;
 
     ChannelTail(Located located, TailRing ring, Sources sources, Loop loop, RandomGenerator random) {
         this.located = located;
@@ -90,26 +93,22 @@ final class ChannelTail {
     }
 
     void open() {
-        loop.execute(this::followNearest);
+        loop.execute(this::followBest);
     }
 
     void close() {
         loop.execute(() -> {
             closed = true;
-            unfollow();
+            detachAll().forEach(Upstream::close);
             ring.close();
         });
     }
 
-    /** Moves to a nearer replica if there is one now. */
-    void reconsider() {
-        loop.execute(() -> {
-            if (!closed
-                    && source != null
-                    && sources.nearest(shard).filter(this::isOther).isPresent()) {
-                followNearest();
-            }
-        });
+    /** Tries the sources that rank before the present one, best first. */
+    void reconsider(List<ChannelSource> ranked) {
+        if (!better(ranked).isEmpty()) {
+            loop.execute(() -> tryInTurn(better(ranked)));
+        }
     }
 
     /** Runs {@code next} on any thread after a {@link StartConfirmation}. Callers that come together share one. */
@@ -125,77 +124,132 @@ final class ChannelTail {
     private void confirmAll() {
         List<Runnable> waiting = List.copyOf(unconfirmed);
         unconfirmed.clear();
-        CompletableFuture<Void> confirmation = Optional.ofNullable(source)
-                .or(() -> sources.nearest(shard))
+        CompletableFuture<Void> confirmation = source().or(() -> sources.nearest(shard))
                 .map(replica -> replica.confirm(channel))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
         StartConfirmation.await(confirmation, loop, () -> waiting.forEach(Runnable::run));
     }
 
-    private void followNearest() {
-        unfollow();
-        Optional<ChannelSource> nearest = closed ? Optional.empty() : sources.nearest(shard);
-        if (nearest.isEmpty()) {
-            retryLater();
-            return;
-        }
-        source = nearest.get();
-        follow = nearest.get().follow(channel, new Listener(generation));
+    private synchronized Optional<ChannelSource> source() {
+        return Optional.ofNullable(present).map(upstream -> upstream.source);
     }
 
-    private boolean isOther(ChannelSource candidate) {
-        return source == null || !candidate.node().equals(source.node());
-    }
-
-    private void unfollow() {
-        generation++;
-        ring.interrupted();
-        source = null;
-        if (follow != null) {
-            follow.close();
-            follow = null;
-        }
-    }
-
-    private void lost(int ofGeneration) {
-        if (ofGeneration != generation || closed) {
-            return;
-        }
-        if (source != null) {
-            sources.failed(source.node());
-        }
-        unfollow();
-        retryLater();
-    }
-
-    private void retryLater() {
+    private void followBest() {
         if (closed) {
             return;
         }
-        int expected = generation;
-        loop.schedule(backoff.next().toMillis(), () -> {
-            if (expected == generation) {
-                followNearest();
+        List<ChannelSource> ranked = sources.toFollow(shard);
+        if (ranked.isEmpty()) {
+            retryLater();
+            return;
+        }
+        Upstream best = new Upstream(ranked.get(0), List.of());
+        synchronized (this) {
+            present = best;
+        }
+        best.open();
+    }
+
+    private synchronized List<ChannelSource> better(List<ChannelSource> ranked) {
+        if (present == null || successor != null) {
+            return List.of();
+        }
+        NodeId node = present.source.node();
+        return ranked.stream().takeWhile(other -> !other.node().equals(node)).toList();
+    }
+
+    private void tryInTurn(List<ChannelSource> candidates) {
+        if (candidates.isEmpty()) {
+            return;
+        }
+        Upstream first = new Upstream(candidates.get(0), candidates.subList(1, candidates.size()));
+        synchronized (this) {
+            successor = first;
+        }
+        first.open();
+    }
+
+    /** Changes the ring if this is its source. A successor becomes that with its first event. */
+    private synchronized boolean fill(Upstream from, Runnable change) {
+        if (from == successor) {
+            loop.execute(Objects.requireNonNull(present)::close);
+            promoteSuccessor();
+        }
+        if (from == present) {
+            change.run();
+        }
+        return from == present;
+    }
+
+    private synchronized void promoteSuccessor() {
+        ring.interrupted();
+        present = successor;
+        successor = null;
+    }
+
+    private synchronized List<Upstream> detachAll() {
+        List<Upstream> open =
+                Stream.of(present, successor).filter(Objects::nonNull).toList();
+        present = null;
+        successor = null;
+        return open;
+    }
+
+    private void lost(Upstream upstream) {
+        upstream.close();
+        tryInTurn(detach(upstream));
+    }
+
+    /** Returns the sources to try in place of a lost successor. */
+    private synchronized List<ChannelSource> detach(Upstream lost) {
+        if (lost == successor) {
+            successor = null;
+            return lost.alternatives;
+        }
+        if (lost == present) {
+            sources.failed(lost.source.node());
+            promoteSuccessor();
+            if (present == null) {
+                retryLater();
             }
-        });
+        }
+        return List.of();
+    }
+
+    private void retryLater() {
+        loop.schedule(backoff.next().toMillis(), this::followBest);
     }
 
     private void wakeReaders() {
         readers.values().forEach(TailReaders::wake);
     }
 
-    private final class Listener implements SourceListener {
+    /** One follow. The loop opens and closes it without the monitor, because both take locks of the source. */
+    private final class Upstream implements SourceListener {
 
-        private final int ofGeneration;
+        private final ChannelSource source;
+        private final List<ChannelSource> alternatives;
+        private @Nullable Follow follow;
 
-        Listener(int ofGeneration) {
-            this.ofGeneration = ofGeneration;
+        Upstream(ChannelSource source, List<ChannelSource> alternatives) {
+            this.source = source;
+            this.alternatives = alternatives;
+        }
+
+        void open() {
+            follow = source.follow(channel, this);
+        }
+
+        void close() {
+            if (follow != null) {
+                follow.close();
+                follow = null;
+            }
         }
 
         @Override
         public void started(ChannelExtent extent) {
-            if (ofGeneration == generation) {
-                ring.started(extent);
+            if (fill(this, () -> ring.started(extent))) {
                 wakeReaders();
                 loop.execute(backoff::reset);
             }
@@ -203,22 +257,19 @@ final class ChannelTail {
 
         @Override
         public void appended(TailBatch batch) {
-            if (ofGeneration == generation) {
-                ring.append(batch);
+            if (fill(this, () -> ring.append(batch))) {
                 wakeReaders();
             }
         }
 
         @Override
         public void removed(HistoryGap gap) {
-            if (ofGeneration == generation) {
-                ring.removed(gap);
-            }
+            fill(this, () -> ring.removed(gap));
         }
 
         @Override
         public void lost() {
-            loop.execute(() -> ChannelTail.this.lost(ofGeneration));
+            loop.execute(() -> ChannelTail.this.lost(this));
         }
     }
 }

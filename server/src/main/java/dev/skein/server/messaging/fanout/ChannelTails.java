@@ -1,9 +1,13 @@
 package dev.skein.server.messaging.fanout;
 
+import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
+import dev.skein.server.messaging.source.ChannelSource;
 import dev.skein.server.messaging.source.Sources;
 import dev.skein.server.peer.locate.ShardMap.Located;
 import dev.skein.server.runtime.loop.Loops;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,6 +74,12 @@ final class ChannelTails implements AutoCloseable {
         tails.values().forEach(held -> action.accept(held.tail));
     }
 
+    /** Moves each tail to a better replica if there is one now. */
+    void chooseSources() {
+        Map<ShardId, List<ChannelSource>> ranked = new HashMap<>();
+        forEach(tail -> tail.reconsider(ranked.computeIfAbsent(tail.located().shard(), sources::toFollow)));
+    }
+
     @Override
     public void close() {
         closed = true;
@@ -94,10 +104,8 @@ final class ChannelTails implements AutoCloseable {
         if (!closed) {
             loops.of(0).schedule(RECONSIDER_MILLIS, this::reconsider);
             long share = budget.share(tails.size());
-            tails.values().forEach(held -> {
-                held.tail.ring().shrink(share);
-                held.tail.reconsider();
-            });
+            tails.values().forEach(held -> held.tail.ring().shrink(share));
+            chooseSources();
         }
     }
 

@@ -97,9 +97,10 @@ public final class Fanout implements AutoCloseable {
         return opened;
     }
 
-    /** Ends the subscriptions of deleted namespaces. Call it after each change of the shard map. */
+    /** Call it after each change of the shard map. Subscriptions end with their namespace, and leave moving replicas. */
     public void namespacesChanged() {
         tails.forEach(this::endIfDeleted);
+        tails.chooseSources();
         parts.metrics().forget(namespace -> shards.namespace(namespace).isEmpty());
     }
 

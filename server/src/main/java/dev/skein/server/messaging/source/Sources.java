@@ -45,9 +45,12 @@ public final class Sources implements AutoCloseable {
 
     /** All sources of a shard, in the {@link ReplicaOrder}. */
     public List<ChannelSource> of(ShardId shard) {
-        return order.of(shard).stream()
-                .flatMap(node -> at(node, shard).stream())
-                .toList();
+        return at(order.of(shard), shard);
+    }
+
+    /** All sources of a shard's new messages; see {@link ReplicaOrder#toFollow}. */
+    public List<ChannelSource> toFollow(ShardId shard) {
+        return at(order.toFollow(shard), shard);
     }
 
     /** A source has just failed; others come first for a while. */
@@ -66,6 +69,10 @@ public final class Sources implements AutoCloseable {
 
     ChannelSource remote(Peer peer) {
         return new RemoteSource(peer, link(peer.node(), peer.channel()));
+    }
+
+    private List<ChannelSource> at(List<NodeId> nodes, ShardId shard) {
+        return nodes.stream().flatMap(node -> at(node, shard).stream()).toList();
     }
 
     private Optional<ChannelSource> at(NodeId node, ShardId shard) {

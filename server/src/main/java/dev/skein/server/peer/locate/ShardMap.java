@@ -194,7 +194,7 @@ public final class ShardMap {
         return Optional.ofNullable(now.nodes.get(node));
     }
 
-    private Placement placement(ShardId shard) {
+    Placement placement(ShardId shard) {
         Snapshot snapshot = now;
         NamespaceFacts facts =
                 snapshot.namespaces.getOrDefault(shard.namespace(), snapshot.restoring.get(shard.namespace()));
