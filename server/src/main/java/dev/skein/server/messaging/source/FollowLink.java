@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.source;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.TimeSource;
@@ -54,11 +55,15 @@ final class FollowLink {
     }
 
     synchronized Follow follow(String name, SourceListener listener) {
-        Stream present = stream == null ? open() : stream;
         long id = ++lastId;
+        // Registered first: a new stream may end at once, on this thread.
         follows.put(id, new Entry(name, listener));
-        present.send(FollowRequest.newBuilder().setFollowId(id).setChannel(name).build());
-        present.watch();
+        Stream present = stream == null ? open() : stream;
+        if (present == stream) {
+            present.send(
+                    FollowRequest.newBuilder().setFollowId(id).setChannel(name).build());
+            present.watch();
+        }
         return () -> unfollow(id);
     }
 
@@ -82,7 +87,8 @@ final class FollowLink {
         stream = fresh;
 
         channel.resetConnectBackoff();
-        fresh.start(NodeServiceGrpc.newStub(channel)::follow);
+        // gRPC requests one event at a time, so on a pool each would wait for two context switches.
+        fresh.start(NodeServiceGrpc.newStub(channel).withExecutor(MoreExecutors.directExecutor())::follow);
         return fresh;
     }
 
