@@ -97,7 +97,7 @@ public final class Fanout implements AutoCloseable {
         return opened;
     }
 
-    /** Call it after each change of the shard map. Subscriptions end with their namespace, and leave moving replicas. */
+    /** Call it when the shard map has changed. Subscriptions end with their namespace, and leave moving replicas. */
     public void namespacesChanged() {
         tails.forEach(this::endIfDeleted);
         tails.chooseSources();

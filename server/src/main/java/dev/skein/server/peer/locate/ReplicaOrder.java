@@ -48,8 +48,8 @@ public final class ReplicaOrder {
     }
 
     /**
-     * The local replica, then reachable nodes by round trip, then the others. Moving replicas come after those that keep
-     * their role, and a lagging local replica comes last.
+     * The local replica, then reachable nodes by round trip, then the others. Moving replicas come after those that
+     * keep their role, and a lagging local replica comes last.
      */
     public List<NodeId> of(ShardId shard) {
         return withLocal(shard, remote(shard, moving(shard)), 0);
