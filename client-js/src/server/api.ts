@@ -8,12 +8,14 @@ import { type Page, type Position, toPage, toPosition, type WirePage, type WireP
 
 /** A gateway gives up on a publish after 4.5 s. */
 const ATTEMPT_TIMEOUT_MS = 6_000;
+/** Node.js fires a longer timer at once. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export interface ApiOptions {
   /** Base URLs, nearest first. The next one is tried when one fails. */
   gateways: string | readonly string[];
   apiKey: string;
-  /** For how long a call is retried; 20,000. Keep it well below the namespaces' deduplication window. */
+  /** For how long a call is retried or awaited; 20,000. Keep it well below the namespaces' deduplication window. */
   timeoutMs?: number;
 }
 
@@ -47,6 +49,7 @@ export class SkeinApi {
   readonly #urls: string[];
   readonly #headers: Record<string, string>;
   readonly #timeoutMs: number;
+  readonly #callTimeoutMs: number;
 
   constructor({ gateways, apiKey, timeoutMs = 20_000 }: ApiOptions) {
     this.#urls = [gateways].flat().map((url) => {
@@ -57,6 +60,7 @@ export class SkeinApi {
     check(typeof apiKey === 'string' && /^[ -~]+$/.test(apiKey.trim()), 'apiKey', 'invalid', 'a key in ASCII');
     this.#headers = { 'content-type': 'application/json', 'x-api-key': apiKey.trim() };
     this.#timeoutMs = timeoutMs;
+    this.#callTimeoutMs = Math.min(Math.max(Math.ceil(timeoutMs) || 0, ATTEMPT_TIMEOUT_MS), TIMER_MS_MAX);
   }
 
   async publish(channel: string, data: unknown, options: PublishOptions = {}): Promise<Position> {
@@ -128,12 +132,16 @@ export class SkeinApi {
     await this.#retried('revoke_tokens', { user });
   }
 
-  /** Calls any method once, such as `presence` or `disconnect`. */
-  async call<T = unknown>(method: string, request: object): Promise<T> {
+  /** Calls any method once, such as `presence` or `disconnect`. With no retry to follow, it waits for `timeoutMs`. */
+  call<T = unknown>(method: string, request: object): Promise<T> {
+    return this.#attempt(method, request, this.#callTimeoutMs);
+  }
+
+  async #attempt<T>(method: string, request: object, timeoutMs: number): Promise<T> {
     const url = this.#urls[0] ?? '';
     const body = JSON.stringify(request);
     try {
-      return await this.#post(`${url}/api/${encodeURIComponent(method)}`, body) as T;
+      return await this.#post(`${url}/api/${encodeURIComponent(method)}`, body, timeoutMs) as T;
     } catch (failure) {
       const error = toError(failure);
       if (error.temporary && this.#urls[0] === url) {
@@ -143,8 +151,8 @@ export class SkeinApi {
     }
   }
 
-  async #post(url: string, body: string): Promise<unknown> {
-    const signal = AbortSignal.timeout(ATTEMPT_TIMEOUT_MS);
+  async #post(url: string, body: string, timeoutMs: number): Promise<unknown> {
+    const signal = AbortSignal.timeout(timeoutMs);
     // A redirect would take the key elsewhere.
     const response = await fetch(url, { method: 'POST', headers: this.#headers, body, signal, redirect: 'manual' });
     if (!response.ok) {
@@ -163,7 +171,7 @@ export class SkeinApi {
     let outcomeUnknown = false;
     for (let failures = 0; ; failures++) {
       try {
-        return await this.call<T>(method, request);
+        return await this.#attempt<T>(method, request, ATTEMPT_TIMEOUT_MS);
       } catch (failure) {
         if (!(failure instanceof SkeinError)) {
           throw failure;
