@@ -40,6 +40,19 @@ async function settled(t, user, region) {
   return client;
 }
 
+/** False after a temporary error: a busy gateway may not respond in time, and `call` does not retry. */
+async function disconnect(user) {
+  try {
+    await api.call('disconnect', { user, disconnect: { code: 3011, reason: 'test' } });
+    return true;
+  } catch (failure) {
+    if (!failure.temporary) {
+      throw failure;
+    }
+    return false;
+  }
+}
+
 test('a message has its author, time and key, and typing is not stored', async (t) => {
   const [ann, bob] = await Promise.all([settled(t, 'ann', 'us'), settled(t, 'bob', 'eu')]);
   const seen = await follow(bob, 'hall');
@@ -74,7 +87,7 @@ test('a thousand rooms resume after a disconnect', async (t) => {
   const channels = Array.from({ length: 1_000 }, (_, i) => `room.${i}`);
   const rooms = await Promise.all(channels.map((channel) => follow(cat, channel)));
   const receipts = channels.map((channel) => cat.publish(channel, channel));
-  await api.call('disconnect', { user: 'cat', disconnect: { code: 3011, reason: 'test' } });
+  await eventually(() => disconnect('cat'));
   await Promise.all(receipts);
   await eventually(() => rooms.every((messages) => messages.length > 0));
 
