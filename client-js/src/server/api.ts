@@ -132,12 +132,8 @@ export class SkeinApi {
     await this.#retried('revoke_tokens', { user });
   }
 
-  /** Calls any method once, such as `presence` or `disconnect`. With no retry to follow, it waits for `timeoutMs`. */
-  call<T = unknown>(method: string, request: object): Promise<T> {
-    return this.#attempt(method, request, this.#callTimeoutMs);
-  }
-
-  async #attempt<T>(method: string, request: object, timeoutMs: number): Promise<T> {
+  /** Calls any method once, such as `presence` or `disconnect`. `timeoutMs` overrides the option of that name. */
+  async call<T = unknown>(method: string, request: object, timeoutMs: number = this.#callTimeoutMs): Promise<T> {
     const url = this.#urls[0] ?? '';
     const body = JSON.stringify(request);
     try {
@@ -171,7 +167,7 @@ export class SkeinApi {
     let outcomeUnknown = false;
     for (let failures = 0; ; failures++) {
       try {
-        return await this.#attempt<T>(method, request, ATTEMPT_TIMEOUT_MS);
+        return await this.call<T>(method, request, ATTEMPT_TIMEOUT_MS);
       } catch (failure) {
         if (!(failure instanceof SkeinError)) {
           throw failure;
