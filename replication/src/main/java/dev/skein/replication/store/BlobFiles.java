@@ -29,10 +29,12 @@ record BlobFiles(RocksDB db) {
     /** Above this share of garbage, a rewrite copies at most two bytes for every three that it frees. */
     private static final double GARBAGE_SHARE_MAX = 0.6;
 
-    /** Each flush of a quiet node can leave a small file. So many are merged if their mean size is below the next. */
-    private static final int SMALL_FILES_MAX = 256;
-
+    /** Each flush of a quiet node can leave a file far below this size, which still takes a descriptor. */
     private static final long SMALL_FILE_BYTES = 1 << 20;
+    /** More small files are merged whatever the size of the table files. */
+    private static final int SMALL_FILES_MAX = 256;
+    /** More are merged if that writes less than one small file for each of them, including the table files. */
+    private static final int CHEAP_FILES_MAX = 16;
 
     /** A scrub holds its iterator, which keeps replaced files on disk, for this many bytes. */
     static final long VERIFIED_BYTES = 1 << 20;
@@ -49,7 +51,8 @@ record BlobFiles(RocksDB db) {
         /** A rewrite copies the table files too. */
         boolean needsRewrite(long tableBytes) {
             return garbageBytes > GARBAGE_SHARE_MAX * (bytes + tableBytes)
-                    || (files > SMALL_FILES_MAX && liveBytes() < files * SMALL_FILE_BYTES);
+                    || (files > SMALL_FILES_MAX && liveBytes() < files * SMALL_FILE_BYTES)
+                    || (files > CHEAP_FILES_MAX && liveBytes() + tableBytes < files * SMALL_FILE_BYTES);
         }
     }
 

@@ -122,6 +122,28 @@ final class BlobFilesIT {
     }
 
     @Test
+    void aSmallStoreKeepsAtMostSixteenFiles() throws IOException {
+        upgrade();
+        store.resumeCompactions();
+        put(IntStream.range(0, ROWS));
+        int flushes = 40;
+        for (int flush = 1; flush <= flushes; flush++) {
+            put(IntStream.of(ROWS + flush - 1));
+            store.reclaim();
+            assertEquals(1 + flush % 16, blobFiles().size());
+        }
+        assertRows(IntStream.range(0, ROWS + flushes));
+    }
+
+    @Test
+    void largerTableFilesWaitForMoreSmallFiles() {
+        assertFalse(new BlobFiles.Usage(100, 1 << 20, 0).needsRewrite(100 << 20));
+        assertTrue(new BlobFiles.Usage(102, 1 << 20, 0).needsRewrite(100 << 20));
+        assertFalse(new BlobFiles.Usage(256, 1 << 20, 0).needsRewrite(1L << 40));
+        assertTrue(new BlobFiles.Usage(257, 1 << 20, 0).needsRewrite(1L << 40));
+    }
+
+    @Test
     void aDroppedShardFreesItsFiles() throws IOException {
         upgrade();
         put(IntStream.range(0, ROWS));
