@@ -54,6 +54,7 @@ final class Session extends ClientStream {
 
     private final SessionSubscriptions subscriptions;
     private final Set<Long> requests = new HashSet<>();
+    private final long heartbeatMillis;
 
     private @Nullable Hello hello;
 
@@ -72,6 +73,7 @@ final class Session extends ClientStream {
         subscriptions =
                 new SessionSubscriptions(parts, this, caller, parts.fanout().pump(loop, transport::isReady));
         lastHeardNanos = openedNanos();
+        heartbeatMillis = parts.heartbeats().opened();
     }
 
     @Override
@@ -146,15 +148,11 @@ final class Session extends ClientStream {
         if (ready || !wantsToSend()) {
             lastReadyNanos = now;
         }
-        if (framesHeld == 0
-                && !finishing
-                && now - lastHeardNanos > parts.limits().silenceNanosMax()) {
+        if (framesHeld == 0 && !finishing && now - lastHeardNanos > silenceNanosMax()) {
             fail(Errors.of(Reason.REASON_HEARTBEAT_TIMEOUT, silenceText(now)));
         } else if (now - lastReadyNanos > parts.limits().stallNanosMax()) {
             fail(parts.limits().slowConsumer(now - lastReadyNanos));
-        } else if (hello != null
-                && ready
-                && now - lastSentNanos >= parts.limits().heartbeatNanos()) {
+        } else if (hello != null && ready && now - lastSentNanos >= TimeUnit.MILLISECONDS.toNanos(heartbeatMillis)) {
             send(ServerFrame.newBuilder().setPong(Pong.getDefaultInstance()));
         }
     }
@@ -199,7 +197,7 @@ final class Session extends ClientStream {
             fail(refusal);
         } else {
             hello = greeting;
-            send(ServerFrame.newBuilder().setWelcome(parts.welcome(caller)));
+            send(ServerFrame.newBuilder().setWelcome(parts.welcome(caller, heartbeatMillis)));
         }
     }
 
@@ -345,6 +343,7 @@ final class Session extends ClientStream {
 
     @Override
     void release() {
+        parts.heartbeats().closed();
         publisher.close();
         if (ofUser != null) {
             ofUser.close();
@@ -352,11 +351,16 @@ final class Session extends ClientStream {
         subscriptions.close();
     }
 
+    /** An early session keeps its short interval, but its pings wait behind those of all later sessions. */
+    private long silenceNanosMax() {
+        long millis = Math.max(heartbeatMillis, parts.heartbeats().currentMillis());
+        return TimeUnit.MILLISECONDS.toNanos(millis) * parts.limits().heartbeatsMissedMax();
+    }
+
     private String silenceText(long now) {
         return Checks.text(
                 "ms since the client's last frame",
                 TimeUnit.NANOSECONDS.toMillis(now - lastHeardNanos),
-                "a frame every " + TimeUnit.NANOSECONDS.toMillis(parts.limits().heartbeatNanos())
-                        + " ms; send Ping, or use the Subscribe RPC");
+                "a frame every " + heartbeatMillis + " ms; send Ping, or use the Subscribe RPC");
     }
 }

@@ -33,8 +33,16 @@ final class Sessions {
         loops = messaging.loops();
         registry = messaging.sessions();
         SessionRegistry.Group open = registry.newGroup(SWEEP_MILLIS);
+        HeartbeatIntervals heartbeats =
+                new HeartbeatIntervals(node.sessionLimits().heartbeatMillis(), loops.sharedCount());
         parts = new Parts(
-                node.self(), messaging.publishing(), messaging.fanout(), node.time(), node.sessionLimits(), open);
+                node.self(),
+                messaging.publishing(),
+                messaging.fanout(),
+                node.time(),
+                node.sessionLimits(),
+                heartbeats,
+                open);
         node.metrics().gauge("sessions.open", () -> open::count);
         node.metrics().gauge("sessions.subscriptions", () -> open::subscriptions);
     }
@@ -74,9 +82,10 @@ final class Sessions {
             Fanout fanout,
             TimeSource time,
             SessionLimits limits,
+            HeartbeatIntervals heartbeats,
             SessionRegistry.Group open) {
 
-        Welcome welcome(@Nullable Caller caller) {
+        Welcome welcome(@Nullable Caller caller, long heartbeatMillis) {
             return Welcome.newBuilder()
                     .setVersion(1)
                     .setClusterId(self.clusterId())
@@ -84,7 +93,7 @@ final class Sessions {
                     .setRegion(self.region())
                     .setZone(self.zone())
                     .setCredentialExpiresInMs(caller == null ? 0 : caller.expiresInMillis())
-                    .setHeartbeatMs((int) limits.heartbeatMillis())
+                    .setHeartbeatMs((int) heartbeatMillis)
                     .setLimits(dev.skein.proto.client.v1.SessionLimits.newBuilder()
                             .setSubscriptions(limits.subscriptionsMax())
                             .setPublishesInFlight(Limits.PUBLISHES_IN_FLIGHT_MAX)

@@ -44,6 +44,11 @@ public final class ManualLoop implements Loop, TimeSource {
 
     /** Messaging of a node without neighbours, all of it on this loop and by this clock. */
     public MessagingServices messaging(NodeId self, Replication replication, FanoutLimits limits) {
+        return messaging(self, replication, limits, new SessionLimits(SESSIONS_MAX, 10, 500, 3, 30_000));
+    }
+
+    public MessagingServices messaging(
+            NodeId self, Replication replication, FanoutLimits limits, SessionLimits sessions) {
         MessagingServices.Parts parts = new MessagingServices.Parts(
                 new NodeIdentity(self, "us", "a", "cluster"),
                 replication,
@@ -52,7 +57,7 @@ public final class ManualLoop implements Loop, TimeSource {
                 this,
                 new Random(5),
                 new MetricRegistry(),
-                new SessionLimits(SESSIONS_MAX, 10, 500, 3, 30_000),
+                sessions,
                 limits);
         return new MessagingServices(parts, new Loops(this), new ReaderPool(this::execute));
     }

@@ -55,6 +55,11 @@ public final class Loops implements AutoCloseable {
         return of(hash);
     }
 
+    /** The number of loops that keys are hashed onto. */
+    public int sharedCount() {
+        return shared.size();
+    }
+
     /** All of them. */
     public List<Loop> all() {
         return all;
