@@ -59,6 +59,9 @@ public interface TargetClient extends AutoCloseable {
     /** Subscribes to channels; returns when messages published from now on will be delivered. */
     AutoCloseable subscribe(List<String> channels, From from, Receiver receiver) throws IOException;
 
+    /** Fails if a subscription is known to have ended for good. */
+    default void checkSubscriptions() throws IOException {}
+
     /**
      * Reads all channels from their beginning, through a pattern.
      *

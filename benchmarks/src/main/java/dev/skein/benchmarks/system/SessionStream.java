@@ -1,15 +1,20 @@
 package dev.skein.benchmarks.system;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.proto.client.v1.ClientFrame;
 import dev.skein.proto.client.v1.Hello;
 import dev.skein.proto.client.v1.MessagingGrpc;
 import dev.skein.proto.client.v1.Ping;
+import dev.skein.proto.client.v1.ServerFrame;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.io.UncheckedIOException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** One session, spoken with as little work as possible. Sending is guarded by its own lock; a call is not thread-safe. */
@@ -27,6 +32,10 @@ final class SessionStream extends ClientCall.Listener<FrameSummary> {
     private final Frames frames;
     private final Consumer<Status> onEnd;
     private boolean ended;
+    /** 0 until the server has asked for heartbeats. */
+    private long heartbeatNanos;
+
+    private long pingDueNanos;
 
     /** Told of a stream's frames, on the event loop. */
     interface Frames {
@@ -60,12 +69,29 @@ final class SessionStream extends ClientCall.Listener<FrameSummary> {
         return room;
     }
 
-    void ping() {
-        send(PING);
+    synchronized void pingIfDue(long now) {
+        if (heartbeatNanos > 0 && now - pingDueNanos >= 0) {
+            pingDueNanos = now + heartbeatNanos;
+            send(PING);
+        }
+    }
+
+    /** The first ping comes at a random time, so that sessions that open together do not ping together. */
+    private synchronized void welcomed(FrameSummary summary) {
+        try {
+            int millis = ServerFrame.parseFrom(summary.frame()).getWelcome().getHeartbeatMs();
+            heartbeatNanos = TimeUnit.MILLISECONDS.toNanos(millis);
+            pingDueNanos = System.nanoTime() + ThreadLocalRandom.current().nextLong(heartbeatNanos + 1);
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
     public void onMessage(FrameSummary summary) {
+        if (summary.kind() == ServerFrame.WELCOME_FIELD_NUMBER) {
+            welcomed(summary);
+        }
         frames.onFrame(summary);
     }
 

@@ -23,11 +23,8 @@ final class Sessions implements AutoCloseable {
 
     private static final int FRAME_BYTES_MAX = 4 << 20;
 
-    /** A server of the timing {@code lan} wants a sign of life every 500 ms. */
-    private static final int PING_MILLIS = 500;
-
-    /** Signs of life are spread over the time between them, as those of separate clients would be. */
-    private static final int PING_TURNS = 10;
+    /** How often the sessions are checked for a heartbeat that is due. */
+    private static final int PING_CHECK_MILLIS = 50;
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("bench-sessions", true), NioIoHandler.newFactory());
@@ -40,9 +37,6 @@ final class Sessions implements AutoCloseable {
     private final List<SessionStream> streams = new ArrayList<>();
     private final AtomicInteger nextConnection = new AtomicInteger();
 
-    /** Of the pinging thread. */
-    private int pingTurn;
-
     /** Why the first stream ended that did; an end by ourselves doesn't matter any more. */
     private volatile Status firstEnd = Status.OK;
 
@@ -53,7 +47,7 @@ final class Sessions implements AutoCloseable {
         for (int i = 0; i < connectionCount; i++) {
             connections.add(connect(endpoints.get(i % endpoints.size())));
         }
-        pings.scheduleAtFixedRate(this::pingSome, PING_MILLIS, PING_MILLIS / PING_TURNS, TimeUnit.MILLISECONDS);
+        pings.scheduleWithFixedDelay(this::pingSome, PING_CHECK_MILLIS, PING_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private ManagedChannel connect(String endpoint) {
@@ -90,11 +84,9 @@ final class Sessions implements AutoCloseable {
     }
 
     private void pingSome() {
-        pingTurn = (pingTurn + 1) % PING_TURNS;
+        long now = System.nanoTime();
         synchronized (streams) {
-            for (int i = pingTurn; i < streams.size(); i += PING_TURNS) {
-                streams.get(i).ping();
-            }
+            streams.forEach(stream -> stream.pingIfDue(now));
         }
     }
 

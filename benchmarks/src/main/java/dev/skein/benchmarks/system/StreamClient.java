@@ -23,6 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class StreamClient implements TargetClient {
 
     private static final long START_SECONDS = 60;
+    /** Streams that open at once. Thousands would delay the heartbeats of the open ones by seconds. */
+    private static final int OPENING_MAX = 100;
 
     private final Sessions sessions;
     private final AtomicLong nextRequest = new AtomicLong();
@@ -64,6 +66,20 @@ final class StreamClient implements TargetClient {
 
     @Override
     public AutoCloseable subscribe(List<String> channels, From from, Receiver receiver) throws IOException {
+        for (int first = 0; first < channels.size(); first += OPENING_MAX) {
+            open(channels.subList(first, Math.min(channels.size(), first + OPENING_MAX)), from, receiver);
+        }
+        return () -> {};
+    }
+
+    @Override
+    public void checkSubscriptions() throws IOException {
+        if (!sessions.firstEnd().isOk()) {
+            throw new IOException("a stream has ended: " + sessions.firstEnd());
+        }
+    }
+
+    private void open(List<String> channels, From from, Receiver receiver) throws IOException {
         CountDownLatch started = new CountDownLatch(channels.size());
         for (String channel : channels) {
             SessionStream stream = sessions.open(summary -> received(summary, started, receiver));
@@ -79,7 +95,6 @@ final class StreamClient implements TargetClient {
                     .build());
         }
         await(started);
-        return () -> {};
     }
 
     private static void received(FrameSummary summary, CountDownLatch started, Receiver receiver) {

@@ -152,6 +152,9 @@ record Fanout(String name, String about, By by) implements Workload {
             bystander.ifPresent(Bystander::open);
             Measuring.letPass(settings.measure());
             long arrived = copies.sum() - copiesBefore;
+            for (TargetClient client : clients) {
+                client.checkSubscriptions();
+            }
             if (arrived == 0) {
                 throw new IOException("nothing reached the subscribers any more");
             }
