@@ -10,9 +10,7 @@ import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Random;
 
@@ -52,12 +50,6 @@ final class LoopbackNode implements AutoCloseable {
     void crash() {
         crashed = true;
         server.shutdownNow();
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.skein.core.testing.FreePorts;
 import dev.skein.proto.client.v1.ProbeRequest;
 import dev.skein.proto.client.v1.RegionHealth;
 import dev.skein.proto.client.v1.ResolveRequest;
@@ -40,7 +41,7 @@ class RouterIT {
     @BeforeEach
     void startFourNodesInThreeRegions() throws IOException {
         for (String name : List.of("us-a", "us-b", "eu-a", "ap-a")) {
-            ports.put(name, LoopbackNode.freePort());
+            ports.put(name, FreePorts.take());
         }
         for (String name : ports.keySet()) {
             nodes.put(name, new LoopbackNode(name, ports.get(name), List.of(address("us-a"), address("eu-a"))));
@@ -140,7 +141,7 @@ class RouterIT {
 
     @Test
     void aLoneRouterServesWhatTheClusterKnows() throws IOException {
-        int port = LoopbackNode.freePort();
+        int port = FreePorts.take();
         String listen = "127.0.0.1:" + port;
         SelfIdentity identity = new SelfIdentity("router-1", "us", "", listen, listen, true);
         try (RouterProcess process = RouterProcess.start(identity, List.of(address("eu-a")), "", other -> {})) {
