@@ -40,6 +40,8 @@ public final class LetterRelay extends DeadLetterRelayGrpc.DeadLetterRelayImplBa
 
     /** They mostly wait for other shards. */
     private static final int THREADS = 4;
+    /** A node that leads shards only during an outage releases the threads afterwards. */
+    private static final int IDLE_SECONDS = 5;
 
     /** Calls of SettleLetters in progress. Reached: OVERLOADED, and the caller asks again. */
     private static final int SETTLING_MAX = 32;
@@ -62,12 +64,13 @@ public final class LetterRelay extends DeadLetterRelayGrpc.DeadLetterRelayImplBa
         threads = new ThreadPoolExecutor(
                 THREADS,
                 THREADS,
-                0,
+                IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 EventLoops.named(
                         "skein-letters-" + messaging.parts().self().node().value()),
                 new ThreadPoolExecutor.DiscardPolicy());
+        threads.allowCoreThreadTimeOut(true);
     }
 
     /** Whether the cluster may hold indexed letters: it has had a group, or it has a restored namespace. */

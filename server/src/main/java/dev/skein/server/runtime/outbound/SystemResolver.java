@@ -10,8 +10,9 @@ import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Resolves names as the rest of the process does, but off the event loop. Concurrent lookups of a name are merged, so a
@@ -19,13 +20,21 @@ import java.util.concurrent.Executors;
  */
 final class SystemResolver extends InetNameResolver {
     private static final int THREADS = 4;
+    private static final int IDLE_SECONDS = 5;
 
-    private final ExecutorService threads;
+    private final ThreadPoolExecutor threads;
     private final Map<String, Promise<List<InetAddress>>> lookups = new HashMap<>();
 
     SystemResolver(String name, EventExecutor loop) {
         super(loop);
-        threads = Executors.newFixedThreadPool(THREADS, new DefaultThreadFactory(name, true));
+        threads = new ThreadPoolExecutor(
+                THREADS,
+                THREADS,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DefaultThreadFactory(name, true));
+        threads.allowCoreThreadTimeOut(true);
     }
 
     @Override
