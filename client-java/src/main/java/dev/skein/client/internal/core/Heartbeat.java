@@ -22,6 +22,9 @@ public final class Heartbeat {
      */
     private static final int FIRST_INTERVALS_MAX = 10;
 
+    /** That work takes no longer when the interval is longer. The limit still lasts at least three intervals. */
+    private static final Duration FIRST_WAIT_MAX = INTERVAL_DEFAULT.multipliedBy(FIRST_INTERVALS_MAX);
+
     private static final int TURNS_PER_INTERVAL = 2;
 
     private final Timers timers;
@@ -30,6 +33,7 @@ public final class Heartbeat {
     private final Runnable silent;
     private final long intervalNanos;
     private final long turnNanos;
+    private final long firstIntervalsMax;
 
     private Timers.Timer turn;
     private long heardNanos;
@@ -39,7 +43,7 @@ public final class Heartbeat {
 
     private long sentNanos;
     private long nonce;
-    private int intervalsMax = FIRST_INTERVALS_MAX;
+    private long intervalsMax;
     private boolean reportedOverdue;
 
     public Heartbeat(Timers timers, Consumer<Ping> ping, Duration interval, Runnable overdue, Runnable silent) {
@@ -49,6 +53,9 @@ public final class Heartbeat {
         this.silent = silent;
         this.intervalNanos = interval.toNanos();
         this.turnNanos = intervalNanos / TURNS_PER_INTERVAL;
+        this.firstIntervalsMax =
+                Math.max(INTERVALS_MAX, Math.min(FIRST_INTERVALS_MAX, FIRST_WAIT_MAX.toNanos() / intervalNanos));
+        this.intervalsMax = firstIntervalsMax;
         this.heardNanos = timers.nanoTime();
         this.respondedNanos = heardNanos;
         this.sentNanos = heardNanos;
@@ -80,7 +87,7 @@ public final class Heartbeat {
 
     /** Continues after a timeout, as if the stream had just been welcomed. */
     void restart() {
-        intervalsMax = FIRST_INTERVALS_MAX;
+        intervalsMax = firstIntervalsMax;
         heardNanos = timers.nanoTime();
         turn = timers.at(heardNanos + turnNanos, this::turn);
     }
