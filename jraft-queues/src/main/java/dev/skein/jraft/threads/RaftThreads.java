@@ -109,8 +109,13 @@ public final class RaftThreads implements Executor {
         woken.forEach(Worker::go);
     }
 
+    /** Whether the caller is one of these threads. */
+    public boolean isCurrent() {
+        return Thread.currentThread() instanceof Worker worker && worker.isOf(this);
+    }
+
     private boolean isWanted() {
-        boolean ownWillDo = waiting.size() == 1 && Thread.currentThread() instanceof Worker worker && worker.isOf(this);
+        boolean ownWillDo = waiting.size() == 1 && isCurrent();
         return !ownWillDo && hasRoom();
     }
 

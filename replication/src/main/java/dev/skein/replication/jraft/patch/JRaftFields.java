@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.ReadOnlyService;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
 import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.rpc.RpcUtils;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.util.ThreadId;
 import java.lang.invoke.MethodHandles;
@@ -55,6 +56,17 @@ public final class JRaftFields {
             // Not shut down, because a request may already have named it.
             own.setKeepAliveTime(1, TimeUnit.SECONDS);
             own.allowCoreThreadTimeOut(true);
+        }
+    }
+
+    /** The process-wide pool on which JRaft sends heartbeats and retries, and completes failed requests. */
+    static ThreadPoolExecutor rpcClosurePool() {
+        try {
+            return (ThreadPoolExecutor) MethodHandles.privateLookupIn(RpcUtils.class, MethodHandles.lookup())
+                    .findStaticVarHandle(RpcUtils.class, "RPC_CLOSURE_EXECUTOR", ThreadPoolExecutor.class)
+                    .get();
+        } catch (ReflectiveOperationException missing) {
+            throw new LinkageError("this version of JRaft has no RpcUtils.RPC_CLOSURE_EXECUTOR", missing);
         }
     }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.rpc.RpcUtils;
 import com.alipay.sofa.jraft.util.Recyclers;
 import com.alipay.sofa.jraft.util.Utils;
 import java.io.IOException;
@@ -18,7 +17,6 @@ class JRaftPropertiesTest {
     private static final Map<String, Class<?>> READERS = Map.of(
             "jraft.closure.threadpool.size.max", Utils.class,
             "jraft.internal.closure.threadpool.size.max", Utils.class,
-            "jraft.rpc.closure.threadpool.size.max", RpcUtils.class,
             "jraft.recyclers.maxCapacityPerThread", Recyclers.class);
 
     @Test
