@@ -25,7 +25,7 @@ public interface WorkerListener {
     /** The response to {@link ShardWorker#recallCredit}; may be 0. */
     default void creditReturned(int messages) {}
 
-    /** Messages are waiting and this worker has no credit. Sent once, and again only after it got more credit. */
+    /** Messages are waiting and this worker has too little credit. Sent once, and again only after it got more. */
     default void starved() {}
 
     /**

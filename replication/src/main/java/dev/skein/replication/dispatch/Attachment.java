@@ -26,11 +26,17 @@ final class Attachment {
 
     long bytes;
 
+    /** How soon it last began to acknowledge a lease: 0 before its first lease, and the maximum until it does. */
+    long responseNanos;
+
     /** Whether it is in the rotation of workers that can take messages. */
     boolean queued;
 
     /** Whether it was told that messages wait, and has not given credit since. */
     boolean toldStarved;
+
+    /** Whether a lease of this turn would have been larger with more credit. */
+    boolean shortOfCredit;
 
     /** A worker that has let a lease expire gets no more until this time, or until it responds. 0: not suspended. */
     long suspendedUntilNanos;

@@ -69,6 +69,9 @@ final class ChannelQueue {
     /** Whether it is in the window's queue of ready channels. */
     boolean queued;
 
+    /** In an ordered group: whether its last lease left messages waiting. */
+    boolean lagging;
+
     @Nullable
     Slot first;
 
@@ -111,6 +114,11 @@ final class ChannelQueue {
 
     boolean isIdle() {
         return first == null && !behind;
+    }
+
+    /** Whether messages may be waiting for a lease, in the buffer or in the log. */
+    boolean hasWaiting() {
+        return behind || !waiting.isEmpty();
     }
 
     boolean hasStoredRetries() {

@@ -288,16 +288,25 @@ final class Dispatcher {
                 return false;
             }
             if (!losses.blocks(channel)) {
-                int size = host.spec().ordered() ? workers.leaseSize(worker, window.readyChannels() + 1) : 1;
-                List<LeasedMessage> messages = new ArrayList<>();
-                List<Slot> slots = window.take(channel, Math.min(size, room), nowMillis, messages);
-                if (!slots.isEmpty()) {
-                    leases.grant(worker, slots, messages);
-                }
+                boolean alone = window.readyChannels() == 0;
+                lease(channel.lagging && alone ? workers.promoteFastest() : worker, channel, room, nowMillis);
                 window.offer(channel);
             }
         }
         return true;
+    }
+
+    /** An ordered channel moves by one lease per round trip, so one that lags needs a fast worker and large leases. */
+    private void lease(Attachment worker, ChannelQueue channel, int room, long nowMillis) {
+        boolean ordered = host.spec().ordered();
+        int size = ordered ? workers.leaseSize(worker, window.readyChannels() + 1) : 1;
+        List<LeasedMessage> messages = new ArrayList<>();
+        List<Slot> slots = window.take(channel, Math.min(size, room), nowMillis, messages);
+        channel.lagging = ordered && slots.size() == size && channel.hasWaiting();
+        if (!slots.isEmpty()) {
+            leases.grant(worker, slots, messages);
+            worker.shortOfCredit |= channel.lagging && size < DispatchLimits.LEASE_MESSAGES_MAX;
+        }
     }
 
     private boolean answerSurveys() {

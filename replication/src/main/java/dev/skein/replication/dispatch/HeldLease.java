@@ -16,6 +16,7 @@ final class HeldLease {
     /** The slots before this one are acknowledged. */
     int acknowledged;
 
+    long grantedNanos;
     long deadlineNanos;
 
     /** When the next of its messages expires. */

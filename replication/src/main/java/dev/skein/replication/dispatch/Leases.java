@@ -94,7 +94,9 @@ final class Leases {
     private HeldLease hold(Attachment worker, List<Slot> slots, LossReports.@Nullable Report report) {
         HeldLease lease = new HeldLease(worker, ++worker.lastLeaseId, slots, report);
         worker.leases.put(lease.id, lease);
-        setDeadline(lease, host.nanos() + leaseNanos(worker));
+        worker.responseNanos = Long.MAX_VALUE;
+        lease.grantedNanos = host.nanos();
+        setDeadline(lease, lease.grantedNanos + leaseNanos(worker));
         return lease;
     }
 
@@ -129,6 +131,9 @@ final class Leases {
 
     private void acknowledge(Attachment worker, HeldLease lease, long throughSerial) {
         int before = lease.acknowledged;
+        if (before == 0) {
+            worker.responseNanos = host.nanos() - lease.grantedNanos;
+        }
         while (lease.acknowledged < lease.slots.size() && lease.slots.get(lease.acknowledged).serial <= throughSerial) {
             Slot slot = lease.slots.get(lease.acknowledged++);
             letGo(worker, slot);

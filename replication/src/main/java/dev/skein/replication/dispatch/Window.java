@@ -190,8 +190,7 @@ final class Window {
     }
 
     private boolean isReady(ChannelQueue channel) {
-        return (channel.behind || !channel.waiting.isEmpty())
-                && channel.held < (ordered ? 1 : DispatchLimits.CHANNEL_HELD_MAX);
+        return channel.hasWaiting() && channel.held < (ordered ? 1 : DispatchLimits.CHANNEL_HELD_MAX);
     }
 
     int readyChannels() {

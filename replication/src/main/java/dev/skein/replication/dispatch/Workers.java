@@ -101,6 +101,19 @@ final class Workers {
         return rotation.peek();
     }
 
+    /** Gives the turn to an idle worker that responds faster than the one that {@link #next} has returned, if any. */
+    Attachment promoteFastest() {
+        Attachment fastest = rotation.element();
+        for (Attachment worker : rotation) {
+            if (worker.inFlight == 0 && worker.responseNanos < fastest.responseNanos && worker.canTake()) {
+                fastest = worker;
+            }
+        }
+        rotation.remove(fastest);
+        rotation.addFirst(fastest);
+        return fastest;
+    }
+
     /**
      * How many messages of one channel a worker should get. The credit is spread over the ready channels, so that they
      * run in parallel. No channel gets more than half of what a worker takes at once.
@@ -111,7 +124,7 @@ final class Workers {
         return (int) Math.max(1, Math.min(size, Math.min(worker.credit, DispatchLimits.LEASE_MESSAGES_MAX)));
     }
 
-    /** Gives a lease to the worker that {@link #next} has returned, and ends its turn. */
+    /** Gives a lease to the worker whose turn it is, and ends its turn. */
     void give(Attachment worker, Lease lease) {
         if (worker.unsent.isEmpty()) {
             served.add(worker);
@@ -126,6 +139,10 @@ final class Workers {
             List<Lease> leases = worker.unsent;
             worker.unsent = new ArrayList<>();
             worker.listener.leased(leases);
+            if (worker.shortOfCredit) {
+                worker.shortOfCredit = false;
+                askForCredit(worker);
+            }
         }
         served.clear();
     }
@@ -135,11 +152,17 @@ final class Workers {
         if (mayHaveStarved) {
             mayHaveStarved = false;
             for (Attachment worker : all) {
-                if (worker.credit == 0 && !worker.toldStarved && !worker.closing) {
-                    worker.toldStarved = true;
-                    worker.listener.starved();
+                if (worker.credit == 0) {
+                    askForCredit(worker);
                 }
             }
+        }
+    }
+
+    private static void askForCredit(Attachment worker) {
+        if (!worker.toldStarved && !worker.closing) {
+            worker.toldStarved = true;
+            worker.listener.starved();
         }
     }
 }

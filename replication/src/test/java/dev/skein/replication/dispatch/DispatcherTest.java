@@ -452,6 +452,48 @@ class DispatcherTest {
         assertEquals(4, worker.returnedCredit);
     }
 
+    @Test
+    void aWorkerIsAskedForCreditWhenItsLeaseLeavesMessagesWaiting() {
+        shard.define(group(true, 0));
+        TestWorker worker = shard.worker(1);
+        shard.publish(1, "room");
+        shard.settle();
+        shard.publish(10, "room");
+        shard.settle();
+        assertEquals(0, worker.starved);
+
+        worker.link.credit(4);
+        worker.acknowledge(worker.take());
+        assertEquals(List.of("room 2-3"), worker.held());
+        assertEquals(1, worker.starved);
+
+        worker.link.credit(20);
+        worker.acknowledge(worker.take());
+        assertEquals(List.of("room 4-11"), worker.held());
+        assertEquals(1, worker.starved);
+    }
+
+    @Test
+    void aLaggingChannelStaysWithTheFastestWorkerUntilThatFails() {
+        shard.define(group(true, 0));
+        TestWorker far = shard.worker(2);
+        TestWorker near = shard.worker(2);
+        shard.publish(20, "room");
+        shard.settle();
+        shard.run(200);
+        assertEquals(1, far.acknowledgeAll());
+
+        for (int i = 0; i < 5; i++) {
+            shard.run(10);
+            assertEquals(1, near.acknowledgeAll());
+            assertEquals(List.of(), far.held());
+        }
+
+        near.link.reject(near.take().id(), Duration.ofMillis(10), "rejected");
+        shard.run(100);
+        assertEquals(List.of("room 7 #2"), far.held());
+    }
+
     private TestWorker workerWith(GroupSpec spec, int messages) {
         shard.define(spec);
         shard.publish(messages, "room");
