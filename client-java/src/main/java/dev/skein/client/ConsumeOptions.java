@@ -43,7 +43,7 @@ public final class ConsumeOptions {
 
     /**
      * The most unsettled messages that the worker holds, 1 to 16,384; by default 1,024. Within this limit, the worker
-     * fetches about as many as it handles in a second, so that a slow worker leaves the rest to others.
+     * fetches about as many as it can handle in a second, so that a slow worker leaves the rest to others.
      */
     public ConsumeOptions withPrefetch(int messages) {
         Checks.check(messages >= 1 && messages <= PREFETCH_MAX, "prefetch", messages, "1 to " + PREFETCH_MAX);

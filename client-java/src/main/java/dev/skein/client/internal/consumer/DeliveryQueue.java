@@ -85,7 +85,7 @@ final class DeliveryQueue {
             lease.arrived(now);
             lease.stream.add(lease);
             held++;
-            prefetch.received(lease.contentBytes);
+            prefetch.received(lease.contentBytes, now);
             if (lease.stream.ordered && !lease.channel.isEmpty()) {
                 // A lane without a head may have been removed.
                 if (lane == null || lane.head == null || !lane.channel.equals(lease.channel)) {
@@ -236,7 +236,15 @@ final class DeliveryQueue {
 
     /** The unused credit that the server should have. */
     synchronized int credit() {
-        return prefetch.credit(held, held - active, concurrency - calls.running() - ready.size(), clock.getAsLong());
+        long now = clock.getAsLong();
+        if (held == 0 && calls.running() == 0) {
+            prefetch.pause(now);
+        }
+        return prefetch.credit(held, held - active, concurrency - calls.running() - ready.size(), now);
+    }
+
+    synchronized boolean isStalled() {
+        return prefetch.isStalled();
     }
 
     /** Releases the stream's deliveries that have waited too long, and extends the leases that are still needed. */

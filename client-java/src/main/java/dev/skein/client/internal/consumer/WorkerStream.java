@@ -165,7 +165,15 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
                     stream,
                     ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setDeliveries((int) (wanted - credit))));
             credit = wanted;
+        } else if (wanted == 0 && credit > 0 && queue.isStalled()) {
+            // Credit from faster times would bring messages that other workers could handle sooner.
+            withdrawCredit(stream);
         }
+    }
+
+    private void withdrawCredit(Joined stream) {
+        send(stream, ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setWithdraw(true)));
+        credit = 0;
     }
 
     void maintain() {
@@ -193,9 +201,7 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
         if (joined == null) {
             abort(new SkeinException(Reason.UNAVAILABLE, "the worker left before it had joined", false));
         } else {
-            send(
-                    joined,
-                    ConsumeRequest.newBuilder().setCredit(Credit.newBuilder().setWithdraw(true)));
+            withdrawCredit(joined);
             queue.drain(joined.leases);
             flush();
         }

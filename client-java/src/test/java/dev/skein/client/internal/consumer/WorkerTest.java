@@ -243,6 +243,37 @@ class WorkerTest {
     }
 
     @Test
+    void waitingForDeliveriesDoesNotMakeAWorkerLookSlow() {
+        ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
+
+        deliverOnePerSecond(test, 20);
+
+        assertTrue(test.stream().credit >= 15, () -> "credit " + test.stream().credit);
+    }
+
+    @Test
+    void aStalledWorkerWithdrawsItsCreditUntilAThreadIsFree() {
+        ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
+        deliverOnePerSecond(test, 20);
+
+        test.busy = true;
+        test.stream().deliver("b1", "c1");
+        test.pass(Duration.ofMillis(1_500));
+        assertEquals(0, test.stream().credit);
+
+        test.busy = false;
+        test.run();
+        assertEquals(2, test.stream().credit);
+    }
+
+    private static void deliverOnePerSecond(ScriptedWorker test, int messages) {
+        for (int serial = 1; serial <= messages; serial++) {
+            test.stream().deliver("a" + serial);
+            test.pass(Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
     void aRedeliveryDerivesTheSameOutputIdsAndIsAcknowledgedAfterItsOutputs() {
         ScriptedWorker test = new ScriptedWorker(AUTOMATIC, WorkerTest::publishTwice);
         test.stream().deliver("a1");
