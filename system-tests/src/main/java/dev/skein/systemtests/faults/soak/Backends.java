@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.skein.client.Closed;
+import dev.skein.client.ConsumeOptions;
 import dev.skein.client.Message;
 import dev.skein.client.SkeinClient;
 import dev.skein.client.SubscribeOptions;
@@ -72,7 +73,10 @@ final class Backends implements AutoCloseable {
                         .started())
                 .toList()
                 .forEach(CompletableFuture::join);
-        client.consume("archive", WORKER_THREADS, delivery -> received(group, delivery.message()))
+        ConsumeOptions options = ConsumeOptions.concurrency(WORKER_THREADS)
+                .withGapListener(
+                        gap -> findings.check(Rule.CONSUMED, false, () -> "the group fell behind retention: " + gap));
+        client.consume("archive", options, delivery -> received(group, delivery.message()))
                 .started()
                 .join();
         return Chatter.of(user, client);
