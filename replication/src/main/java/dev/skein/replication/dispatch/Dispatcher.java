@@ -49,6 +49,9 @@ final class Dispatcher {
         /** Whether the leadership is certain enough to deliver. If not, a turn follows once it is. */
         boolean mayDeliver();
 
+        /** Throws if the leadership has ended, which closes the dispatcher. */
+        void requireLeadership();
+
         void publish(DeadLetters.Letter letter, Consumer<Optional<Throwable>> whenDone);
     }
 
@@ -255,6 +258,8 @@ final class Dispatcher {
         if (workers.next() != null && host.mayDeliver()) {
             deliverGaps();
             more = deliverMessages();
+            // Reading the messages can take longer than a leadership transfer.
+            host.requireLeadership();
             workers.sendLeases();
         }
         if (hasWork()) {

@@ -110,9 +110,13 @@ final class RunningGroup implements Dispatcher.Host, ShardScanner.Listener {
     }
 
     private void failed(RuntimeException failure) {
+        if (shard.hasTermChanged()) {
+            close(shard.unavailable(spec.name(), "has a new leader"));
+            return;
+        }
         if (failure instanceof ReplicationException || failure instanceof EntryMissingException) {
             LOG.info("shard {}: group {} cannot read, retrying: {}", shard.id(), spec.name(), failure.getMessage());
-        } else if (shard.leadership().term() != 0) {
+        } else {
             LOG.error("shard {}: the dispatcher of group {} failed, restarting it", shard.id(), spec.name(), failure);
         }
         restart("cannot read its messages");
@@ -179,6 +183,13 @@ final class RunningGroup implements Dispatcher.Host, ShardScanner.Listener {
     @Override
     public boolean mayDeliver() {
         return shard.isLeadershipConfirmed();
+    }
+
+    @Override
+    public void requireLeadership() {
+        if (shard.hasTermChanged()) {
+            throw new ReplicationException(shard.unavailable(spec.name(), "has a new leader"));
+        }
     }
 
     @Override

@@ -196,7 +196,7 @@ public final class ShardDispatch implements ShardGroups {
         long nanoTime = time.nanoTime();
         nanos += Math.min(nanoTime - lastNanoTime, CLOCK_STEP_NANOS_MAX);
         lastNanoTime = nanoTime;
-        if (ticked || term != leadership.term()) {
+        if (ticked || hasTermChanged()) {
             ticked = false;
             reconcile(Objects.requireNonNull(definitions));
         }
@@ -263,6 +263,10 @@ public final class ShardDispatch implements ShardGroups {
 
     void delayStart(String group) {
         notBeforeNanos.put(group, nanos + RESTART_PAUSE_NANOS);
+    }
+
+    boolean hasTermChanged() {
+        return term != leadership.term();
     }
 
     /** A deposed leader must not deliver what its successor has seen acknowledged. */

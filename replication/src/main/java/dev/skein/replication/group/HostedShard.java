@@ -103,7 +103,7 @@ public final class HostedShard implements ShardReplica {
         this.confirmations =
                 new ReadConfirmations(millis -> state.requireLog().confirmRead(millis), environment.timer(), time);
         ShardLeadership leadership =
-                new ShardLeadership(proposer, time, () -> state.leadingTerm, state::notLeading, this::confirmRead);
+                new ShardLeadership(proposer, time, this::dispatchTerm, state::notLeading, this::confirmRead);
         this.dispatch = new ShardDispatch(shard, machine, leadership, time, clock::wallMillis);
         this.writes = new ShardWrites(state, machine, proposer, clock);
         this.history = new ShardHistory(state, machine, archive);
@@ -114,6 +114,12 @@ public final class HostedShard implements ShardReplica {
                 new ShardApplier.Parts(
                         machine, archive, snapshots, proposer, presence, leadership, confirmations, dispatch),
                 environment);
+    }
+
+    /** After a transfer the successor delivers at once, so dispatching must not wait for a busy apply thread. */
+    private long dispatchTerm() {
+        ShardLog attached = state.log;
+        return attached != null && attached.hasSteppedDown() ? 0 : state.leadingTerm;
     }
 
     /** What the shard's log calls. */

@@ -50,6 +50,11 @@ public interface ShardLog extends AutoCloseable {
         return false;
     }
 
+    /** Whether Raft knows that this replica does not lead. The apply thread may learn it later. Never blocks. */
+    default boolean hasSteppedDown() {
+        return false;
+    }
+
     /** Takes a snapshot now. */
     CompletableFuture<Void> snapshot();
 

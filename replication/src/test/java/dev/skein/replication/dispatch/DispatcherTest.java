@@ -110,6 +110,15 @@ class DispatcherTest {
     }
 
     @Test
+    void aLeaderThatIsDeposedWhileItReadsDeliversNothing() {
+        shard.deposedWhileReading = true;
+        TestWorker worker = workerWith(group(true, 0), 1);
+
+        assertEquals(List.of(), worker.held());
+        assertEquals(Reason.REASON_NO_LEADER, worker.error.orElseThrow().getReason());
+    }
+
+    @Test
     void aLeaderDeliversNothingUntilAQuorumHasConfirmedIt() {
         shard.confirmed = false;
         TestWorker worker = workerWith(group(true, 0), 1);

@@ -53,6 +53,9 @@ final class DispatchingShard implements Leadership {
     /** While set, proposals wait for {@link #commitNext}. */
     boolean holdsCommits;
 
+    /** The leadership ends right after it was found confirmed. */
+    boolean deposedWhileReading;
+
     boolean confirmed = true;
     CompletableFuture<Void> confirmation = new CompletableFuture<>();
 
@@ -236,6 +239,7 @@ final class DispatchingShard implements Leadership {
 
     @Override
     public boolean isConfirmed() {
+        term = deposedWhileReading ? 0 : term;
         return confirmed;
     }
 

@@ -247,6 +247,11 @@ public final class JRaftShardLog implements ShardLog {
     }
 
     @Override
+    public boolean hasSteppedDown() {
+        return !node.isLeader(false);
+    }
+
+    @Override
     public boolean isBehind() {
         return node.isBehind();
     }
