@@ -102,6 +102,9 @@ final class DeliveryQueue {
 
     /** How many more tasks must be started. Each calls {@link #next} until that returns null. */
     synchronized int claimRunners() {
+        if (!canStart(clock.getAsLong())) {
+            return 0;
+        }
         int more = Math.max(0, Math.min(concurrency - runners, ready.size() - (runners - calls.running())));
         runners += more;
         return more;
@@ -127,7 +130,7 @@ final class DeliveryQueue {
             prefetch.handled(handled.sinceNanos, now);
             advance(handled.lane, now);
         }
-        while (more && !ready.isEmpty()) {
+        while (more && canStart(now)) {
             Lease lease = ready.remove();
             if (lease.removed || now - lease.deadlineNanos >= 0) {
                 release(lease);
@@ -141,6 +144,15 @@ final class DeliveryQueue {
         }
         runners--;
         return null;
+    }
+
+    /** The ready leases all belong to the one stream that is not draining. */
+    private boolean canStart(long now) {
+        return !ready.isEmpty() && ready.element().stream.freshUntilNanos - now > 0;
+    }
+
+    synchronized void freshUntil(StreamLeases stream, long nanos) {
+        stream.freshUntilNanos = nanos;
     }
 
     /** Queues a settlement for its stream. Returns false if the lease has ended. */

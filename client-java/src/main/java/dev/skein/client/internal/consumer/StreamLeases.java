@@ -22,7 +22,11 @@ final class StreamLeases {
     /** No further delivery of this stream is given to the handler. */
     boolean draining;
 
-    StreamLeases(GroupJoined joined) {
+    /** From this time on, revocations may be waiting unread, so the handler gets no delivery until it is renewed. */
+    long freshUntilNanos;
+
+    StreamLeases(GroupJoined joined, long freshUntilNanos) {
+        this.freshUntilNanos = freshUntilNanos;
         this.groupId = joined.getGroupId();
         this.ordered = !joined.getUnordered();
         this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(joined.getLeaseMs());

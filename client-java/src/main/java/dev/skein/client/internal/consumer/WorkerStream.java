@@ -13,14 +13,21 @@ import dev.skein.proto.client.v1.Deliveries;
 import dev.skein.proto.client.v1.GoAway;
 import dev.skein.proto.client.v1.GroupJoined;
 import dev.skein.proto.client.v1.JoinGroup;
+import dev.skein.proto.client.v1.Ping;
+import dev.skein.proto.client.v1.Pong;
 import dev.skein.proto.client.v1.Refresh;
+import dev.skein.wire.StreamFreshness;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One Consume stream: its credit, settlements and heartbeat. It belongs to the loop. */
 final class WorkerStream implements StreamLink.Events<byte[]> {
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
+
+    /** A stall is noticed this long after its start at the latest, plus a round trip and its jitter. */
+    private static final long PING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Stands for a frame whose deliveries were read separately. */
     private static final ConsumeResponse DELIVERIES = ConsumeResponse.newBuilder()
@@ -34,7 +41,10 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
     private final SettleRequests requests;
     private final StreamLink<ConsumeRequest> link;
     private final Timers.Timer joinDeadline;
+    private final StreamFreshness freshness;
     private @Nullable Joined joined;
+    private long pingedNanos;
+    private long pings;
     private long credit;
     private boolean draining;
 
@@ -64,6 +74,8 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
         this.queue = queue;
         this.owner = owner;
         this.requests = new SettleRequests(queue, context.callbacks());
+        this.pingedNanos = timers.nanoTime();
+        this.freshness = new StreamFreshness(PING_NANOS, pingedNanos);
         this.link = context.streams().open(endpoint, this);
         this.joinDeadline = timers.in(
                 JOIN_TIMEOUT,
@@ -103,6 +115,7 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
             case SETTLED -> requests.answered(frame.getSettled());
             case REVOKED -> queue.revoke(stream.leases, frame.getRevoked().getIdsList());
             case REMOVED -> queue.removed(stream.leases, frame.getRemoved().getIdsList());
+            case PONG -> pong(stream, frame.getPong());
             case GO_AWAY -> owner.goAway(this, frame.getGoAway());
             default -> {
                 return;
@@ -111,19 +124,31 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
         owner.progress();
     }
 
+    private void pong(Joined stream, Pong pong) {
+        // Without a nonce, it is the node's own heartbeat.
+        if (pong.getNonce() != 0) {
+            freshness.answered(timers.nanoTime());
+            queue.freshUntil(stream.leases, freshness.freshUntilNanos());
+        }
+    }
+
+    private void ping() {
+        if (joined != null) {
+            pingedNanos = timers.nanoTime();
+            freshness.pinged(pingedNanos);
+            send(joined, ConsumeRequest.newBuilder().setPing(Ping.newBuilder().setNonce(++pings)));
+        }
+    }
+
     private void join(GroupJoined frame) {
         joinDeadline.cancel();
-        joined = new Joined(frame, new StreamLeases(frame), heartbeat(frame));
+        joined = new Joined(frame, new StreamLeases(frame, freshness.freshUntilNanos()), heartbeat(frame));
         owner.joined(this, frame);
     }
 
     private Heartbeat heartbeat(GroupJoined frame) {
         return new Heartbeat(
-                timers,
-                ping -> link.send(ConsumeRequest.newBuilder().setPing(ping).build()),
-                Heartbeat.interval(frame.getHeartbeatMs()),
-                () -> {},
-                this::silent);
+                timers, unused -> ping(), Heartbeat.interval(frame.getHeartbeatMs()), () -> {}, this::silent);
     }
 
     /**
@@ -139,7 +164,7 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
         }
     }
 
-    /** Sends the settlements and the credit that are due, and half-closes once a draining stream is idle. */
+    /** Sends the settlements, credit and ping that are due, and half-closes once a draining stream is idle. */
     void flush() {
         Joined stream = joined;
         if (stream == null || over) {
@@ -153,6 +178,9 @@ final class WorkerStream implements StreamLink.Events<byte[]> {
         }
         if (!draining) {
             grantCredit(stream);
+            if (timers.nanoTime() - pingedNanos >= PING_NANOS || freshness.needsPing(timers.nanoTime())) {
+                ping();
+            }
         } else if (queue.isDrained(stream.leases)) {
             link.finish();
         }

@@ -84,6 +84,7 @@ final class ScriptedWorker {
                 nanos < end;
                 nanos += Duration.ofMillis(50).toNanos()) {
             stream().receive(ConsumeResponse.newBuilder().setPong(Pong.getDefaultInstance()));
+            stream().answerPings();
             stream().confirm();
         }
     }
@@ -121,6 +122,7 @@ final class ScriptedWorker {
         boolean closed;
         private long lastId;
         private int confirmed;
+        private final Queue<Long> pings = new ArrayDeque<>();
 
         private Stream(String endpoint, Events<byte[]> events) {
             this.endpoint = endpoint;
@@ -150,6 +152,12 @@ final class ScriptedWorker {
             receive(ConsumeResponse.newBuilder().setRevoked(Revoked.newBuilder().addAllIds(List.of(ids))));
         }
 
+        void answerPings() {
+            while (!pings.isEmpty()) {
+                receive(ConsumeResponse.newBuilder().setPong(Pong.newBuilder().setNonce(pings.remove())));
+            }
+        }
+
         void confirm() {
             for (int end = settles.size(); confirmed < end; ) {
                 long id = settles.get(confirmed++).getRequestId();
@@ -171,6 +179,9 @@ final class ScriptedWorker {
 
         @Override
         public void send(ConsumeRequest frame) {
+            if (frame.hasPing()) {
+                pings.add(frame.getPing().getNonce());
+            }
             if (frame.hasSettle() && !finished) {
                 settles.add(frame.getSettle());
             }

@@ -12,6 +12,7 @@ import dev.skein.client.Reason;
 import dev.skein.client.RetryAdvice;
 import dev.skein.client.SkeinException;
 import dev.skein.proto.client.v1.ConsumeResponse;
+import dev.skein.proto.client.v1.Pong;
 import dev.skein.proto.client.v1.RemovedDeliveries;
 import dev.skein.proto.client.v1.Settle;
 import java.time.Duration;
@@ -148,8 +149,47 @@ class WorkerTest {
         test.freeze(Duration.ofSeconds(4));
         test.busy = false;
         test.run();
+        test.stream().answerPings();
 
         assertEquals(List.of(), test.handled());
+    }
+
+    @Test
+    void doesNotStartOnLeasesThatWereRevokedWhileTheProcessWasSuspended() {
+        ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
+        test.busy = true;
+        test.stream().deliver("a1", "b1");
+
+        test.freeze(Duration.ofSeconds(1));
+        test.busy = false;
+        test.stream().deliver("c1");
+        test.stream().revoke(1L, 3L);
+        test.stream().answerPings();
+
+        assertEquals(List.of("b1"), test.handled());
+    }
+
+    @Test
+    void doesNotStartOnWhatAStalledNodeSendsJustBeforeRevokingIt() {
+        ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
+
+        test.passSilently(Duration.ofSeconds(1));
+        test.stream().receive(ConsumeResponse.newBuilder().setPong(Pong.getDefaultInstance()));
+        test.stream().deliver("a1", "b1");
+        test.stream().revoke(1L);
+        test.stream().answerPings();
+
+        assertEquals(List.of("b1"), test.handled());
+    }
+
+    @Test
+    void aDeliveryAfterAQuietSpellWaitsForNoRoundTrip() {
+        ScriptedWorker test = new ScriptedWorker(AUTOMATIC, delivery -> {});
+        for (int serial = 1; serial <= 20; serial++) {
+            test.pass(Duration.ofMillis(1_000 + 50 * serial));
+            test.stream().deliver("a" + serial);
+            assertEquals(serial, test.handled().size());
+        }
     }
 
     @Test

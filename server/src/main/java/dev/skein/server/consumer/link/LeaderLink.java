@@ -7,7 +7,6 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.AttachWorker;
 import dev.skein.proto.node.v1.EndLease;
 import dev.skein.proto.node.v1.ExtendLease;
-import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.proto.node.v1.WorkerCommand;
 import dev.skein.proto.node.v1.WorkerCommands;
 import dev.skein.proto.node.v1.WorkerEvent;
@@ -19,32 +18,52 @@ import dev.skein.replication.consumer.WorkerListener;
 import dev.skein.server.peer.locate.WatchedStream;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
-import io.grpc.ManagedChannel;
+import dev.skein.wire.StreamFreshness;
+import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * One Attach stream to another node. It ends when the node is silent or no attachment is left, and is not used again.
  * Thread-safe: the stream is written on its loop, and listeners are called under the link's lock.
+ *
+ * <p>Leases that arrive after a stall wait until the link has caught up, because they may have ended meanwhile.
  */
 final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
     private final NodeId node;
+    private final Loop loop;
+    private final TimeSource time;
+    private final StreamFreshness freshness;
     private final FrameBuffer<WorkerCommand> commands;
     private final Map<Long, WorkerListener> listeners = new HashMap<>();
+
+    /** By attachment: leases that wait, and the events behind them. The worker's credit limits them. */
+    private final Map<Long, List<WorkerEvent>> held = new LinkedHashMap<>();
+
     private long lastAttachment;
     private volatile boolean closed;
 
-    LeaderLink(NodeId node, ManagedChannel channel, Loop loop, TimeSource time) {
+    LeaderLink(
+            NodeId node,
+            Function<StreamObserver<WorkerEvents>, StreamObserver<WorkerCommands>> call,
+            Loop loop,
+            TimeSource time) {
         super(loop, time);
         this.node = node;
+        this.loop = loop;
+        this.time = time;
+        this.freshness = new StreamFreshness(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS), time.nanoTime());
         this.commands = new FrameBuffer<>(loop, this::write);
         loop.execute(() -> {
-            channel.resetConnectBackoff();
             resetSilence();
-            start(LeasesGrpc.newStub(channel)::attach);
+            start(call);
             watch();
         });
     }
@@ -66,13 +85,41 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
 
     @Override
     protected synchronized void received(WorkerEvents frame) {
-        for (WorkerEvent event : frame.getEventsList()) {
-            long id = event.getAttachment();
-            WorkerListener listener = event.hasEnded() ? listeners.remove(id) : listeners.get(id);
-            if (listener != null) {
-                tell(listener, event);
-            }
+        if (frame.getEventsCount() == 0) {
+            freshness.answered(time.nanoTime());
         }
+        frame.getEventsList().forEach(this::holdOrPass);
+        if (freshness.isFresh(time.nanoTime())) {
+            held.values().forEach(events -> events.forEach(this::pass));
+            held.clear();
+        } else if (freshness.needsPing(time.nanoTime())) {
+            ping();
+        }
+    }
+
+    private void holdOrPass(WorkerEvent event) {
+        long id = event.getAttachment();
+        if (event.hasEnded() && held.containsKey(id)) {
+            held.remove(id).stream().filter(earlier -> !earlier.hasLeased()).forEach(this::pass);
+        }
+        if (event.hasLeased() || held.containsKey(id)) {
+            held.computeIfAbsent(id, key -> new ArrayList<>()).add(event);
+        } else {
+            pass(event);
+        }
+    }
+
+    private void pass(WorkerEvent event) {
+        long id = event.getAttachment();
+        WorkerListener listener = event.hasEnded() ? listeners.remove(id) : listeners.get(id);
+        if (listener != null) {
+            tell(listener, event);
+        }
+    }
+
+    private synchronized void ping() {
+        freshness.pinged(time.nanoTime());
+        loop.execute(() -> write(List.of()));
     }
 
     @Override
@@ -81,6 +128,7 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
         Error lost = Errors.of(Reason.REASON_NOT_LEADER, "the connection to node " + node + " was lost");
         listeners.values().forEach(listener -> listener.ended(Optional.of(lost)));
         listeners.clear();
+        held.clear();
     }
 
     @Override
@@ -88,7 +136,7 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
         if (endIfUseless()) {
             cancel();
         } else {
-            write(List.of());
+            ping();
             watch();
         }
     }

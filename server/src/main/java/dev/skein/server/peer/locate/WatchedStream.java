@@ -19,7 +19,7 @@ public abstract class WatchedStream<Q, R> implements StreamObserver<R> {
     /** Three ticks. */
     public static final long SILENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-    private static final long TICK_MILLIS = 500;
+    protected static final long TICK_MILLIS = 500;
 
     private final Loop loop;
     private final TimeSource time;
