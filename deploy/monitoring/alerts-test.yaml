@@ -51,6 +51,8 @@ tests:
       # A shard with old dead letters changes its leader shortly before the first check.
       - series: 'skein_group_dead_letters{group="archive", namespace="chat", job="skein", instance="b"}'
         values: 5+0x400 0+0x9 5+0x430
+      - series: 'skein_group_lost_messages{group="archive", namespace="chat", job="skein", instance="a"}'
+        values: 7+0x420 8+1x420
       - series: 'skein_tls_certificate_seconds_left{job="skein", instance="a"}'
         values: 700000+0x420 600000+0x420
       - series: 'skein_edge_certificate_seconds_left{job="skein", instance="a"}'
@@ -85,6 +87,7 @@ tests:
           - {labels: '{alertname="SkeinBalancerPaused"}', value: 1}
           - {labels: '{alertname="SkeinGroupBehind"}', value: 1}
           - {labels: '{alertname="SkeinGroupDeadLetters"}', value: 1}
+          - {labels: '{alertname="SkeinGroupLostMessages"}', value: 1}
           - {labels: '{alertname="SkeinCertificateExpiring"}', value: 1}
           - {labels: '{alertname="SkeinEdgeCertificateExpiring"}', value: 1}
           - {labels: '{alertname="SkeinKeySetUnreachable"}', value: 1}

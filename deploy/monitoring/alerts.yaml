@@ -142,6 +142,15 @@ groups:
         annotations:
           summary: "Consumer group {{ $labels.group }} has moved messages to its dead-letter channel."
           description: "Read that channel in the console, or with `skein history`."
+      - alert: SkeinGroupLostMessages
+        expr: >-
+          sum by (job, namespace, group) (skein_group_lost_messages)
+          > max_over_time(sum by (job, namespace, group) (skein_group_lost_messages)[1h:1m] offset 15m)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Retention has removed messages that consumer group {{ $labels.group }} had not acknowledged."
+          description: "Extend the retention of {{ $labels.namespace }}, and find out why the group is behind."
   - name: skein-backups
     rules:
       # Suits daily backups. Lower the age if they are more frequent.

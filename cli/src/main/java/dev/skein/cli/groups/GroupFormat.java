@@ -51,12 +51,20 @@ final class GroupFormat {
 
     private static Map<String, Object> json(Lag lag) {
         return Json.of(
-                "messages", lag.messages(),
-                "seconds", lag.age().toMillis() / 1e3,
-                "inFlight", lag.inFlight(),
-                "retrying", lag.retrying(),
-                "deadLetters", lag.deadLetters(),
-                "estimated", lag.estimated());
+                "messages",
+                lag.messages(),
+                "seconds",
+                lag.age().toMillis() / 1e3,
+                "inFlight",
+                lag.inFlight(),
+                "retrying",
+                lag.retrying(),
+                "deadLetters",
+                lag.deadLetters(),
+                "lost",
+                lag.lost(),
+                "estimated",
+                lag.estimated());
     }
 
     private static Map<String, Object> json(GroupStatus.Failing message) {
@@ -135,6 +143,9 @@ final class GroupFormat {
                         .map(channel -> "dead letters to " + channel + " after " + spec.attemptsMax() + " attempts")
                         .orElse("unlimited attempts"));
         lines.add("started " + group.started() + " from " + group.start());
+        if (status.lag().lost() > 0) {
+            lines.add("messages lost to retention since then: " + status.lag().lost());
+        }
         spec.webhook()
                 .ifPresent(webhook -> lines.add("webhook " + webhook.url() + ", batch " + webhook.batchMessagesMax()
                         + ", timeout " + Durations.format(webhook.timeout()) + ", concurrency "

@@ -45,8 +45,15 @@ public record GroupStatus(
      * @param retrying messages that wait for another attempt
      * @param deadLetters messages sent to the dead-letter channel since the creation or the last reset
      * @param estimated {@code messages} is not exact, because a leader is still counting or did not respond
+     * @param lost messages that retention removed before they were acknowledged, since the creation or the last reset
      */
-    public record Lag(long messages, Duration age, long inFlight, long retrying, long deadLetters, boolean estimated) {}
+    public record Lag(
+            long messages, Duration age, long inFlight, long retrying, long deadLetters, boolean estimated, long lost) {
+        /** A lag without lost messages. */
+        public Lag(long messages, Duration age, long inFlight, long retrying, long deadLetters, boolean estimated) {
+            this(messages, age, inFlight, retrying, deadLetters, estimated, 0);
+        }
+    }
 
     /**
      * The group in one shard.

@@ -52,6 +52,7 @@ class HelmClusterSystemTest {
             "skein_group_lag_seconds",
             "skein_group_in_flight",
             "skein_group_retrying",
+            "skein_group_lost_messages",
             "skein_group_dead_letters");
 
     private static Host host;

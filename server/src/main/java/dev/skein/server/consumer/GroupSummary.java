@@ -69,6 +69,7 @@ final class GroupSummary {
                 .setInFlight(total.getInFlight() + lag.getInFlight())
                 .setRetrying(total.getRetrying() + lag.getRetrying())
                 .setDeadLetters(total.getDeadLetters() + lag.getDeadLetters())
+                .setLost(total.getLost() + lag.getLost())
                 .setEstimated(total.getEstimated() || lag.getEstimated());
         failing.addAll(status.getFailingList());
         status.getWorkersList()

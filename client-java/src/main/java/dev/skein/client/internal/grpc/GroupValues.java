@@ -138,7 +138,8 @@ final class GroupValues {
                 lag.getInFlight(),
                 lag.getRetrying(),
                 lag.getDeadLetters(),
-                lag.getEstimated());
+                lag.getEstimated(),
+                lag.getLost());
     }
 
     private static Optional<String> text(String text) {

@@ -109,6 +109,7 @@ public final class LocalShards {
                         .setInFlight(status.inFlight())
                         .setRetrying(status.retrying())
                         .setEstimated(status.estimated())
+                        .setLost(status.totals().lost())
                         .setDeadLetters(status.totals().deadLetters()));
         for (GroupStatus.Worker worker : status.workers()) {
             wire.addWorkers(GroupWorker.newBuilder().setName(worker.name()).setInFlight(worker.inFlight()));
