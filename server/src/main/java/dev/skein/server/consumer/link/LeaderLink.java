@@ -7,6 +7,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.node.v1.AttachWorker;
 import dev.skein.proto.node.v1.EndLease;
 import dev.skein.proto.node.v1.ExtendLease;
+import dev.skein.proto.node.v1.LeasesGrpc;
 import dev.skein.proto.node.v1.WorkerCommand;
 import dev.skein.proto.node.v1.WorkerCommands;
 import dev.skein.proto.node.v1.WorkerEvent;
@@ -19,6 +20,7 @@ import dev.skein.server.peer.locate.WatchedStream;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
 import dev.skein.wire.StreamFreshness;
+import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +52,10 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
     private long lastAttachment;
     private volatile boolean closed;
 
+    LeaderLink(NodeId node, ManagedChannel channel, Loop loop, TimeSource time) {
+        this(node, events -> open(channel, events), loop, time);
+    }
+
     LeaderLink(
             NodeId node,
             Function<StreamObserver<WorkerEvents>, StreamObserver<WorkerCommands>> call,
@@ -66,6 +72,11 @@ final class LeaderLink extends WatchedStream<WorkerCommands, WorkerEvents> {
             start(call);
             watch();
         });
+    }
+
+    private static StreamObserver<WorkerCommands> open(ManagedChannel channel, StreamObserver<WorkerEvents> events) {
+        channel.resetConnectBackoff();
+        return LeasesGrpc.newStub(channel).attach(events);
     }
 
     /** Empty if the link has ended. */

@@ -4,15 +4,11 @@ import dev.skein.core.NodeId;
 import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.node.v1.AttachWorker;
-import dev.skein.proto.node.v1.LeasesGrpc;
-import dev.skein.proto.node.v1.WorkerCommands;
-import dev.skein.proto.node.v1.WorkerEvents;
 import dev.skein.replication.consumer.ShardWorker;
 import dev.skein.replication.consumer.WorkerListener;
 import dev.skein.server.peer.locate.PeerChannels;
 import dev.skein.server.runtime.loop.Loops;
 import io.grpc.ManagedChannel;
-import io.grpc.stub.StreamObserver;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -51,12 +47,6 @@ public final class LeaderLinks {
 
     private synchronized LeaderLink link(NodeId node, ManagedChannel channel) {
         links.values().removeIf(LeaderLink::isClosed);
-        return links.computeIfAbsent(
-                node, key -> new LeaderLink(node, events -> open(channel, events), loops.of(node.hashCode()), time));
-    }
-
-    private static StreamObserver<WorkerCommands> open(ManagedChannel channel, StreamObserver<WorkerEvents> events) {
-        channel.resetConnectBackoff();
-        return LeasesGrpc.newStub(channel).attach(events);
+        return links.computeIfAbsent(node, key -> new LeaderLink(node, channel, loops.of(node.hashCode()), time));
     }
 }
