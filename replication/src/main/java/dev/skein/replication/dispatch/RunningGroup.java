@@ -111,6 +111,7 @@ final class RunningGroup implements Dispatcher.Host, ShardScanner.Listener {
 
     private void failed(RuntimeException failure) {
         if (shard.hasTermChanged()) {
+            LOG.debug("shard {}: group {} stops, because the leadership has ended", shard.id(), spec.name(), failure);
             close(shard.unavailable(spec.name(), "has a new leader"));
             return;
         }
