@@ -51,20 +51,13 @@ final class GroupFormat {
 
     private static Map<String, Object> json(Lag lag) {
         return Json.of(
-                "messages",
-                lag.messages(),
-                "seconds",
-                lag.age().toMillis() / 1e3,
-                "inFlight",
-                lag.inFlight(),
-                "retrying",
-                lag.retrying(),
-                "deadLetters",
-                lag.deadLetters(),
-                "lost",
-                lag.lost(),
-                "estimated",
-                lag.estimated());
+                "messages", lag.messages(),
+                "seconds", lag.age().toMillis() / 1e3,
+                "inFlight", lag.inFlight(),
+                "retrying", lag.retrying(),
+                "deadLetters", lag.deadLetters(),
+                "lost", lag.lost(),
+                "estimated", lag.estimated());
     }
 
     private static Map<String, Object> json(GroupStatus.Failing message) {

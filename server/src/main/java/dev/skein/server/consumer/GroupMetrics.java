@@ -24,18 +24,12 @@ import java.util.stream.Collectors;
  */
 final class GroupMetrics {
     private static final Map<String, ToDoubleFunction<GroupLag>> GAUGES = Map.of(
-            "group.lag_messages",
-            GroupLag::getMessages,
-            "group.lag_seconds",
-            lag -> lag.getLagMs() / 1_000.0,
-            "group.in_flight",
-            GroupLag::getInFlight,
-            "group.retrying",
-            GroupLag::getRetrying,
-            "group.lost_messages",
-            GroupLag::getLost,
-            "group.dead_letters",
-            GroupLag::getDeadLetters);
+            "group.lag_messages", GroupLag::getMessages,
+            "group.lag_seconds", lag -> lag.getLagMs() / 1_000.0,
+            "group.in_flight", GroupLag::getInFlight,
+            "group.retrying", GroupLag::getRetrying,
+            "group.lost_messages", GroupLag::getLost,
+            "group.dead_letters", GroupLag::getDeadLetters);
 
     private final MetricRegistry registry;
     private final Supplier<Map<String, GroupLag>> lags;
