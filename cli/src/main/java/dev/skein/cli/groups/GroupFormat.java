@@ -56,7 +56,6 @@ final class GroupFormat {
                 "inFlight", lag.inFlight(),
                 "retrying", lag.retrying(),
                 "deadLetters", lag.deadLetters(),
-                "lost", lag.lost(),
                 "estimated", lag.estimated());
     }
 
@@ -73,6 +72,7 @@ final class GroupFormat {
     static Map<String, Object> summary(GroupStatus status) {
         Map<String, Object> json = json(status.group(), false);
         json.put("lag", json(status.lag()));
+        json.put("lost", status.lost());
         json.put("workerCount", status.workerCount());
         json.put("shardsUnavailable", status.shardsUnavailable());
         return json;
@@ -136,8 +136,8 @@ final class GroupFormat {
                         .map(channel -> "dead letters to " + channel + " after " + spec.attemptsMax() + " attempts")
                         .orElse("unlimited attempts"));
         lines.add("started " + group.started() + " from " + group.start());
-        if (status.lag().lost() > 0) {
-            lines.add("messages lost to retention since then: " + status.lag().lost());
+        if (status.lost() > 0) {
+            lines.add("messages lost to retention since then: " + status.lost());
         }
         spec.webhook()
                 .ifPresent(webhook -> lines.add("webhook " + webhook.url() + ", batch " + webhook.batchMessagesMax()

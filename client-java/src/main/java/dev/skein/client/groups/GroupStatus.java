@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param workerCount all connected workers
  * @param shardsUnavailable shards whose leader did not respond
  * @param failing at most 100 of the retrying messages, those with the most attempts first
+ * @param lost messages that retention removed before they were acknowledged, since the creation or the last reset
  */
 public record GroupStatus(
         Group group,
@@ -23,11 +24,24 @@ public record GroupStatus(
         List<Member> workers,
         int workerCount,
         int shardsUnavailable,
-        List<Failing> failing) {
+        List<Failing> failing,
+        long lost) {
     public GroupStatus {
         shards = List.copyOf(shards);
         workers = List.copyOf(workers);
         failing = List.copyOf(failing);
+    }
+
+    /** A status without lost messages. */
+    public GroupStatus(
+            Group group,
+            Lag lag,
+            List<Shard> shards,
+            List<Member> workers,
+            int workerCount,
+            int shardsUnavailable,
+            List<Failing> failing) {
+        this(group, lag, shards, workers, workerCount, shardsUnavailable, failing, 0);
     }
 
     /** A status without failing messages. */
@@ -45,15 +59,8 @@ public record GroupStatus(
      * @param retrying messages that wait for another attempt
      * @param deadLetters messages sent to the dead-letter channel since the creation or the last reset
      * @param estimated {@code messages} is not exact, because a leader is still counting or did not respond
-     * @param lost messages that retention removed before they were acknowledged, since the creation or the last reset
      */
-    public record Lag(
-            long messages, Duration age, long inFlight, long retrying, long deadLetters, boolean estimated, long lost) {
-        /** A lag without lost messages. */
-        public Lag(long messages, Duration age, long inFlight, long retrying, long deadLetters, boolean estimated) {
-            this(messages, age, inFlight, retrying, deadLetters, estimated, 0);
-        }
-    }
+    public record Lag(long messages, Duration age, long inFlight, long retrying, long deadLetters, boolean estimated) {}
 
     /**
      * The group in one shard.

@@ -290,7 +290,7 @@ class ConsumersIT {
                 "late", options, delivery -> events.add(delivery.message().serial()))) {
             eventually(() -> assertEquals(List.of("1 RETENTION", "2 RETENTION", 3L), events));
         }
-        assertEquals(2, await(client.groups().describe("late")).lag().lost());
+        assertEquals(2, await(client.groups().describe("late")).lost());
         assertTrue(skein(0, "groups describe late").out().contains("messages lost to retention since then: 2"));
     }
 

@@ -96,7 +96,8 @@ final class GroupValues {
                         .toList(),
                 description.getWorkerCount(),
                 description.getShardsUnavailable(),
-                description.getFailingList().stream().map(GroupValues::failing).toList());
+                description.getFailingList().stream().map(GroupValues::failing).toList(),
+                description.getTotal().getLost());
     }
 
     private static GroupStatus.Failing failing(FailingMessage message) {
@@ -138,8 +139,7 @@ final class GroupValues {
                 lag.getInFlight(),
                 lag.getRetrying(),
                 lag.getDeadLetters(),
-                lag.getEstimated(),
-                lag.getLost());
+                lag.getEstimated());
     }
 
     private static Optional<String> text(String text) {
