@@ -74,6 +74,8 @@
  *       while the peers respond, up to 3 s. Busy links allow fewer requests in flight. Assumes: JRaft calls the getters
  *       at each use. Guard: {@code RaftLinksIT#aLeaderStaysThoughAnswersTakeLongerThanItsTimeout},
  *       {@code ReplicationNodeIT#aFollowerThatIsLateGetsEachEntryOnce}.
+ *   <li>The leader's lease lasts 3 s while a quorum's nodes respond. Assumes: with ReadIndex, the lease only decides
+ *       when a leader steps down; JRaft reads it under the node's lock. Guard: {@code QuorumCheckIT}.
  *   <li>{@code SkeinRaftRpcFactory} gives all groups one gRPC stream per peer, and JRaft no server. Assumes: the
  *       factory receives the node's options; only pings are synchronous. Guard: {@code JRaftCommandsTest},
  *       {@code RaftLinksIT#allGroupsShareOneStreamPerOrderedPair}.

@@ -1,12 +1,14 @@
 package dev.skein.replication.jraft.rpc;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.util.ThreadId;
 import dev.skein.replication.LiveTiming;
+import dev.skein.replication.jraft.AnswerTimes;
 import dev.skein.replication.jraft.patch.CrossedPreVotes;
 import dev.skein.replication.jraft.patch.GroupNode;
 import dev.skein.replication.jraft.patch.PushedCommit;
@@ -32,6 +34,7 @@ public final class LinkedNodeOptions extends NodeOptions {
     private final LeaderSleep leaderSleep = new LeaderSleep();
     private final CrossedPreVotes preVotes = new CrossedPreVotes();
     private volatile @Nullable ReplicatorGroup replicators;
+    private volatile @Nullable GroupNode node;
     private volatile @Nullable LiveTiming timing;
     private volatile LongConsumer whenSending = term -> {};
     private volatile long sendingTerm;
@@ -51,6 +54,7 @@ public final class LinkedNodeOptions extends NodeOptions {
      * @return whether JRaft started it
      */
     public boolean start(GroupNode node, LiveTiming timing, BooleanSupplier mayVote) {
+        this.node = node;
         this.timing = timing;
         BooleanSupplier mayStand = () -> links.disk().mayStand() && mayVote.getAsBoolean();
         ReplicaEvents events = new ReplicaEvents(links, followerSleep, leaderSleep, loopSteps);
@@ -155,10 +159,19 @@ public final class LinkedNodeOptions extends NodeOptions {
         return live == null ? super.getElectionTimeoutMs() : live.now().timeoutMillis();
     }
 
-    /** How long a leader leads without hearing from most others. */
+    /**
+     * How long a leader waits for a quorum's responses before it steps down. While a quorum's nodes respond to
+     * anything, the group's responses are probably only queued, and an election would lengthen the pause. A burst of
+     * load delays them before any average shows it. No read relies on this lease.
+     */
     @Override
     public int getLeaderLeaseTimeoutMs() {
-        return links.leaseMillis(timeoutMillis()) * getLeaderLeaseTimeRatio() / 100;
+        // JRaft holds the node's lock already.
+        Configuration members = node == null ? null : node.getCurrentConf();
+        int leaseMillis = members != null && links.isQuorumResponsive(members.getPeers())
+                ? Math.max(timeoutMillis(), AnswerTimes.TIMEOUT_MILLIS_MAX)
+                : links.leaseMillis(timeoutMillis());
+        return leaseMillis * getLeaderLeaseTimeRatio() / 100;
     }
 
     /**

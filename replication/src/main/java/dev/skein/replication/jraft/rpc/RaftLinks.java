@@ -242,6 +242,16 @@ public final class RaftLinks implements AutoCloseable {
                 : answerTimes().leaseMillis(configuredMillis);
     }
 
+    /** Whether the nodes of a majority of these voters, this one included, respond and have working disks. */
+    boolean isQuorumResponsive(List<PeerId> voters) {
+        long now = setup.time().nanoTime();
+        long responsive = voters.stream()
+                .filter(voter -> voter.equals(self())
+                        || responsiveUntilNanos(RaftPeers.node(voter)).orElse(now) - now > 0)
+                .count();
+        return disk().mayLead() && 2 * responsive > voters.size();
+    }
+
     AnswerTimes answerTimes() {
         return setup.answerTimes();
     }
