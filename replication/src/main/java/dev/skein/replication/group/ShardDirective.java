@@ -12,9 +12,10 @@ import java.util.Optional;
  * @param voters members wanted, as {@code node:incarnation}
  * @param learners members wanted, as {@code node:incarnation}
  * @param leaderWanted where the leader should be now, when that is another node than this one and it is fit to lead
+ * @param urgent whether this node has to give up its leadership; otherwise the other node is only preferred
  */
 public record ShardDirective(
-        ShardPolicy policy, List<String> voters, List<String> learners, Optional<NodeId> leaderWanted) {
+        ShardPolicy policy, List<String> voters, List<String> learners, Optional<NodeId> leaderWanted, boolean urgent) {
 
     public ShardDirective {
         voters = List.copyOf(voters);

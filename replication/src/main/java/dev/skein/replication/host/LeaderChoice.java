@@ -61,6 +61,14 @@ final class LeaderChoice {
         return Optional.of(best).filter(voter -> !voter.equals(self));
     }
 
+    /** Whether there is more than a preference against this node as the leader. Parameters as for {@link #wanted}. */
+    boolean isUrgent(List<String> voters, Set<String> draining, boolean selfMayStay) {
+        return !selfMayStay
+                || draining.contains(self.value())
+                || !voters.contains(self.value())
+                || unheard(self, voters.stream().map(NodeId::new).toList()) > 0;
+    }
+
     private long unheard(NodeId node, List<NodeId> voters) {
         return voters.stream()
                 .filter(other -> !other.equals(node) && !sight.hears(node, other))

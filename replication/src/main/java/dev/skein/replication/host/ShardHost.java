@@ -426,8 +426,11 @@ final class ShardHost {
             return planned;
         }
         // The voters' order is the order of preference: home region first.
-        Optional<NodeId> leader = choice.wanted(placed.placement().getVotersList(), present.draining(), mayStay);
-        ShardDirective directive = new ShardDirective(planned.policy(), planned.voters(), planned.learners(), leader);
+        List<String> preferred = placed.placement().getVotersList();
+        Optional<NodeId> leader = choice.wanted(preferred, present.draining(), mayStay);
+        boolean urgent = choice.isUrgent(preferred, present.draining(), mayStay);
+        ShardDirective directive =
+                new ShardDirective(planned.policy(), planned.voters(), planned.learners(), leader, urgent);
         MemberStage wanted = new MemberStage(directive.voters(), directive.learners());
         Optional<ShardLog.Status> moving = leadership.filter(status ->
                 present.stagesMoves() && !wanted.hasSameMembers(new MemberStage(status.voters(), status.learners())));

@@ -68,7 +68,7 @@ final class ShardMove {
             stage = present.copying(wanted, learner -> true);
         }
         switching = !copying && !stage.hasSameMembers(present);
-        return new ShardDirective(placed.policy(), stage.voters(), stage.learners(), leader);
+        return new ShardDirective(placed.policy(), stage.voters(), stage.learners(), leader, placed.urgent());
     }
 
     /**

@@ -106,7 +106,8 @@ final class ShardPlan {
                         policy(placed.namespace()),
                         members(placed.placement().getVotersList()),
                         members(placed.placement().getLearnersList()),
-                        Optional.empty()));
+                        Optional.empty(),
+                        false));
     }
 
     /** Whether moves copy a replica completely before they remove the one that it replaces. */

@@ -121,7 +121,7 @@ final class LedShard extends ProposalLog implements AutoCloseable {
         for (long passed = 0; passed < millis; passed += TICK_MILLIS) {
             skip(TICK_MILLIS);
             machine.housekeeping().tidy();
-            duties.tick(this, new ShardDirective(policy, List.of(), List.of(), Optional.empty()), term);
+            duties.tick(this, new ShardDirective(policy, List.of(), List.of(), Optional.empty(), false), term);
             commit();
         }
     }
@@ -151,6 +151,11 @@ final class LedShard extends ProposalLog implements AutoCloseable {
     @Override
     public boolean stepTowards(List<String> voters, List<String> learners) {
         return false;
+    }
+
+    @Override
+    public Optional<Settled> settled() {
+        return Optional.empty();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.skein.replication.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.core.NodeId;
 import java.util.HashSet;
@@ -69,6 +71,18 @@ class LeaderChoiceTest {
         }
         assertEquals(Optional.empty(), choice("a").wanted(five, Set.of(), true));
         assertEquals(Optional.of(new NodeId("a")), choice("c").wanted(five, Set.of(), true));
+    }
+
+    @Test
+    void onlyAPreferenceIsNotUrgent() {
+        LeaderChoice choice = choice("eu-a");
+        assertFalse(choice.isUrgent(VOTERS, Set.of("ap-a"), true));
+
+        assertTrue(choice.isUrgent(VOTERS, Set.of("eu-a"), true), "draining");
+        assertTrue(choice.isUrgent(VOTERS, Set.of(), false), "a degraded disk");
+        assertTrue(choice.isUrgent(List.of("us-a", "eu-b", "ap-a"), Set.of(), true), "being replaced");
+        cut("eu-a", "ap-a");
+        assertTrue(choice.isUrgent(VOTERS, Set.of(), true), "a partial partition");
     }
 
     private void cut(String one, String other) {

@@ -75,7 +75,7 @@ final class SimulatedWorld {
         troublesMax = 2 + random.nextInt(8);
         length = random.nextInt(LONG_EVERY) == 0 ? 5 : 1;
         int[] directories = {0};
-        ShardDirective directive = new ShardDirective(policy(), List.of(), List.of(), Optional.empty());
+        ShardDirective directive = new ShardDirective(policy(), List.of(), List.of(), Optional.empty(), false);
         for (int i = 0; i < REPLICAS; i++) {
             SimulatedReplica replica = new SimulatedReplica(
                     new NodeId("n" + i),
