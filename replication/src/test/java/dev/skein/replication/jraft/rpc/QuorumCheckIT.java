@@ -22,6 +22,8 @@ class QuorumCheckIT {
     void elect() throws IOException {
         nodes = LinkedNodes.three().connected().group("g", 400, 2);
         leader = nodes.leader("g");
+        // As on a server. JRaft's default is 90 %.
+        leader.replica("g").getOptions().setLeaderLeaseTimeRatio(100);
     }
 
     @AfterEach
