@@ -61,6 +61,11 @@ public final class Leaders {
                 .allMatch(namespace -> namespace.getShardsLedAtHome() == namespace.getShards());
     }
 
+    /** The term of each shard's leader; 0 for a shard without one. */
+    List<Long> terms() {
+        return shards().map(ShardStatus::getTerm).toList();
+    }
+
     /** Nodes whose replicas of the shard vote. */
     public List<String> voters(String namespace, int shard) {
         return replicas(namespace, shard)

@@ -25,6 +25,12 @@ public final class Settling {
     private static final long POLL_MILLIS = 100;
     private static final int CHANNELS_ASKED_AT_ONCE = 200;
 
+    /** Time for leaders to return to a repaired node, also by way of another one. */
+    private static final Duration TRANSFERS_TIMEOUT = Duration.ofSeconds(20);
+
+    /** Longer than a new leader waits before it transfers to a preferred voter. */
+    private static final Duration STABLE_LEADERS = Duration.ofSeconds(4);
+
     private final LocalCluster cluster;
     private final Fleet fleet;
     private final SkeinClient operator;
@@ -52,6 +58,7 @@ public final class Settling {
                 : Optional.of(tally.unanswered() + " publishes have no response"));
         Map<String, Long> ends = ends(channels);
         await(() -> behind(ends));
+        await(new TransferDue(), TRANSFERS_TIMEOUT);
         return await(this::replicaBehind);
     }
 
@@ -111,14 +118,40 @@ public final class Settling {
         }
     }
 
+    /** The final checks read the status once, and a shard has no leader during a transfer. */
+    private final class TransferDue implements Question {
+        private List<Long> terms = List.of();
+        private long changedNanos = System.nanoTime();
+
+        @Override
+        public Optional<String> ask() throws IOException {
+            Leaders leaders;
+            try {
+                leaders = new Leaders(cluster.status(true));
+            } catch (ClusterException e) {
+                return Optional.of(String.valueOf(e.getMessage()));
+            }
+            if (!leaders.terms().equals(terms)) {
+                terms = leaders.terms();
+                changedNanos = System.nanoTime();
+            }
+            boolean stable = leaders.allAtHome() && System.nanoTime() - changedNanos > STABLE_LEADERS.toNanos();
+            return stable ? Optional.empty() : Optional.of("some leaders have not settled in their home region");
+        }
+    }
+
     private Optional<String> await(Question question) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+        return await(question, patience);
+    }
+
+    private Optional<String> await(Question question, Duration timeout) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         Optional<String> moving = question.ask();
         while (moving.isPresent() && System.nanoTime() < deadline) {
             Thread.sleep(POLL_MILLIS);
             moving = question.ask();
         }
-        moving.ifPresent(what -> progress.say("  after " + patience.toSeconds() + " s " + what));
+        moving.ifPresent(what -> progress.say("  after " + timeout.toSeconds() + " s " + what));
         return moving;
     }
 }
