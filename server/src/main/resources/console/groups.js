@@ -104,6 +104,7 @@ function settings(group) {
     ['dead-letter channel', group.deadLetterChannel || 'none'],
     ['webhook', group.url],
     ['created', utc(group.createdMs)],
+    ['lost to retention', group.lost && count(group.lost, 'message')],
   ].filter(([, value]) => value)
     .map(([name, value]) => el('div', {}, el('dt', {}, name), el('dd', {}, untrusted(value))));
 }

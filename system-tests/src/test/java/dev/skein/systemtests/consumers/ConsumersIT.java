@@ -292,6 +292,15 @@ class ConsumersIT {
         }
         assertEquals(2, await(client.groups().describe("late")).lost());
         assertTrue(skein(0, "groups describe late").out().contains("messages lost to retention since then: 2"));
+        eventually(() -> assertEquals(
+                2,
+                cluster.nodes().stream()
+                        .map(node -> cluster.server(node)
+                                .metrics()
+                                .getGauges()
+                                .get("group.lost_messages{group=late,namespace=brief}"))
+                        .mapToLong(gauge -> gauge == null ? 0 : ((Number) gauge.getValue()).longValue())
+                        .sum()));
     }
 
     @Test

@@ -227,6 +227,26 @@ class ConsoleBrowsingSystemTest {
     }
 
     @Test
+    void aGroupShowsWhatItLostToRetention() {
+        var created = client.admin()
+                .createNamespace(NamespaceSpec.named("short")
+                        .withShards(1)
+                        .withRetention(Retention.unlimited().withMessagesPerChannel(1)))
+                .join();
+        client.groups()
+                .create(GroupSpec.of("late", "short:*"), GroupStart.earliest())
+                .join();
+        // One by one, because retention removes whole batches.
+        IntStream.range(0, 3).forEach(batch -> publish("short:a", 1));
+
+        open("/groups#group=late", 1280, "light")
+                .await("document.querySelector('#settings').textContent.includes('lost to retention2 messages')")
+                .assertNoProblems();
+        client.groups().delete("late").join();
+        client.admin().deleteNamespace("short", created.epoch()).join();
+    }
+
+    @Test
     void anOperatorRetriesSkipsAndResetsAGroup() {
         publish("mail.a", 2);
         client.groups()

@@ -71,6 +71,7 @@ final class GroupJson {
                 .put("estimated", lag.getEstimated())
                 .put("inFlight", lag.getInFlight())
                 .put("retrying", lag.getRetrying())
-                .put("deadLetters", lag.getDeadLetters());
+                .put("deadLetters", lag.getDeadLetters())
+                .put("lost", lag.getLost());
     }
 }
