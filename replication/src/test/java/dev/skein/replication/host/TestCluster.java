@@ -634,7 +634,26 @@ final class TestCluster implements AutoCloseable {
     List<DumpedMessage> dump(String node, ShardId shard) {
         List<DumpedMessage> rows = new ArrayList<>();
         node(node).replica(shard).orElseThrow().dump(rows::add);
-        return rows.stream().filter(row -> row.serial() > 0).toList();
+        return rows.stream()
+                .filter(row -> row.serial() > 0)
+                .map(TestCluster::withoutAppliedIndex)
+                .toList();
+    }
+
+    /** Running replicas also apply entries without messages, so two dumps of the same messages can differ in it. */
+    private static DumpedMessage withoutAppliedIndex(DumpedMessage row) {
+        return new DumpedMessage(
+                row.channel(),
+                row.epoch(),
+                row.serial(),
+                row.shardSerial(),
+                row.timeMillis(),
+                row.messageId(),
+                row.producer(),
+                row.sequence(),
+                row.payloadCrc(),
+                row.firstSerial(),
+                0);
     }
 
     /** Whether the node's replica has so many messages, all of them readable. */
