@@ -18,7 +18,9 @@ import java.util.regex.Pattern;
 record CommandBlock(int line, String script, Map<String, String> markers) {
 
     private static final Pattern MARKER = Pattern.compile("<!-- test: (\\S+) ?(.*?) -->");
-    private static final Set<String> WORDS = Set.of("skip", "background", "interrupt", "expect", "file", "output");
+    private static final List<String> WORDS =
+            List.of("skip", "background", "interrupt", "expect", "file", "statements", "output");
+    private static final Set<String> ANY_LANGUAGE = Set.of("file", "statements", "output");
     private static final Set<String> SHELLS = Set.of("```sh", "```bash");
 
     /** @throws IllegalArgumentException for a marker that is unknown or stands before no block */
@@ -30,12 +32,12 @@ record CommandBlock(int line, String script, Map<String, String> markers) {
             String line = page.get(next++).strip();
             Matcher marker = MARKER.matcher(line);
             if (marker.matches()) {
-                check(WORDS.contains(marker.group(1)), next, "skip, background, interrupt, expect, file or output");
+                check(WORDS.contains(marker.group(1)), next, "one of " + WORDS);
                 markers.put(marker.group(1), marker.group(2));
                 continue;
             }
             boolean counts = SHELLS.contains(line)
-                    || (line.startsWith("```") && (markers.containsKey("file") || markers.containsKey("output")));
+                    || (line.startsWith("```") && ANY_LANGUAGE.stream().anyMatch(markers::containsKey));
             check(markers.isEmpty() || counts, next, "an sh or bash block after a marker");
             if (line.startsWith("```")) {
                 List<String> body = page.stream()

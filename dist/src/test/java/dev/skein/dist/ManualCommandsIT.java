@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +37,8 @@ class ManualCommandsIT {
             """;
 
     private static final String SAVE_SESSION = "\n{ export -p; printf 'cd %q\\n' \"$PWD\"; } > \"$session\"";
+
+    private static final Pattern TRY_BODY = Pattern.compile("(try \\(.*\\{\\n)[^}]*");
 
     @TempDir
     Path root;
@@ -70,6 +74,7 @@ class ManualCommandsIT {
             strings = {
                 "README.md",
                 "docs/getting-started.md",
+                "docs/java-client.md",
                 "docs/backends.md",
                 "docs/deleting.md",
                 "docs/backup.md",
@@ -114,6 +119,10 @@ class ManualCommandsIT {
             assertTrue(block.isPartOf(output), () -> "the command printed:\n" + output);
             return;
         }
+        if (block.marker("statements").isPresent()) {
+            output = runInTryBlock(block.marker("statements").orElseThrow(), block.script());
+            return;
+        }
         if (block.marker("interrupt").isPresent()) {
             interrupt();
         }
@@ -130,6 +139,15 @@ class ManualCommandsIT {
         }
         String expected = block.marker("expect").orElse("");
         assertTrue(output.contains(expected), () -> "no " + expected + " in:\n" + output);
+    }
+
+    private String runInTryBlock(String program, String statements) throws IOException {
+        Matcher body = TRY_BODY.matcher(Files.readString(installation.work().resolve(program)));
+        assertTrue(body.find(), program + " has no try block");
+        Files.writeString(
+                installation.work().resolve("Example.java"),
+                body.replaceFirst("$1" + Matcher.quoteReplacement(statements)));
+        return installation.run(0, SESSION.formatted("java Example.java"));
     }
 
     private void interrupt() {
