@@ -20,8 +20,11 @@ import java.util.List;
  */
 public final class PostingSearch {
 
-    /** Postings of the chain that are returned together. */
-    private static final int CHAIN_POSTINGS_MAX = 64;
+    /** Older postings of the chain that are returned together. Each costs a hop. */
+    private static final int OLDER_POSTINGS_MAX = 64;
+
+    /** The same for newer ones, which the search has passed anyway. A subscription's page needs only one walk. */
+    private static final int NEWER_POSTINGS_MAX = 512;
 
     /** A chain this long suggests a busy channel. The newest segment then tells whether the rest can be skipped. */
     private static final int HOPS_BEFORE_PROBE = 16;
@@ -101,7 +104,7 @@ public final class PostingSearch {
                 return true;
             }
             passed.addFirst(linked.posting());
-            if (passed.size() == CHAIN_POSTINGS_MAX) {
+            if (passed.size() == NEWER_POSTINGS_MAX) {
                 passed.removeLast();
             }
             if (hops == HOPS_BEFORE_PROBE && probe(list.segments.size() - 1, serial)) {
@@ -118,7 +121,7 @@ public final class PostingSearch {
         PostingRow.Linked oldest = holder;
         postings.addFirst(oldest.posting());
         while (down
-                && postings.size() < CHAIN_POSTINGS_MAX
+                && postings.size() < OLDER_POSTINGS_MAX
                 && oldest.previousIndex() > list.sealedIndex
                 && oldest.posting().firstSerial() > channel.firstSerial()) {
             oldest = read(oldest.previousIndex(), oldest.previousOffset());

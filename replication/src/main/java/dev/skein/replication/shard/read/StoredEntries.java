@@ -63,27 +63,35 @@ final class StoredEntries {
      * @param cost is told how many bytes of the log that took
      */
     LongFunction<PlacedMessage> messages(ChannelKey channel, Run run, IntConsumer cost) {
-        return messages(channel, run, cost, entryBytes -> false);
+        Optional<StoredEntry> known = inMemory(run.index());
+        return known.isPresent()
+                ? whole(index -> known, channel, run, cost)
+                : read(channel, run, cost, entryBytes -> false);
     }
 
     /** The same for a reader that moves forward, as those of the entry's other channels may do at the same time. */
     LongFunction<PlacedMessage> messagesInPassing(ChannelKey channel, Run run, IntConsumer cost) {
-        return messages(
-                channel,
-                run,
-                cost,
-                entryBytes -> partialReads.addsUpToWhole(run.index(), PlacedRuns.effort(run), entryBytes));
+        long effort = PlacedRuns.effort(run);
+        Optional<StoredEntry> known = inMemory(run.index());
+        if (known.isEmpty()) {
+            return read(channel, run, cost, entryBytes -> partialReads.prefersWhole(run.index(), effort, entryBytes));
+        }
+        partialReads.saved(Math.min(effort, known.get().size()));
+        return whole(index -> known, channel, run, cost);
     }
 
-    private LongFunction<PlacedMessage> messages(
-            ChannelKey channel, Run run, IntConsumer cost, IntPredicate prefersWhole) {
-        Optional<List<PlacedMessage>> placed =
-                inMemory(run.index()).isPresent() ? Optional.empty() : PlacedRuns.read(log, run, prefersWhole);
-        if (placed.isPresent()) {
-            cost.accept((int) PlacedRuns.cost(run));
-            return serial -> placed.get().get((int) (serial - run.firstSerial()));
+    private LongFunction<PlacedMessage> read(ChannelKey channel, Run run, IntConsumer cost, IntPredicate prefersWhole) {
+        Optional<List<PlacedMessage>> placed = PlacedRuns.read(log, run, prefersWhole);
+        if (placed.isEmpty()) {
+            return whole(this::shared, channel, run, cost);
         }
-        RunMessages messages = RunMessages.read(this::shared, channel, run);
+        cost.accept((int) PlacedRuns.cost(run));
+        return serial -> placed.get().get((int) (serial - run.firstSerial()));
+    }
+
+    private static LongFunction<PlacedMessage> whole(
+            LongFunction<Optional<StoredEntry>> entries, ChannelKey channel, Run run, IntConsumer cost) {
+        RunMessages messages = RunMessages.read(entries, channel, run);
         cost.accept(messages.entryBytes());
         return messages::at;
     }

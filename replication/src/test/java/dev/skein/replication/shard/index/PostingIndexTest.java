@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +58,18 @@ class PostingIndexTest {
         assertTrue(segments().segments.size() > 1);
         published.forEach((channel, texts) -> assertEquals(
                 texts, TestShard.texts(shard.machine.read(ChannelQuery.forward(channel, 1, 10_000, 1 << 20)))));
+    }
+
+    @Test
+    void aPageMayNeedSeveralWalksThroughUnsealedEntries() {
+        start(IndexLimits.DEFAULT);
+        shard.policy(policy(FeatureLevel.COMBINED, 0));
+        List<String> texts =
+                IntStream.range(0, 1_200).mapToObj(Integer::toString).toList();
+        texts.forEach(text -> shard.publish(TestShard.to(TestShard.ROOM, text)));
+        assertEquals(List.of(), segments().segments);
+        assertEquals(
+                texts, TestShard.texts(shard.machine.read(ChannelQuery.forward(TestShard.ROOM, 1, 10_000, 1 << 20))));
     }
 
     @Test
