@@ -2,8 +2,7 @@ package dev.skein.replication.store;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +17,25 @@ final class RowCache {
             .expireAfterAccess(Duration.ofMinutes(1))
             .build();
 
-    private record Key(RowCache owner, ByteString key) {}
+    /** Serves most lookups. The cache does not see those, so a row in constant use is read again once a minute. */
+    private final WeakTable<byte[]> recent = new WeakTable<>();
+
+    private record Key(RowCache owner, long id) {}
 
     byte @Nullable [] get(StoreReader store, byte[] key) {
-        Key cached = new Key(this, UnsafeByteOperations.unsafeWrap(key));
+        long id =
+                (long) key[0] << (Long.SIZE - Byte.SIZE) | ByteBuffer.wrap(key).getLong(1);
+        byte[] row = recent.get(id);
+        if (row == null) {
+            row = load(store, key, new Key(this, id));
+            if (row != null) {
+                recent.put(id, row);
+            }
+        }
+        return row;
+    }
+
+    private static byte @Nullable [] load(StoreReader store, byte[] key, Key cached) {
         byte[] row = ROWS.getIfPresent(cached);
         if (row == null) {
             row = store.get(key);

@@ -23,6 +23,8 @@ public interface StoreReader {
     /**
      * Like {@link #get}, for a row that is read often and whose bytes never change once written. A cache may serve it, even
      * after it was removed or bytes were appended to it.
+     *
+     * @param key a table's byte and a Raft index
      */
     default byte @Nullable [] getCached(byte[] key) {
         return get(key);

@@ -1,8 +1,7 @@
 package dev.skein.replication.shard.read;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import dev.skein.replication.shard.channel.Run;
+import dev.skein.replication.store.WeakTable;
 import dev.skein.wire.ChannelKey;
 import java.util.List;
 import java.util.Optional;
@@ -19,18 +18,12 @@ final class StoredEntries {
     /** A smaller entry costs little more to read than to remember. */
     static final int SHARED_BYTES_MIN = 2 << 10;
 
-    private static final int SHARED_MAX = 1_024;
-
     /** Whether a shared entry may hold a message that was trimmed, and erased in the log since it was read. */
     volatile boolean mayHoldErased;
 
     private final EntrySource log;
     private final PartialReads partialReads = new PartialReads();
-    private final Cache<Long, StoredEntry> shared = CacheBuilder.newBuilder()
-            .concurrencyLevel(1)
-            .maximumSize(SHARED_MAX)
-            .weakValues()
-            .build();
+    private final WeakTable<StoredEntry> shared = new WeakTable<>();
 
     StoredEntries(EntrySource log) {
         this.log = log;
@@ -43,12 +36,12 @@ final class StoredEntries {
 
     /** The entry, if it is still in memory. */
     Optional<StoredEntry> inMemory(long index) {
-        return Optional.ofNullable(shared.getIfPresent(index));
+        return Optional.ofNullable(shared.get(index));
     }
 
     /** As {@link #fromLog}, or what the log had a moment ago. */
     Optional<StoredEntry> shared(long index) {
-        StoredEntry known = shared.getIfPresent(index);
+        StoredEntry known = shared.get(index);
         if (known != null) {
             return Optional.of(known);
         }
