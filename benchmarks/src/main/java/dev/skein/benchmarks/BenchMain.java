@@ -79,8 +79,8 @@ public final class BenchMain implements Callable<Integer> {
             names = "--release",
             split = ",",
             paramLabel = "COMMIT",
-            description = "Also measures the servers of " + ReleasedBuild.LATEST + " or " + ReleasedBuild.FIRST
-                    + ", built once from the git history.")
+            description = "Also measures the servers of a release (" + ReleasedBuild.ALL
+                    + "), built once from the git history.")
     private List<String> releases = List.of();
 
     @Option(names = "--without-skein", description = "Measure only the peers.")

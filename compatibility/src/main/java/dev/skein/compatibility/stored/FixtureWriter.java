@@ -29,6 +29,7 @@ import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,7 +91,7 @@ public final class FixtureWriter {
             new FixtureWriter(fixture, cluster).write(client);
             // A node that stops removes its clients' members, so the fixture continues from a copy of running nodes.
             cluster.saveClock();
-            fixture.pack(image);
+            eventually(() -> packRunning(fixture, image));
         }
         Fixture copy = Fixture.unpack(image, Files.createDirectory(work.resolve("copy")));
         List<String> state = Files.readAllLines(copy.state());
@@ -100,6 +101,15 @@ public final class FixtureWriter {
         }
         copy.pack(Path.of(args[1]));
         System.exit(0);
+    }
+
+    /** A node may replace a snapshot during the copy. */
+    private static void packRunning(Fixture fixture, Path image) {
+        try {
+            fixture.pack(image);
+        } catch (IOException | UncheckedIOException changed) {
+            throw new AssertionError("the running nodes could not be copied", changed);
+        }
     }
 
     private void write(SkeinClient client) throws IOException, InterruptedException, StatusException {

@@ -68,7 +68,8 @@ class StoredDataIT {
     }
 
     static Stream<Path> releases() {
-        return Stream.of("format-1.zip", "format-6-c790b26f.zip").map(name -> Path.of("fixtures", name));
+        return Stream.of("format-1.zip", "format-6-c790b26f.zip", "format-7-2b80de5f.zip")
+                .map(name -> Path.of("fixtures", name));
     }
 
     static Stream<Path> otherFormats() throws IOException {

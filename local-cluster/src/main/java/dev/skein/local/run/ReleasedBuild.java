@@ -28,8 +28,8 @@ public record ReleasedBuild(Path root) {
     /** The release that upgrades start from by default. */
     public static final String FIRST = "9a387c4";
 
-    /** The latest release. */
-    public static final String LATEST = "c790b26f";
+    /** Every release, oldest first, as help texts list them. */
+    public static final String ALL = FIRST + ", c790b26f, 2b80de5f";
 
     private static final long PROGRESS_SECONDS = 15;
     private static final String MODULE = "system-tests";
@@ -48,7 +48,7 @@ public record ReleasedBuild(Path root) {
     /** Exports a release from the repository's history into {@code .skein/releases} and builds it, once. */
     public static ReleasedBuild fromHistory(Path repository, String commit, Progress progress)
             throws IOException, InterruptedException {
-        Checks.check(List.of(FIRST, LATEST).contains(commit), "release", commit, FIRST + " or " + LATEST);
+        Checks.check(List.of(ALL.split(", ")).contains(commit), "release", commit, "one of " + ALL);
         Path releases = Files.createDirectories(repository.toAbsolutePath().resolve(Path.of(".skein", "releases")));
         Path root = releases.resolve(commit);
         Path built = root.resolve(".built");

@@ -133,8 +133,8 @@ public final class FaultsMain implements Callable<Integer> {
     @Option(
             names = "--release",
             paramLabel = "COMMIT",
-            description = "The release that upgrade starts from: " + ReleasedBuild.FIRST + " (default) or "
-                    + ReleasedBuild.LATEST + ". It is built once from the git history, in .skein/releases.")
+            description = "The release that upgrade starts from: " + ReleasedBuild.ALL
+                    + "; by default the first. It is built once from the git history, in .skein/releases.")
     private @Nullable String release;
 
     @Mixin
