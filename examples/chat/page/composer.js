@@ -20,7 +20,9 @@ export function composeIn({ room, typing }, redraw) {
   edit();
   input.maxLength = TEXT_LENGTH_MAX;
   input.oninput = () => editing || typing.announce();
-  input.onkeydown = ({ key }) => key === 'Escape' && edit();
+  input.onkeydown = ({ key, isComposing }) => {
+    if (key === 'Escape' && editing && !isComposing) edit();
+  };
   byId('cancel').onclick = () => edit();
   byId('send').disabled = false;
   byId('composer').onsubmit = (event) => {
