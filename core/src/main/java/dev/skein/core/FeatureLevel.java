@@ -27,8 +27,11 @@ public final class FeatureLevel {
     /** Limits that count readable messages, linked dead letters, group updates, expiring revocations and postings. */
     public static final int COMBINED = 7;
 
+    /** Producers that belong to their users, and an author on every message of a user. */
+    public static final int IDENTITY = 8;
+
     /** The highest level that this build supports. */
-    public static final int SUPPORTED = COMBINED;
+    public static final int SUPPORTED = IDENTITY;
 
     private FeatureLevel() {}
 

@@ -3,6 +3,7 @@ package dev.skein.wire;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.proto.replication.v1.SectionChannel;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ public final class SectionView {
     private boolean atomic;
     private boolean ephemeral;
     private boolean compareIds;
+    private long owner;
 
     private int parts;
 
@@ -58,6 +60,15 @@ public final class SectionView {
         SectionView view = new SectionView(range);
         view.read(false);
         return view;
+    }
+
+    /** The view of a section that this process has built. */
+    public static SectionView of(Section.Builder section) {
+        try {
+            return of(section.build().toByteString());
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 
     /** As {@link #of(ByteRange)}, for bytes that a client has encoded; see {@link WireReader#strictVarint}. */
@@ -109,6 +120,11 @@ public final class SectionView {
     /** Whether a retry is recognised by its message ids, and not by all its bytes. */
     public boolean compareIds() {
         return compareIds;
+    }
+
+    /** Whose producer it is; 0 unless a user sent it. */
+    public long owner() {
+        return owner;
     }
 
     public int parts() {
@@ -213,6 +229,7 @@ public final class SectionView {
             case PublishSection.ATOMIC_FIELD_NUMBER -> atomic = value != 0;
             case PublishSection.EPHEMERAL_FIELD_NUMBER -> ephemeral = value != 0;
             case PublishSection.COMPARE_IDS_FIELD_NUMBER -> compareIds = value != 0;
+            case PublishSection.OWNER_FIELD_NUMBER -> owner = value;
             default -> {
                 // a field of a later version
             }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.skein.replication.shard.row.RecentRow;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** What is known of a producer besides its remembered sections. Owned by the apply thread. */
@@ -19,6 +20,9 @@ public final class Producer extends RecentRow<ByteString> {
     public long rememberedFrom = 1;
     /** Time in the key of the producer's one row in {@code Keys.PRODUCER_CHECKS}. */
     long checkTime;
+
+    /** The owner of its sections; empty until it has sent one at feature level 8. */
+    OptionalLong owner = OptionalLong.empty();
 
     /** Not part of the row. */
     final SectionStarts sections = new SectionStarts();
@@ -38,6 +42,7 @@ public final class Producer extends RecentRow<ByteString> {
         producer.lastTime = reader.number();
         producer.rememberedFrom = reader.number();
         producer.checkTime = reader.number();
+        producer.owner = reader.hasMore() ? OptionalLong.of(reader.number()) : OptionalLong.empty();
         return producer;
     }
 
@@ -47,11 +52,12 @@ public final class Producer extends RecentRow<ByteString> {
     }
 
     byte[] row() {
-        return new RowWriter()
+        RowWriter row = new RowWriter()
                 .number(last)
                 .number(lastTime)
                 .number(rememberedFrom)
-                .number(checkTime)
-                .done();
+                .number(checkTime);
+        owner.ifPresent(row::number);
+        return row.done();
     }
 }

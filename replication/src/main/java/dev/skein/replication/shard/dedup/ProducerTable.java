@@ -1,6 +1,8 @@
 package dev.skein.replication.shard.dedup;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import dev.skein.core.FeatureLevel;
 import dev.skein.core.Limits;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.shard.row.Keys;
@@ -13,6 +15,7 @@ import dev.skein.replication.store.Cursor;
 import dev.skein.wire.ReceiptRuns;
 import dev.skein.wire.SectionView;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * nothing.
  *
  * <p>From level 2 on, a section's sequences are also forgotten once the producer has confirmed all of them.
+ *
+ * <p>From level 8 on, a user's producer is stored under a hash of its id and its owner. History shows producer ids, but
+ * a user who sends another's id reaches only a producer of their own.
  *
  * <p>What is forgotten is decided by sequence distance and log time alone; rows are removed later, some at a time.
  */
@@ -54,7 +60,7 @@ public final class ProducerTable {
 
     public SequenceVerdict check(SectionView section, int[] marks) {
         long first = section.firstSequence();
-        Producer producer = known(section.producer());
+        Producer producer = known(storedId(section));
         if (producer == null) {
             return first == 1
                     ? new SequenceVerdict.Fresh(List.of())
@@ -75,10 +81,13 @@ public final class ProducerTable {
 
     /** Consumes the sequences of the section's messages from {@code from} on. */
     public void remember(SectionView section, int from, int[] marks, Publication publication) {
-        ByteString id = section.producer();
+        ByteString id = storedId(section);
         Producer producer = known(id);
         if (producer == null) {
             producer = start(id);
+        }
+        if (producer.owner.isEmpty() && progress.hasLevel(FeatureLevel.IDENTITY)) {
+            producer.owner = OptionalLong.of(section.owner());
         }
         RememberedSection remembered = RememberedSection.of(section, from, marks, publication);
         writes.put(Keys.sequence(id, remembered.first()), remembered.row());
@@ -92,6 +101,23 @@ public final class ProducerTable {
         if (producer.last - producer.rememberedFrom > Limits.PRODUCER_SEQUENCES_REMEMBERED + SURPLUS_MAX) {
             removeSections(producer, producer.last - Limits.PRODUCER_SEQUENCES_REMEMBERED);
         }
+    }
+
+    /** A producer from before level 8 keeps its id and its sequences, and belongs to whoever uses it next. */
+    private ByteString storedId(SectionView section) {
+        long owner = section.owner();
+        if (owner == 0 || !progress.hasLevel(FeatureLevel.IDENTITY)) {
+            return section.producer();
+        }
+        byte[] hash = Hashing.sha256()
+                .newHasher()
+                .putBytes(section.producer().asReadOnlyByteBuffer())
+                .putLong(owner)
+                .hash()
+                .asBytes();
+        ByteString scoped = ByteString.copyFrom(hash, 0, Keys.PRODUCER_BYTES);
+        Producer earlier = known(scoped) == null ? known(section.producer()) : null;
+        return earlier != null && earlier.owner.orElse(owner) == owner ? earlier.id : scoped;
     }
 
     private static long confirmed(SectionView section) {
@@ -131,7 +157,7 @@ public final class ProducerTable {
     private SequenceVerdict compare(SectionView section, int[] marks, Producer producer) {
         long first = section.firstSequence();
         int seen = (int) Math.min(marks.length, producer.last - first + 1);
-        RememberedSection original = remembered(section.producer(), producer, first);
+        RememberedSection original = remembered(producer.id, producer, first);
         if (original.refusal() != null) {
             return seenRefused(original, first, marks);
         }
@@ -143,7 +169,7 @@ public final class ProducerTable {
         for (int i = 0; i < seen; i++) {
             long sequence = first + i;
             if (sequence > original.last()) {
-                original = remembered(section.producer(), producer, sequence);
+                original = remembered(producer.id, producer, sequence);
             }
             if (original.refusal() != null || !original.holds(sequence, marks[i])) {
                 return new SequenceVerdict.Refuse(Refusals.reused(sequence));
@@ -209,6 +235,7 @@ public final class ProducerTable {
         }
         producer.last = 0;
         producer.rememberedFrom = 1;
+        producer.owner = OptionalLong.empty();
 
         return producer;
     }
