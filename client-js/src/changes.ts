@@ -32,6 +32,10 @@ export interface FoldedMessage<T = unknown> extends Message<T> {
   /** The serial of the last edit or append, or else its own. */
   version: number;
   edited?: Date;
+  /** The user of the last edit, or of a later append by somebody other than the author. Empty for a backend. */
+  editor?: string;
+  /** After an edit or append: the tags that every edit keeps. Those of a publish hook go with their text. */
+  keptTags?: Record<string, string>;
   /** Sorted by name. */
   reactions: Reaction[];
 }
@@ -56,6 +60,8 @@ export interface Unread {
 interface WireFolded extends WireMessage {
   version: number;
   edited?: number;
+  editor?: string;
+  kept_tags?: Record<string, string>;
   appends?: { data?: unknown }[];
   reactions?: { reaction: string; count: number; own?: boolean }[];
 }
@@ -94,6 +100,7 @@ export function toFoldedPage<T>(wire: WireFoldedPage): FoldedPage<T> {
     appends: (message.appends ?? []).map(({ data }) => data as T),
     version: message.version,
     edited: message.edited ? new Date(message.edited) : undefined,
+    ...(message.version !== message.offset && { editor: message.editor, keptTags: message.kept_tags ?? {} }),
     reactions: (message.reactions ?? []).map(({ reaction, count, own = false }) => ({ reaction, count, own })),
   }));
   return { messages, position: toPosition(wire), before: wire.before, read: wire.read ?? 0 };

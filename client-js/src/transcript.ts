@@ -63,15 +63,32 @@ function changed<T>(message: FoldedMessage<T>, event: Message<T>, own: boolean):
   const { kind, reaction = '' } = event.change ?? {};
   switch (kind) {
     case 'edit':
-      return { ...message, data: event.data, appends: [], version: event.serial, edited: event.time };
     case 'append':
-      return { ...message, appends: [...message.appends, event.data], version: event.serial };
+      return revised(message, event);
     case 'react':
     case 'unreact':
       return { ...message, reactions: counted(message.reactions, reaction, kind === 'react', own) };
     default:
       return message;
   }
+}
+
+/** By the rules of the server's folded history. Only a publish hook can tag the message of a client. */
+function revised<T>(message: FoldedMessage<T>, event: Message<T>): FoldedMessage<T> {
+  const { data, tags, serial: version, time: edited } = event;
+  const keptTags = message.keptTags ?? (message.author?.client ? {} : message.tags);
+  const user = event.author?.user ?? '';
+  if (event.change?.kind === 'edit') {
+    return { ...message, data, appends: [], version, edited, editor: user, keptTags, tags: { ...keptTags, ...tags } };
+  }
+  return {
+    ...message,
+    appends: [...message.appends, data],
+    version,
+    editor: user === (message.author?.user ?? '') ? message.editor : user,
+    keptTags,
+    tags: event.author?.client ? { ...message.tags, ...tags } : message.tags,
+  };
 }
 
 /** The shard stores only reactions that change a total, so adding and subtracting is enough. */

@@ -73,9 +73,9 @@ export class SkeinApi {
   async change(
     channel: string,
     change: Change,
-    { data, id = randomId(), user }: { data?: unknown } & Pick<PublishOptions, 'id' | 'user'> = {},
+    { data, id = randomId(), user, tags }: { data?: unknown } & Pick<PublishOptions, 'id' | 'user' | 'tags'> = {},
   ): Promise<Position> {
-    const request = { channel, change: toWireChange(copyChange(change)), data, idempotency_key: id, user };
+    const request = { channel, change: toWireChange(copyChange(change)), data, idempotency_key: id, user, tags };
     return toPosition(await this.#retried<WirePosition>('publish', request));
   }
 

@@ -40,6 +40,20 @@ final class ChangesTest {
     }
 
     @Test
+    void aModeratorStaysTheEditorUntilTheAuthorReplacesTheText() {
+        room.sendAll(List.of(message("ann", "a"), change("ann", "append", 1, "b")));
+        assertFalse(ChangingShard.page(shard, "", 0, 1).getMessages(0).hasEditor());
+
+        MessageBody.Builder foreign = change("mod", "append", 1, "c");
+        foreign.getChangeBuilder().setModerator(true);
+        room.sendAll(List.of(foreign, change("ann", "append", 1, "d")));
+        assertEquals("mod", ChangingShard.page(shard, "", 0, 1).getMessages(0).getEditor());
+
+        room.send(change("ann", "edit", 1, "e"));
+        assertEquals("ann", ChangingShard.page(shard, "", 0, 1).getMessages(0).getEditor());
+    }
+
+    @Test
     void aRetriedDeletionGetsItsReceiptAlthoughTheMessageIsGone() {
         room.send(message("ann", "a"));
         MessageBody.Builder delete = change("ann", "delete", 1, "").setMessageId("once");

@@ -156,17 +156,12 @@ final class FoldedReader {
 
     private FoldedMessage fold(Original original, Set<ChangeRows.Reaction> own) {
         long serial = original.message().serial();
-        Located content = original.content();
+
         PlacedMessage placed = readOriginal(original.message());
         MessageBody body = decode(placed, original.message());
         FoldedMessage.Builder folded = FoldedMessage.newBuilder().setVersion(original.version());
-        if (content.serial() != serial) {
-            body = body.toBuilder().setPayload(readChange(content).getPayload()).build();
-            folded.setEditedMs(content.timeMillis());
-        }
-        if (original.version() > content.serial()) {
-            rows.revisions(serial, content.serial())
-                    .forEach(append -> folded.addAppends(readChange(append).getPayload()));
+        if (original.version() != serial) {
+            body = revise(original, new Revisions(body, folded));
             extraReads += folded.getAppendsCount();
         }
         return folded.addAllReactions(totals(original, own))
@@ -178,6 +173,18 @@ final class FoldedReader {
                         .setSequence(placed.sequence())
                         .setBody(body))
                 .build();
+    }
+
+    private MessageBody revise(Original original, Revisions revisions) {
+        long serial = original.message().serial();
+        Located content = original.content();
+        if (content.serial() != serial) {
+            revisions.edit(readChange(content), content.timeMillis());
+        }
+        if (original.version() > content.serial()) {
+            rows.revisions(serial, content.serial()).forEach(append -> revisions.append(readChange(append)));
+        }
+        return revisions.body();
     }
 
     private List<ReactionTotal> totals(Original original, Set<ChangeRows.Reaction> own) {

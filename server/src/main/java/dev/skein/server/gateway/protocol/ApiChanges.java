@@ -48,24 +48,31 @@ public final class ApiChanges {
     public static HookRequest.Builder forHook(String channel, ByteString data, Change change) {
         HookRequest.Builder request =
                 HookRequest.newBuilder().setChannel(channel).setData(data);
-        return !ChangeKinds.isKnown(change.getKind())
-                ? request
-                : request.setChange(ApiChange.newBuilder()
-                        .setKind(ChangeKinds.word(change.getKind()))
-                        .setTarget(change.getTarget())
-                        .setReaction(change.getReaction())
-                        .setExpectedVersion(change.getExpectedVersion())
-                        .setModerator(change.getModerator()));
+        return ChangeKinds.isKnown(change.getKind()) ? request.setChange(written(change)) : request;
     }
 
-    /** The part of a hook's approval that applies to a message: of a change, a hook can rewrite only the payload. */
+    /** A change as hooks and feeds show it. */
+    public static ApiChange written(Change change) {
+        return ApiChange.newBuilder()
+                .setKind(ChangeKinds.word(change.getKind()))
+                .setTarget(change.getTarget())
+                .setReaction(change.getReaction())
+                .setExpectedVersion(change.getExpectedVersion())
+                .setModerator(change.getModerator())
+                .build();
+    }
+
+    /** The part of a hook's approval that applies to a message: of a change, only the payload and its tags. */
     public static HookResult applicable(HookResult approval, Change change) {
         if (!ChangeKinds.isKnown(change.getKind())) {
             return approval;
         }
-        return HookResult.newBuilder()
-                .setData(ChangeKinds.hasPayload(change) ? approval.getData() : ByteString.EMPTY)
-                .build();
+        return ChangeKinds.hasPayload(change)
+                ? HookResult.newBuilder()
+                        .setData(approval.getData())
+                        .putAllTags(approval.getTagsMap())
+                        .build()
+                : HookResult.getDefaultInstance();
     }
 
     public static ApiFoldedHistoryResult page(FoldedHistoryResponse page) {
@@ -95,6 +102,12 @@ public final class ApiChanges {
                 Publications.forApi(Publications.of(message.getMessage(), epoch), Codecs.JSON).toBuilder()
                         .setVersion(message.getVersion())
                         .setEdited(message.getEditedMs());
+        if (message.hasEditor()) {
+            folded.setEditor(message.getEditor());
+        }
+        message.getKeptHeadersList()
+                .forEach(kept ->
+                        folded.putKeptTags(kept.getKey(), kept.getValue().toStringUtf8()));
         for (ByteString append : message.getAppendsList()) {
             byte[] data = append.toByteArray();
             folded.addAppends(
