@@ -3,6 +3,7 @@ package dev.skein.server.gateway.feed;
 import com.google.protobuf.ByteString;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.GapCause;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.gateway.feed.Feed.FeedPosition;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A channel as {@code text/event-stream} for any EventSource: each message an event whose id is its position, so that a browser that
  * connects again says by itself where it was. A payload that isn't text is an event {@code base64}; what will never come an event {@code gap}, a
- * position of another history an event {@code reset}, a refusal an event {@code refused}.
+ * position of another history an event {@code reset}, a refusal an event {@code refused}. A change is an event
+ * {@code change}, so that a page that knows no changes does not show it as a new message.
  */
 final class EventSink implements Feed.Sink, EndlessResponse.Writer {
 
@@ -32,11 +34,14 @@ final class EventSink implements Feed.Sink, EndlessResponse.Writer {
 
     private final EventResponse response;
     private final TimeSource time;
+    private final boolean asJson;
     private @Nullable Feed feed;
     private long saidNanos;
     private long readyNanos;
 
-    EventSink(EventResponse response, TimeSource time) {
+    /** @param asJson whether messages come as {@link FeedMessages}, and not as bare payloads */
+    EventSink(EventResponse response, TimeSource time, boolean asJson) {
+        this.asJson = asJson;
         this.response = response;
         this.time = time;
         saidNanos = time.nanoTime();
@@ -72,19 +77,26 @@ final class EventSink implements Feed.Sink, EndlessResponse.Writer {
         say(events.toString());
     }
 
-    private static void event(StringBuilder events, long epoch, TailMessage message) {
+    private void event(StringBuilder events, long epoch, TailMessage message) {
         events.append("id: ").append(new FeedPosition(epoch, message.serial())).append('\n');
-        ByteString payload = Publications.of(message, epoch).getData();
-        if (isText(payload)) {
-            for (String line : LINE_END.split(payload.toStringUtf8(), -1)) {
-                events.append("data: ").append(line).append('\n');
-            }
+        MessageBody body = message.stored().getBody();
+        ByteString payload = body.getPayload();
+        if (body.hasChange() || asJson) {
+            data(events.append(body.hasChange() ? "event: change\n" : ""), FeedMessages.text(message, epoch));
+        } else if (isText(payload)) {
+            data(events, payload.toStringUtf8());
         } else {
             events.append("event: base64\ndata: ")
                     .append(Base64.getEncoder().encodeToString(payload.toByteArray()))
                     .append('\n');
         }
         events.append('\n');
+    }
+
+    private static void data(StringBuilder events, String text) {
+        for (String line : LINE_END.split(text, -1)) {
+            events.append("data: ").append(line).append('\n');
+        }
     }
 
     /** The format turns CR and CR LF into LF. That keeps the meaning of JSON, but would alter any other text. */

@@ -1,5 +1,7 @@
 package dev.skein.server.gateway.feed;
 
+import dev.skein.core.Checks;
+import dev.skein.core.text.Printable;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.access.AccessVerdict;
@@ -50,10 +52,15 @@ public final class FeedRequests {
         Optional<String> after = Optional.ofNullable(request.headers().get(LAST_EVENT_ID))
                 .filter(id -> !id.isEmpty())
                 .or(() -> Targets.text(target, "after"));
+        String envelope = Targets.text(target, "envelope").orElse("false");
+        if (!envelope.equals("true") && !envelope.equals("false")) {
+            Answers.badRequest(context, request, Checks.text("envelope", Printable.excerpt(envelope), "true or false"));
+            return;
+        }
         EventResponse response =
                 new EventResponse(context, request, sessions.parts().random());
         checked(context, request, target, after, response::refuse, (channel, position) -> {
-            EventSink sink = new EventSink(response, sessions.parts().time());
+            EventSink sink = new EventSink(response, sessions.parts().time(), envelope.equals("true"));
             Feed feed = add(sink, "events", request, channel);
             sink.attach(feed);
             return feed;

@@ -4,12 +4,10 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.client.v1.GapCause;
-import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.gateway.feed.Feed.FeedPosition;
-import dev.skein.server.gateway.protocol.Codecs;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.wire.Errors;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -87,25 +85,10 @@ final class PollSink implements Feed.Sink {
         answer(out -> {
             out.writeArrayFieldStart("messages");
             for (TailMessage each : messages) {
-                message(out, each, epoch);
+                FeedMessages.write(out, each, epoch);
             }
             out.writeEndArray();
         });
-    }
-
-    private static void message(JsonGenerator out, TailMessage message, long epoch) throws IOException {
-        Publication publication = Publications.of(message, epoch);
-        byte[] data = publication.getData().toByteArray();
-        out.writeStartObject();
-        out.writeNumberField("offset", message.serial());
-        out.writeNumberField("time", message.timeMillis());
-        if (Codecs.JSON.carries(data)) {
-            out.writeFieldName("data");
-            out.writeRawValue(publication.getData().toStringUtf8());
-        } else {
-            out.writeBinaryField("b64data", data);
-        }
-        out.writeEndObject();
     }
 
     @Override

@@ -40,6 +40,7 @@ record HttpReads(Node node, String token, String channel, ChannelExtent extent) 
                 switch (event.getOrDefault("event", event.containsKey("data") ? "message" : "none")) {
                     case "open" -> {}
                     case "gap" -> gap(transcript, JSON.readTree(data));
+                    case "change" -> message(transcript, JSON.readTree(data));
                     case "message" ->
                         transcript.message(
                                 Long.parseLong(event.getOrDefault("id", "").replaceFirst(".*\\.", "")), data);
@@ -66,9 +67,7 @@ record HttpReads(Node node, String token, String channel, ChannelExtent extent) 
             if (response.has("gap")) {
                 gap(transcript, response.path("gap"));
             } else {
-                response.required("messages")
-                        .forEach(each -> transcript.message(
-                                each.path("offset").asLong(), each.path("data").toString()));
+                response.required("messages").forEach(each -> message(transcript, each));
             }
         }
         return transcript.messages();
@@ -106,6 +105,10 @@ record HttpReads(Node node, String token, String channel, ChannelExtent extent) 
     /** The epoch as the gateway writes it. */
     String epoch() {
         return Long.toUnsignedString(extent.epoch(), Character.MAX_RADIX);
+    }
+
+    private static void message(Transcript transcript, JsonNode message) {
+        transcript.message(message.path("offset").asLong(), message.path("data").toString());
     }
 
     private static void gap(Transcript transcript, JsonNode gap) {

@@ -1,0 +1,79 @@
+package dev.skein.server.gateway.feed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Maps;
+import com.google.protobuf.Message;
+import dev.skein.proto.client.v1.MessageBody;
+import dev.skein.proto.edge.v1.Publication;
+import dev.skein.replication.TailMessage;
+import dev.skein.server.gateway.protocol.ApiChanges;
+import dev.skein.server.gateway.protocol.Codecs;
+import dev.skein.server.gateway.protocol.Publications;
+import dev.skein.server.messaging.publish.PublishCheck;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.Map;
+
+/** A message as JSON for {@code /poll} and {@code /events}, with its author and its change. */
+final class FeedMessages {
+
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private FeedMessages() {}
+
+    static String text(TailMessage message, long epoch) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = JSON.createGenerator(text)) {
+            write(out, message, epoch);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return text.toString();
+    }
+
+    static void write(JsonGenerator out, TailMessage message, long epoch) throws IOException {
+        Publication publication = Publications.carried(Publications.of(message, epoch), Codecs.JSON);
+        byte[] data = publication.getData().toByteArray();
+        out.writeStartObject();
+        out.writeNumberField("offset", message.serial());
+        out.writeNumberField("time", message.timeMillis());
+        if (Codecs.JSON.carries(data)) {
+            out.writeFieldName("data");
+            out.writeRawValue(publication.getData().toStringUtf8());
+        } else {
+            out.writeBinaryField("b64data", data);
+        }
+        if (publication.hasInfo()) {
+            write(out, "info", publication.getInfo());
+        }
+        MessageBody body = message.stored().getBody();
+        if (body.hasChange()) {
+            write(out, "change", ApiChanges.written(body.getChange()));
+        }
+        if (!publication.getKey().isEmpty()) {
+            out.writeStringField("key", publication.getKey());
+        }
+        writeTags(
+                out, Maps.filterKeys(publication.getTagsMap(), tag -> !tag.startsWith(PublishCheck.RESERVED_HEADERS)));
+        out.writeEndObject();
+    }
+
+    private static void write(JsonGenerator out, String name, Message value) throws IOException {
+        out.writeFieldName(name);
+        out.writeRawValue(new String(Codecs.JSON.write(value), UTF_8));
+    }
+
+    private static void writeTags(JsonGenerator out, Map<String, String> tags) throws IOException {
+        if (!tags.isEmpty()) {
+            out.writeObjectFieldStart("tags");
+            for (Map.Entry<String, String> tag : tags.entrySet()) {
+                out.writeStringField(tag.getKey(), tag.getValue());
+            }
+            out.writeEndObject();
+        }
+    }
+}
