@@ -15,6 +15,7 @@ import dev.skein.proto.client.v1.StoredMessage;
 import dev.skein.proto.node.v1.ScanShardRequest;
 import dev.skein.proto.node.v1.ScanShardResponse;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.runtime.loop.Loop;
@@ -50,7 +51,10 @@ record UserMessages(MessagingServices messaging, String user) {
         long epoch = found.through().getEpoch();
         CompletableFuture<Long> total = CompletableFuture.completedFuture(0L);
         for (PatternEvent event : found.messages()) {
-            boolean announced = changes && !event.getMessage().getBody().hasChange();
+            StoredMessage message = event.getMessage();
+            // A dead letter goes without an announcement, as it does with its original.
+            boolean announced =
+                    changes && !message.getBody().hasChange() && !LetterFormat.isLetter(message.getProducer());
             CompletableFuture<Boolean> done =
                     announced ? deleteByChange(event, epoch) : CompletableFuture.completedFuture(false);
             total = total.thenCombine(

@@ -21,6 +21,7 @@ import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.server.consumer.letters.LetterLabels;
 import dev.skein.server.consumer.letters.LetterSources;
 import dev.skein.server.messaging.publish.PublishCheck;
+import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.SectionView;
 import java.util.LinkedHashMap;
@@ -146,6 +147,11 @@ final class LetterDraft {
                 .addHeaders(header("attempts", Integer.toString(letter.attempts())))
                 // A parser's error often quotes the payload.
                 .addHeaders(header("reason", withContent ? letter.reason() : "omitted"));
+        if (withContent) {
+            Authors.of(original)
+                    .ifPresent(author -> body.addHeaders(
+                            Header.newBuilder().setKey(Authors.HEADER).setValue(author.toByteString())));
+        }
         if (withContent && !original.getMessageId().isEmpty()) {
             body.addHeaders(header("message-id", original.getMessageId()));
         }

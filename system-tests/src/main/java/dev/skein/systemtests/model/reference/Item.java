@@ -29,11 +29,16 @@ public record Item(
 
     /** As a dead letter, which may not always hold the payload. */
     Item asLetter(boolean withPayload) {
-        return new Item(withPayload ? number : 0, key, hour, expiryHour, poison, "", Optional.empty());
+        return new Item(
+                withPayload ? number : 0, key, hour, expiryHour, poison, withPayload ? user : "", Optional.empty());
     }
 
     public boolean is(Change.Kind... kinds) {
         return change.map(Change::kind).filter(List.of(kinds)::contains).isPresent();
+    }
+
+    public boolean isByModerator() {
+        return change.map(Change::moderator).orElse(false);
     }
 
     /** 0 for an original message. */
