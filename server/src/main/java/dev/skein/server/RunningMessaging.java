@@ -75,6 +75,7 @@ final class RunningMessaging implements AutoCloseable {
                                 context.self().region(),
                                 context.self().zone(),
                                 context.clusterId()),
+                        audit,
                         replication,
                         locations,
                         context.channels(),

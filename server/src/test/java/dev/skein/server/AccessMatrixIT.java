@@ -14,12 +14,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -58,18 +61,18 @@ class AccessMatrixIT {
 
     /**
      * A kind of channel, and what users may do there. Beside the permissions, the actions are: {@code enter} presence,
-     * {@code consume} a group, {@code describe} the namespace, and subscribing ({@code pattern}) or publishing
-     * ({@code inject}) through a route that asks no hook.
+     * {@code consume} a group, {@code describe} the namespace, and subscribing ({@code pattern}), publishing
+     * ({@code inject}) or reading ({@code unhooked}) through a route that asks no hook.
      */
     private enum Target {
-        PUBLIC("chat:room", ORDINARY + " enter pattern inject"),
+        PUBLIC("chat:room", ORDINARY + " enter pattern inject unhooked"),
         PRIVATE("chat:$club", ""),
-        LISTS_USER("chat:dm#USER,bob", ORDINARY + " enter pattern inject"),
+        LISTS_USER("chat:dm#USER,bob", ORDINARY + " enter pattern inject unhooked"),
         LISTS_OTHERS("chat:dm#ann,bob", ""),
         CLOSED_BY_OPTIONS("closed:room", "delete"),
         HOOK_APPROVES("hooked:yes", ORDINARY + " enter"),
-        HOOK_REFUSES("hooked:no", "history presence delete"),
-        OTHER_NAMESPACE("other:room", ORDINARY + " enter pattern inject");
+        HOOK_REFUSES("hooked:no", "delete"),
+        OTHER_NAMESPACE("other:room", ORDINARY + " enter pattern inject unhooked");
 
         final String channel;
         final String forUsers;
@@ -104,7 +107,7 @@ class AccessMatrixIT {
                         case "pattern", "consume" -> "subscribe";
                         case "inject" -> "publish";
                         case "enter" -> "presence";
-                        case "describe" -> "";
+                        case "describe", "unhooked" -> "";
                         default -> null;
                     };
             if (required == null) {
@@ -273,6 +276,34 @@ class AccessMatrixIT {
         String epoch = epochs.get(target.channel.substring(0, target.channel.indexOf(':')));
         return row.as(holder.name())
                 .start(node, holder.credential(), target.channel.replace("USER", holder.name()), epoch);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "user-with-caps, PUBLIC",
+        "user-with-caps, OTHER_NAMESPACE",
+        "user-with-caps, HOOK_APPROVES",
+        "unspecified-with-caps, PUBLIC",
+        "cookie, PUBLIC"
+    })
+    void whatAUserWritesByAnyRouteHasTheirNameAtEveryWayOut(String user, Target target) throws IOException {
+        Holder holder = holders.stream()
+                .filter(each -> each.name().equals(user))
+                .findAny()
+                .orElseThrow();
+        String channel = target.channel + UUID.randomUUID();
+        String epoch = epochs.get(channel.substring(0, channel.indexOf(':')));
+        // The purge with a notice comes first, because it would remove the others.
+        List<AccessRow> waysIn = AccessRow.all().stream()
+                .filter(row -> row.publishes() && holder.may(row, target))
+                .sorted(Comparator.comparing(row -> !row.needs().contains("delete")))
+                .toList();
+        for (AccessRow row : waysIn) {
+            try (AccessProbe write = row.start(cluster.gateway, holder.credential(), channel, epoch)) {
+                assertTrue(row.succeeds(write), row::toString);
+            }
+        }
+        new WaysOut(cluster, channel, epoch, target != Target.OTHER_NAMESPACE).check(user, waysIn.size());
     }
 
     @Test

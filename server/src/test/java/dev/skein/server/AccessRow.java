@@ -23,13 +23,18 @@ record AccessRow(String target, List<String> needs, String success, String reque
     }
 
     static List<AccessRow> all() throws IOException {
-        try (InputStream table = AccessRow.class.getResourceAsStream("/access/matrix.txt")) {
+        return cells("matrix.txt").stream()
+                .map(cells ->
+                        new AccessRow(cells[0], List.of(cells[1].split(" ")), cells[2].replace("ANY", ANY), cells[3]))
+                .toList();
+    }
+
+    static List<String[]> cells(String file) throws IOException {
+        try (InputStream table = AccessRow.class.getResourceAsStream("/access/" + file)) {
             return new String(table.readAllBytes(), UTF_8)
                     .lines()
                     .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                     .map(line -> line.split(" *\\| *", -1))
-                    .map(cells -> new AccessRow(
-                            cells[0], List.of(cells[1].split(" ")), cells[2].replace("ANY", ANY), cells[3]))
                     .toList();
         }
     }
@@ -40,6 +45,11 @@ record AccessRow(String target, List<String> needs, String success, String reque
 
     boolean isChange() {
         return request.matches(".*\\bchange\\b.*");
+    }
+
+    /** Whether its success stores a new message. */
+    boolean publishes() {
+        return (needs.contains("publish") || needs.contains("inject")) && !isChange() && !request.contains("ephemeral");
     }
 
     String route() {

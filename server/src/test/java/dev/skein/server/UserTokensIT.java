@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.skein.core.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,6 +48,9 @@ class UserTokensIT {
             return cluster.backend.asked("subscribe", "hooked:brief").size() == 1
                     ? "{'result':{'expire_at':" + (Instant.now().getEpochSecond() + 4) + "}}"
                     : "{'error':{'code':403,'message':'no longer'}}";
+        }
+        if (asked.text("/channel").equals("hooked:staff")) {
+            return "{'error':{'code':403,'message':'staff only'}}";
         }
         if (asked.text("/channel").equals("hooked:silent")) {
             return "";
@@ -133,6 +139,118 @@ class UserTokensIT {
                 .replace("{channels", "{producer: '0123456789abcdef' first_sequence: 1 channels");
         node.rpc("Messaging/Publish", ANN, publish).await("<end>OK");
         cluster.storage.rpc("Messaging/Publish", ANN, publish).await("duplicate: true");
+    }
+
+    @Test
+    void aUserCannotChangeTheBackendsMessageOrNameAnotherAuthor() {
+        cluster.publish("chat:notice", "1");
+        for (String user : List.of(ANN, token("unspecified", "ann", AccessCluster.caps()))) {
+            for (String change : List.of("data: '2' change {kind: 'edit'", "change {kind: 'delete'")) {
+                node.rpc("ServerApi/Publish", user, "channel: 'chat:notice' " + change + " target: 1}")
+                        .await("code: 193");
+            }
+            node.rpc("ServerApi/Broadcast", user, "channels: 'chat:notice' data: '2' user: 'bob'")
+                    .await("code: 103");
+        }
+        cluster.asRoot("ServerApi/Broadcast", "channels: 'chat:notice' data: '2' change {kind: 'edit' target: 1}")
+                .await("code: 107");
+        cluster.asRoot("ServerApi/Broadcast", "channels: 'chat:notice' data: '2' user: 'bob'");
+        cluster.asRoot("Messaging/History", "channel: 'chat:notice'").await("user: \"bob\".*last_serial: 2");
+    }
+
+    @Test
+    void aProducerBelongsToItsUserOrToTheServices() {
+        String publish = publishing("chat:shared", "%1$d")
+                .replace("{channels", "{producer: 'one-id-for-three' first_sequence: %1$d channels");
+        int serial = 0;
+        for (int sequence = 1; sequence <= 2; sequence++) {
+            for (String sender : List.of(ANN, ROOT, token("users", "eve"))) {
+                node.rpc("Messaging/Publish", sender, publish.formatted(sequence))
+                        .await(" serial: " + ++serial + " ");
+            }
+        }
+        cluster.storage.rpc("Messaging/Publish", ANN, publish.formatted(2)).await(" serial: 4 .*duplicate: true");
+    }
+
+    @Test
+    void theHooksTagsFollowAnEditAndThePublishersHeadersStay() {
+        String edit = publishing("hooked:tags", "\"%s\"").replace("payload", "change {kind: 1 target: TARGET} payload");
+        String page = "channel: 'hooked:tags' limit: 1 before: ";
+        node.rpc("Messaging/Publish", ANN, publishing("hooked:tags", "\"darn\""))
+                .await("<end>OK");
+        cluster.asRoot("ServerApi/Publish", "channel: 'hooked:tags' data: '1' user: 'ann' tags {key: 'thread'}");
+        for (int target = 1; target <= 2; target++) {
+            for (String word : List.of("fine", "darn", "fine")) {
+                node.rpc(
+                                "Messaging/Publish",
+                                ANN,
+                                edit.replace("TARGET", "" + target).formatted(word))
+                        .await("<end>OK");
+                AccessProbe folded = cluster.asRoot("Changes/FoldedHistory", page + (target + 1));
+                assertEquals(word.equals("darn"), folded.has("moderated"), folded::toString);
+                assertEquals(target == 2, folded.has(" headers . key: .thread"), folded::toString);
+            }
+        }
+    }
+
+    @Test
+    void aModeratorsEditIsAuditedAtEveryPortWithoutItsText() {
+        cluster.publish("chat:audited", "1");
+        String change = "change {kind: %s target: 1 moderator: true}";
+        node.rpc(
+                        "Messaging/Publish",
+                        ANN,
+                        publishing("chat:audited", "secret").replace("payload", change.formatted(1) + " payload"))
+                .await("<end>OK");
+        cluster.asRoot("ServerApi/Publish", "channel: 'chat:audited' data: 'secret' " + change.formatted("'edit'"));
+        try (AccessProbe socket = node.connect("/connection/websocket", token("users", "bob"), "")) {
+            socket.await("connect");
+            socket.send(
+                            rpc(
+                                    2,
+                                    "publish",
+                                    "'channel':'chat:audited','data':'secret','change':{'kind':'edit','target':1,'moderator':true}"))
+                    .await("offset");
+        }
+        for (String actor : List.of("sub:ann", "root", "sub:bob")) {
+            Eventually.eventually(() -> {
+                AccessProbe audit = cluster.asRoot("Audit/ReadAudit", "action: 'message.edit' actor: '" + actor + "'");
+                audit.await("chat:audited.*serial=1.*SUCCEEDED");
+                assertFalse(audit.has("secret"), audit::toString);
+            });
+        }
+    }
+
+    @Test
+    void unreadCountsReuseApprovalsAndOneRefusalRefusesTheCall() {
+        String rooms = IntStream.range(0, 20)
+                .mapToObj(i -> "channels: 'hooked:count" + i + "' ")
+                .collect(Collectors.joining());
+        node.rpc("Changes/CountUnread", ANN, rooms).await("<end>OK");
+        node.rpc("Changes/CountUnread", ANN, rooms).await("<end>OK");
+        denied("Changes/CountUnread", rooms + "channels: 'hooked:staff'");
+        assertEquals(1, cluster.backend.asked("subscribe", "hooked:count19").size());
+
+        node.rpc("Messaging/History", ANN, "channel: 'hooked:count19'").await("<end>OK");
+        node.rpc("Changes/CountUnread", token("users", "bob"), rooms).await("<end>OK");
+        assertEquals(3, cluster.backend.asked("subscribe", "hooked:count19").size());
+    }
+
+    @Test
+    void aSubscribersReadsAndMarkersAskNoHook() {
+        cluster.publish("hooked:open", "1");
+        try (AccessProbe socket = node.connect("/connection/websocket", ANN, "")) {
+            socket.await("connect");
+            socket.send("{'id':2,'subscribe':{'channel':'hooked:open'}}");
+            socket.send(rpc(3, "folded_history", "'channel':'hooked:open'")).await("publications");
+            socket.send(rpc(4, "publish", "'channel':'hooked:open','change':{'kind':'read','target':1}"))
+                    .await("\"id\":4,\"rpc\"");
+        }
+        assertEquals(1, cluster.backend.asked("subscribe", "hooked:open").size());
+    }
+
+    private static String rpc(int id, String method, String fields) {
+        return "{'id':" + id + ",'rpc':{'method':'skein." + method + "','data':{" + fields + "}}}";
     }
 
     @Test

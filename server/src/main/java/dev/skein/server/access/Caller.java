@@ -136,7 +136,8 @@ public final class Caller {
     }
 
     /** Whether a section may be published; what is let in counts. Null, or why not. */
-    public @Nullable Error mayPublish(SectionView section) {
+    @Nullable
+    Error mayPublish(SectionView section) {
         Error problem = problem();
         problem = problem == null ? rights.denial(section) : problem;
         return problem == null ? take(section.messages(), section.size()) : problem;

@@ -59,21 +59,16 @@ public record ChangeRights(Caller caller) {
         return Errors.of(Reason.REASON_PERMISSION_DENIED, Checks.text("user", "none", "a signed-in user for a change"));
     }
 
-    /** The same for a whole message. The front end adds a user's name afterwards. */
+    /** The same for a whole message. {@link PublishPermit} adds a user's name afterwards. */
     @Nullable
     Error maySend(String channel, MessageBody message) {
-        if (message.hasChange()
-                && message.getUser().isEmpty()
-                && !isService()
-                && !caller.rights().isUser()) {
-            return foreign("none");
-        }
+
         Error denied = mayActAs(message.getUser());
         return denied == null ? mayChange(channel, message.getChange()) : denied;
     }
 
     /** A token may be in a browser's hands, unless its issuer is declared to serve only services. */
-    private boolean isService() {
+    boolean isService() {
         return !caller.rights().isUser()
                 && (caller.grant().heldBy() == IssuerConfig.Holders.SERVICES
                         || !(caller.grant().source() instanceof Grant.Token));

@@ -5,6 +5,7 @@ import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.server.runtime.loop.Loop;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -24,6 +25,9 @@ public interface ChannelHooks {
     interface Client {
         /** Gives {@code approved} the end of the approval in wall-clock milliseconds. The result cancels the request. */
         Runnable subscribe(String channel, LongConsumer approved, Consumer<Denial> denied);
+
+        /** Asks the subscribe hook about a read of these channels, or about a read marker. */
+        void read(List<String> channels, Runnable approved, Consumer<Denial> denied);
 
         void publish(String channel, MessageBody message, Consumer<Approval> approved, Consumer<Denial> denied);
 

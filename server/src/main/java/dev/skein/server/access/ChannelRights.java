@@ -8,6 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
+import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.EdgeOptions;
 import dev.skein.proto.admin.v1.NamespaceSpec;
 import dev.skein.proto.admin.v1.Permission;
@@ -25,8 +26,11 @@ import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,13 +94,60 @@ public final class ChannelRights {
         return caller.user();
     }
 
-    /** Whether a hook must approve an action that is otherwise allowed. */
+    /** Whether the caller builds its own sections and may not act for others. The gateway names its clients itself. */
+    boolean sendsAsItself() {
+        return gateway == null && !new ChangeRights(caller).isService();
+    }
+
+    /** Whether the node names such a caller in each message of a section. */
+    boolean needsAuthor(SectionView section) {
+        boolean changes = section.parts() > 0 && hasChanges(section.channel(0));
+        // A producer's retry must have the same bytes at a node of an earlier release.
+        boolean asEarlierReleases =
+                !section.producer().isEmpty() && access.state().featureLevel() < FeatureLevel.IDENTITY;
+        return asEarlierReleases ? isUser() && changes : isUser() || changes;
+    }
+
+    /**
+     * Whether a hook must approve an action that is otherwise allowed. For history and presence that is the subscribe
+     * hook, unless the user is subscribed.
+     */
     public boolean needsHook(Permission permission, String written) {
+        if (permission == Permission.PERMISSION_HISTORY || permission == PERMISSION_PRESENCE) {
+            return needsHook(PERMISSION_SUBSCRIBE, written)
+                    && !follows(lookUp(written).name());
+        }
         return isUser()
                 && access.hooks()
                         .filter(hooks -> hooks.cover(permission, written))
                         .isPresent()
                 && rules(written).takesHook(permission);
+    }
+
+    /**
+     * Runs the check of a unary read, and then asks the subscribe hook where it has a say. Completes with null, or why
+     * not. Cancelling the result ends the hook's requests.
+     */
+    public CompletableFuture<@Nullable Error> approveRead(
+            List<String> channels, Loop loop, Supplier<@Nullable Error> check) {
+        asksHooks = true;
+        Error denied = check.get();
+        asksHooks = false;
+        List<String> hooked = denied != null
+                ? List.of()
+                : channels.stream()
+                        .filter(channel -> needsHook(Permission.PERMISSION_HISTORY, channel))
+                        .toList();
+        CompletableFuture<@Nullable Error> decision = new CompletableFuture<>();
+        if (hooked.isEmpty()) {
+            decision.complete(denied);
+        } else {
+            ChannelHooks.Client hooks = access.hooks().orElseThrow().open(caller, loop);
+            loop.execute(() -> hooks.read(
+                    hooked, () -> decision.complete(caller.problem()), denial -> decision.complete(denial.error())));
+            decision.whenComplete((result, cancelled) -> loop.execute(hooks::close));
+        }
+        return decision;
     }
 
     /** Counts a user's gRPC subscription for all calls of its connection, until the result is run. */
@@ -176,19 +227,14 @@ public final class ChannelRights {
     @Nullable
     Error denial(SectionView section) {
         // All channels of a section are of one namespace, or it is refused later.
-        if (section.parts() > 0 && hasChanges(section.channel(0))) {
+        if (section.parts() > 0 && ((gateway == null && isUser()) || hasChanges(section.channel(0)))) {
             return denialByMessage(section);
         }
-        boolean checksPayloads = false;
-        for (int part = 0; part < section.parts(); part++) {
-            String channel = section.channel(part);
-            Error denied = denial(PERMISSION_PUBLISH, channel);
-            if (denied != null) {
-                return denied;
-            }
-            checksPayloads |= checksPayloads(channel);
+        Error denied = null;
+        for (int part = 0; denied == null && part < section.parts(); part++) {
+            denied = denial(PERMISSION_PUBLISH, section.channel(part));
         }
-        return checksPayloads ? denialByMessage(section) : null;
+        return denied;
     }
 
     /** The decision on one channel, for a valid credential. */

@@ -24,22 +24,26 @@ public final class ChangeCalls extends ChangesGrpc.ChangesImplBase {
 
     @Override
     public void foldedHistory(FoldedHistoryRequest request, StreamObserver<FoldedHistoryResponse> out) {
+        List<String> channels = List.of(request.getChannel());
+        String user = user(request.getUser());
         unary.read(
                 out,
-                caller -> new ChangeRights(caller).mayRead(List.of(request.getChannel()), request.getUser()),
+                channels,
+                caller -> new ChangeRights(caller).mayRead(channels, request.getUser()),
                 () -> reads.page(
-                        request.toBuilder().setUser(user(request.getUser())).build(),
+                        request.toBuilder().setUser(user).build(),
                         Limits.HISTORY_PAGE_MAX,
                         Limits.HISTORY_PAGE_BYTES_MAX));
     }
 
     @Override
     public void countUnread(CountUnreadRequest request, StreamObserver<CountUnreadResponse> out) {
+        String user = user(request.getUser());
         unary.read(
                 out,
+                request.getChannelsList(),
                 caller -> new ChangeRights(caller).mayRead(request.getChannelsList(), request.getUser()),
-                () -> reads.unread(
-                        request.toBuilder().setUser(user(request.getUser())).build()));
+                () -> reads.unread(request.toBuilder().setUser(user).build()));
     }
 
     private static String user(String named) {

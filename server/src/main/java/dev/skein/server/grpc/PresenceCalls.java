@@ -8,7 +8,6 @@ import dev.skein.proto.client.v1.ListMembersResponse;
 import dev.skein.proto.client.v1.PresenceFrame;
 import dev.skein.proto.client.v1.PresenceGrpc;
 import dev.skein.proto.client.v1.PresenceNews;
-import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.presence.Member;
 import dev.skein.replication.presence.MemberPage;
 import dev.skein.server.access.Caller;
@@ -19,6 +18,7 @@ import dev.skein.server.runtime.loop.Loops;
 import dev.skein.wire.Errors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,12 +71,14 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
 
     private final PresenceDesk desk;
     private final Loops loops;
+    private final ReadGuard guard;
     private final Owners owners = new Owners();
     private final AtomicInteger opened = new AtomicInteger();
 
     public PresenceCalls(MessagingServices messaging) {
         this.desk = messaging.presence();
         this.loops = messaging.loops();
+        this.guard = new ReadGuard(loops, messaging.publishing().metrics());
     }
 
     @Override
@@ -114,13 +116,7 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
     }
 
     private <T> void ask(String channel, StreamObserver<T> out, Supplier<CompletableFuture<T>> question) {
-        Caller caller = Caller.ofCall();
-        Error denied = caller == null ? null : caller.mayAsk(channel);
-        if (denied != null) {
-            out.onError(Errors.toStatus(denied));
-            return;
-        }
-        question.get().whenComplete((value, failure) -> {
+        guard.read(List.of(channel), caller -> caller.mayAsk(channel), question).whenComplete((value, failure) -> {
             if (failure == null) {
                 out.onNext(value);
                 out.onCompleted();

@@ -214,10 +214,14 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
                     Checks.text("data bytes", bytes, "at most " + Limits.MEMBER_INFO_BYTES_MAX));
         }
         checkRoom(place.channel());
+        onceApproved(requestId, place, () -> join(requestId, place, request));
+    }
+
+    private void onceApproved(long requestId, Place place, Runnable action) {
         if (hooks == null
                 || caller == null
                 || !caller.rights().needsHook(Permission.PERMISSION_SUBSCRIBE, place.channel())) {
-            join(requestId, place, request);
+            action.run();
             return;
         }
         asking = true;
@@ -226,7 +230,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
                 expiresMs -> decided(requestId, () -> {
                     // The stream ends with the approval. The client then enters again, and the hook decides again.
                     caller.endAt(Math.min(caller.expiresMs(), expiresMs));
-                    join(requestId, place, request);
+                    action.run();
                 }),
                 denial -> decided(requestId, () -> {
                     answer(requestId, denial.error());
@@ -273,6 +277,10 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
     private void watch(long requestId, String written) {
         Place place = allowed(written, caller == null ? null : caller.mayAsk(written));
         checkRoom(place.channel());
+        onceApproved(requestId, place, () -> watch(requestId, place));
+    }
+
+    private void watch(long requestId, Place place) {
         Watch watch = watched.get(place.channel());
         if (watch == null) {
             watch = new Watch(place);

@@ -14,6 +14,7 @@ import dev.skein.proto.client.v1.SubscriptionClosed;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.server.access.PublishPermit;
 import dev.skein.server.grpc.wire.Inbound;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.wire.Errors;
@@ -250,24 +251,16 @@ final class Session extends ClientStream {
     }
 
     private void publish(long id, Inbound.Publishing publishing) {
-        Error denied = caller == null ? null : caller.mayPublish(publishing.section());
-        if (denied == null) {
-            denied = parts.publishing().check().wrongShardCount(publishing.section(), publishing.shards());
-        }
-        if (denied == null) {
-            Consumer<PublishOutcome> reply = outcome -> {
-                requests.remove(id);
-                receipts(id, publishing.section(), outcome);
-            };
-            if (ofUser == null) {
-                publisher.publish(publishing.section(), publishing.timeoutMs(), reply);
-            } else {
-                ofUser.publish(publishing.section(), publishing.timeoutMs(), reply);
-            }
-        } else {
-            parts.publishing().metrics().rejected(denied.getReason());
+        PublishPermit permit = PublishPermit.check(caller, publishing.section())
+                .deniedBy(parts.publishing().check().wrongShardCount(publishing.section(), publishing.shards()));
+        Consumer<PublishOutcome> reply = outcome -> {
             requests.remove(id);
-            receipts(id, publishing.section(), new PublishOutcome.Refused(denied));
+            receipts(id, publishing.section(), outcome);
+        };
+        if (ofUser == null) {
+            publisher.publish(permit, publishing.timeoutMs(), reply);
+        } else {
+            ofUser.publish(permit, publishing.timeoutMs(), reply);
         }
     }
 

@@ -23,6 +23,7 @@ import dev.skein.replication.ChannelQuery;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.PublishPermit;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.peer.PeerErrors;
@@ -33,6 +34,7 @@ import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +62,7 @@ final class UnaryCalls {
     private final Publisher.Parts publishing;
     private final ChannelReads reads;
     private final Loops loops;
+    private final ReadGuard guard;
     private final AtomicInteger publishes = new AtomicInteger();
 
     /** Pages whose callers haven't taken them wait in the transport's memory, which all connections of the node share. */
@@ -71,6 +74,7 @@ final class UnaryCalls {
         this.publishing = publishing;
         this.reads = reads;
         this.loops = loops;
+        this.guard = new ReadGuard(loops, publishing.metrics());
     }
 
     void publish(PublishRequest request, StreamObserver<PublishResponse> out) {
@@ -82,14 +86,10 @@ final class UnaryCalls {
             UserPublisher ofUser = sender != null && sender.rights().isUser()
                     ? new UserPublisher(publishing, loop, sender.rights(), noSession -> {})
                     : null;
-            if (isDenied(caller -> caller.mayPublish(section), out)) {
-                return;
-            }
-            Error outdated = publishing.check().wrongShardCount(section, publish.getShards());
-            if (outdated == null) {
-                publish(section, publish.getTimeoutMs(), loop, ofUser, out);
-            } else {
-                out.onError(Errors.toStatus(outdated));
+            PublishPermit permit = PublishPermit.check(sender, section)
+                    .deniedBy(publishing.check().wrongShardCount(section, publish.getShards()));
+            if (!isDenied(caller -> permit.denial(), out)) {
+                publish(permit, publish.getTimeoutMs(), loop, ofUser, out);
             }
         } catch (InvalidProtocolBufferException malformed) {
             String text = Checks.text("section", malformed.getMessage(), "a serialised Section");
@@ -98,7 +98,7 @@ final class UnaryCalls {
     }
 
     private void publish(
-            SectionView section,
+            PublishPermit permit,
             int timeoutMs,
             Loop loop,
             @Nullable UserPublisher ofUser,
@@ -116,22 +116,16 @@ final class UnaryCalls {
         };
         loop.execute(() -> {
             if (ofUser == null) {
-                new Publisher(publishing, loop).publish(section, timeoutMs, reply);
+                new Publisher(publishing, loop).publish(permit, timeoutMs, reply);
             } else {
-                ofUser.publish(section, timeoutMs, reply);
+                ofUser.publish(permit, timeoutMs, reply);
             }
         });
     }
 
     void history(HistoryRequest request, StreamObserver<HistoryResponse> caller) {
-        history(request, new Page<>((ServerCallStreamObserver<HistoryResponse>) caller));
-    }
-
-    private void history(HistoryRequest request, Page<HistoryResponse> out) {
-        if (isDenied(caller -> caller.mayRead(request.getChannel()), out)) {
-            return;
-        }
-        onChannel(request.getChannel(), out, (channel, shard) -> {
+        Page<HistoryResponse> out = new Page<>((ServerCallStreamObserver<HistoryResponse>) caller);
+        readChannel(request.getChannel(), out, (channel, shard) -> {
             String wrong = wrong(request);
             return wrong != null
                     ? CompletableFuture.failedFuture(
@@ -142,11 +136,12 @@ final class UnaryCalls {
 
     /** Runs a read whose response may be large, if the call's credential passes the check. */
     <T extends MessageLite> void read(
-            StreamObserver<T> caller, Function<Caller, @Nullable Error> check, Supplier<CompletableFuture<T>> read) {
+            StreamObserver<T> caller,
+            List<String> channels,
+            Function<Caller, @Nullable Error> check,
+            Supplier<CompletableFuture<T>> read) {
         Page<T> out = new Page<>((ServerCallStreamObserver<T>) caller);
-        if (!isDenied(check, out)) {
-            answerWhenDone(read.get(), out);
-        }
+        answerWhenDone(guard.read(channels, check, read), out);
     }
 
     void describeNamespace(DescribeNamespaceRequest request, StreamObserver<DescribeNamespaceResponse> out) {
@@ -167,10 +162,7 @@ final class UnaryCalls {
     }
 
     void describeChannel(DescribeChannelRequest request, StreamObserver<DescribeChannelResponse> out) {
-        if (isDenied(caller -> caller.mayRead(request.getChannel()), out)) {
-            return;
-        }
-        onChannel(request.getChannel(), out, (channel, shard) -> reads.head(shard, channel.full(), true)
+        readChannel(request.getChannel(), out, (channel, shard) -> reads.head(shard, channel.full(), true)
                 .thenApply(extent -> DescribeChannelResponse.newBuilder()
                         .setChannel(channel.full())
                         .setEpoch(extent.epoch())
@@ -192,14 +184,14 @@ final class UnaryCalls {
         }
     }
 
-    private <T> void onChannel(
+    private <T> void readChannel(
             String name, StreamObserver<T> out, BiFunction<ChannelName, ShardId, CompletableFuture<T>> call) {
-        try {
-            ShardMap.Located channel = shards.locate(name);
-            answerWhenDone(call.apply(channel.name(), channel.shard()), out);
-        } catch (ReplicationException refused) {
-            out.onError(Errors.toStatus(refused.error()));
-        }
+        answerWhenDone(
+                guard.read(List.of(name), caller -> caller.mayRead(name), () -> {
+                    ShardMap.Located channel = shards.locate(name);
+                    return call.apply(channel.name(), channel.shard());
+                }),
+                out);
     }
 
     /** An answer that may be large: it takes room until the caller has it. */

@@ -1,5 +1,6 @@
 package dev.skein.server.grpc;
 
+import static dev.skein.proto.admin.v1.Permission.PERMISSION_HISTORY;
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_PUBLISH;
 
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -14,6 +15,7 @@ import dev.skein.replication.PublishOutcome;
 import dev.skein.server.access.ChangeRights;
 import dev.skein.server.access.ChannelHooks;
 import dev.skein.server.access.ChannelRights;
+import dev.skein.server.access.PublishPermit;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.Publisher;
 import dev.skein.server.runtime.loop.Loop;
@@ -21,14 +23,15 @@ import dev.skein.wire.ChangeKinds;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Publishes a user's sections in order, each after the publish hook has approved all its messages. One refusal refuses
- * the section; the Java client then sends its messages singly. Owned by one loop.
+ * Publishes a user's sections in order, each after the publish hook has approved all its messages, or the subscribe hook
+ * a read marker. One refusal refuses the section; the Java client then sends its messages singly. Owned by one loop.
  */
 final class UserPublisher {
     private final Publisher.Parts parts;
@@ -51,19 +54,21 @@ final class UserPublisher {
         this.disconnect = disconnect;
     }
 
-    /** As {@link Publisher#publish}, for a section that the user's rights allow. */
-    void publish(SectionView sent, int timeoutMs, Consumer<PublishOutcome> reply) {
-        SectionView section = parts.check().hasChanges(sent) ? withAuthor(sent) : sent;
-        Error wrong = parts.check().refusal(section);
+    /** As {@link Publisher#publish(PublishPermit, int, Consumer)}. */
+    void publish(PublishPermit permit, int timeoutMs, Consumer<PublishOutcome> reply) {
+        SectionView section = permit.section();
+        Error wrong = parts.check().refusal(permit);
         if (wrong != null) {
             refuse(wrong, reply);
         } else if (waiting.isEmpty()
                 && IntStream.range(0, section.parts())
-                        .noneMatch(part -> rights.needsHook(PERMISSION_PUBLISH, section.channel(part)))) {
-            publisher.publish(section, timeoutMs, reply);
+                        .mapToObj(section::channel)
+                        .noneMatch(channel -> rights.needsHook(PERMISSION_PUBLISH, channel)
+                                || rights.needsHook(PERMISSION_HISTORY, channel))) {
+            publisher.publish(permit, timeoutMs, reply);
         } else {
             try {
-                enqueue(new Waiting(section, timeoutMs, reply));
+                enqueue(new Waiting(permit, timeoutMs, reply));
             } catch (InvalidProtocolBufferException malformed) {
                 refuse(invalid("malformed", "a serialised Section"), reply);
             }
@@ -76,17 +81,6 @@ final class UserPublisher {
         waiting.clear();
         parts.unanswered().giveBack(waitingBytes);
         waitingBytes = 0;
-    }
-
-    private SectionView withAuthor(SectionView sent) {
-        try {
-            Section.Builder section = Section.parseFrom(sent.bytes()).toBuilder();
-            section.getChannelsBuilderList()
-                    .forEach(part -> part.getMessagesBuilderList().forEach(message -> message.setUser(rights.user())));
-            return SectionView.of(section.build().toByteString());
-        } catch (InvalidProtocolBufferException refusedByTheCheck) {
-            return sent;
-        }
     }
 
     private void enqueue(Waiting publish) {
@@ -119,6 +113,9 @@ final class UserPublisher {
                 refuse(first.timedOut(), dequeue().reply);
             } else if (question == null) {
                 submit(dequeue());
+            } else if (ChangeKinds.isMarker(question.message().getChange())) {
+                hooks.read(List.of(question.channel()), this::next, this::denied);
+                return;
             } else {
                 hooks.publish(
                         question.channel(),
@@ -168,12 +165,10 @@ final class UserPublisher {
                             publish.section.getChannels(part).getMessages(0).getChange()),
                     section.channel(part));
         }
-        if (denied == null) {
-            publisher.publish(
-                    section, publish.timeoutMs == 0 ? 0 : (int) Math.max(1, publish.millisLeft()), publish.reply);
-        } else {
-            refuse(denied, publish.reply);
-        }
+        publisher.publish(
+                publish.permit.withSection(section).deniedBy(denied),
+                publish.timeoutMs == 0 ? 0 : (int) Math.max(1, publish.millisLeft()),
+                publish.reply);
     }
 
     private void refuse(Error error, Consumer<PublishOutcome> reply) {
@@ -186,6 +181,7 @@ final class UserPublisher {
     }
 
     private final class Waiting {
+        final PublishPermit permit;
         final Section.Builder section;
         final int bytes;
         final int timeoutMs;
@@ -198,9 +194,11 @@ final class UserPublisher {
         int ephemeral;
         long approvedBytes;
 
-        Waiting(SectionView view, int timeoutMs, Consumer<PublishOutcome> reply) throws InvalidProtocolBufferException {
-            this.section = Section.parseFrom(view.bytes()).toBuilder();
-            this.bytes = view.size();
+        Waiting(PublishPermit permit, int timeoutMs, Consumer<PublishOutcome> reply)
+                throws InvalidProtocolBufferException {
+            this.permit = permit;
+            this.section = Section.parseFrom(permit.section().bytes()).toBuilder();
+            this.bytes = permit.section().size();
             this.reply = reply;
             this.timeoutMs = timeoutMs;
             this.deadlineNanos = parts.time().nanoTime()
@@ -209,11 +207,10 @@ final class UserPublisher {
                                     ? Math.min(timeoutMs, PublishCheck.TIMEOUT_MILLIS_MAX)
                                     : PublishCheck.TIMEOUT_MILLIS_MAX);
             for (ChannelMessages.Builder part : section.getChannelsBuilderList()) {
-                if (rights.needsHook(PERMISSION_PUBLISH, part.getChannel())) {
-                    part.getMessagesBuilderList().stream()
-                            .filter(message -> !ChangeKinds.isMarker(message.getChange()))
-                            .forEach(message -> questions.add(new Question(part.getChannel(), message)));
-                }
+                part.getMessagesBuilderList().stream()
+                        .filter(message ->
+                                rights.needsHook(ChangeRights.permission(message.getChange()), part.getChannel()))
+                        .forEach(message -> questions.add(new Question(part.getChannel(), message)));
             }
         }
 
@@ -240,13 +237,7 @@ final class UserPublisher {
         }
 
         SectionView approved() {
-            try {
-                return SectionView.of(section.setEphemeral(section.getEphemeral() || ephemeral > 0)
-                        .build()
-                        .toByteString());
-            } catch (InvalidProtocolBufferException impossible) {
-                throw new IllegalStateException(impossible);
-            }
+            return SectionView.of(section.setEphemeral(section.getEphemeral() || ephemeral > 0));
         }
     }
 }

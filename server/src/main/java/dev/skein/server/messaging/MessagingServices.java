@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.ByteBudget;
 import dev.skein.core.TimeSource;
 import dev.skein.replication.Replication;
+import dev.skein.server.audit.Audit;
 import dev.skein.server.messaging.deletion.ChannelDeleter;
 import dev.skein.server.messaging.deletion.LeaderRemovals;
 import dev.skein.server.messaging.deletion.LocalRemovals;
@@ -13,6 +14,7 @@ import dev.skein.server.messaging.peer.GatewayCalls;
 import dev.skein.server.messaging.peer.NodeCalls;
 import dev.skein.server.messaging.presence.PresenceDesk;
 import dev.skein.server.messaging.presence.PresenceProposals;
+import dev.skein.server.messaging.publish.ModerationAudit;
 import dev.skein.server.messaging.publish.NodeProposals;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.publish.PublishMetrics;
@@ -92,7 +94,14 @@ public final class MessagingServices implements AutoCloseable {
                 parts.time,
                 metrics);
         publishing = new Publisher.Parts(
-                new PublishCheck(shards), proposals, leaders, ByteBudget.ofHeap(), parts.time, parts.random, metrics);
+                new PublishCheck(shards),
+                proposals,
+                leaders,
+                ByteBudget.ofHeap(),
+                parts.time,
+                parts.random,
+                metrics,
+                new ModerationAudit(parts.audit, parts.time));
         sources = new Sources(parts.locations, channels, readers, loops.of(2), parts.time);
         ChannelReads reads = new ChannelReads(sources, calls);
         fanout = new Fanout(
@@ -200,6 +209,7 @@ public final class MessagingServices implements AutoCloseable {
      * What messaging is made of.
      *
      * @param self who this node is
+     * @param audit records moderators' changes
      * @param replication its replicas and the control state
      * @param locations where the other nodes, leaders and replicas are
      * @param channelFactory makes a channel to another node's {@code host:port}, without connecting yet; closed with this
@@ -211,6 +221,7 @@ public final class MessagingServices implements AutoCloseable {
      */
     public record Parts(
             NodeIdentity self,
+            Audit audit,
             Replication replication,
             Locations locations,
             Function<String, ManagedChannel> channelFactory,

@@ -13,6 +13,7 @@ import dev.skein.server.messaging.session.SessionLimits;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.Neighbours;
 import dev.skein.server.runtime.loop.Loops;
+import dev.skein.server.testing.RecordingAudit;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -52,6 +53,7 @@ public final class LoopbackNode implements AutoCloseable {
         messaging = new MessagingServices(
                 new MessagingServices.Parts(
                         new NodeIdentity(id, "us", "a", CLUSTER_ID),
+                        new RecordingAudit(),
                         replication,
                         new Locations(id, replication, new Silent(), TimeSource.system()),
                         address -> NettyChannelBuilder.forTarget(address)

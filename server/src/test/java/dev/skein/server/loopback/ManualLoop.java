@@ -13,6 +13,7 @@ import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.server.runtime.loop.Loops;
+import dev.skein.server.testing.RecordingAudit;
 import io.grpc.netty.NettyChannelBuilder;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -51,6 +52,7 @@ public final class ManualLoop implements Loop, TimeSource {
             NodeId self, Replication replication, FanoutLimits limits, SessionLimits sessions) {
         MessagingServices.Parts parts = new MessagingServices.Parts(
                 new NodeIdentity(self, "us", "a", "cluster"),
+                new RecordingAudit(),
                 replication,
                 new Locations(self, replication, new LoopbackNode.Silent(), this),
                 address -> NettyChannelBuilder.forTarget(address).usePlaintext().build(),

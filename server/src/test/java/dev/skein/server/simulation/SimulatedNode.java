@@ -18,6 +18,7 @@ import dev.skein.server.messaging.source.ReaderPool;
 import dev.skein.server.peer.locate.Locations;
 import dev.skein.server.peer.locate.Neighbours;
 import dev.skein.server.runtime.loop.Loops;
+import dev.skein.server.testing.RecordingAudit;
 import io.grpc.BindableService;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -91,6 +92,7 @@ final class SimulatedNode implements Replication, Neighbours {
         }
         MessagingServices.Parts parts = new MessagingServices.Parts(
                 new NodeIdentity(id, id.value(), "a", CLUSTER_ID),
+                new RecordingAudit(),
                 this,
                 new Locations(id, this, this, time),
                 address -> network.channel(id.value(), fresh, address),

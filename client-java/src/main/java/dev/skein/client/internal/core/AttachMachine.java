@@ -94,6 +94,10 @@ public final class AttachMachine implements Dialer.Events {
     private Timers.@Nullable Timer later;
     private @Nullable Attached attached;
     private String clusterId = "";
+
+    /** In whose name the publishes were made; empty for a service. */
+    private String user = "";
+
     private boolean moving;
 
     /** Whether the present move only prepares a standby. */
@@ -421,6 +425,12 @@ public final class AttachMachine implements Dialer.Events {
             refuse(link, Reason.CLUSTER_MISMATCH, text);
             return;
         }
+        if (!user.isEmpty() && !welcome.getUser().isEmpty() && !user.equals(welcome.getUser())) {
+            String text =
+                    "user: " + welcome.getUser() + " (expected: " + user + "; build a new client for another user)";
+            refuse(link, Reason.UNAUTHENTICATED, text);
+            return;
+        }
         if (!preparingStandby && mayStay()) {
             ping(link, welcome);
         } else if (!preparingStandby) {
@@ -473,6 +483,7 @@ public final class AttachMachine implements Dialer.Events {
         moving = false;
         askedToLeave = false;
         clusterId = welcome.getClusterId();
+        user = welcome.getUser().isEmpty() ? user : welcome.getUser();
         book.worked(link.endpoint());
         attached = new Attached(link, welcome, timers.nanoTime());
         if (overlaps) {

@@ -636,6 +636,21 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
+    void refusesASessionInAnotherUsersName() {
+        machine.start();
+        for (String user : List.of("ann", "ann", "carl")) {
+            ScriptedLink link = last();
+            ServerFrame.Builder welcome = welcomeFrame("us", "cluster").toBuilder();
+            welcome.getWelcomeBuilder().setUser(user);
+            machine.frame(link, welcome.build());
+            assertEquals(user.equals("carl"), link.closed, user);
+            end(link, "reset");
+            clock.advance(Duration.ofSeconds(1));
+        }
+        assertTrue(seen.toString().contains("UNAUTHENTICATED"), seen::toString);
+    }
+
+    @Test
     void refusesAServerThatDoesNotSayWelcomeFirst() {
         machine.start();
         ScriptedLink link = last();

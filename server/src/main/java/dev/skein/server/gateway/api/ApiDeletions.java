@@ -5,25 +5,20 @@ import dev.skein.core.Checks;
 import dev.skein.core.text.Printable;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.DeleteMessagesResponse;
-import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.admin.v1.SerialRange;
 import dev.skein.proto.edge.v1.ApiDeleteRequest;
 import dev.skein.proto.edge.v1.ApiDeleteResult;
 import dev.skein.proto.edge.v1.ApiHistoryRemoveRequest;
 import dev.skein.proto.edge.v1.ApiHistoryRemoveResult;
-import dev.skein.proto.error.v1.Error;
-import dev.skein.replication.ReplicationException;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.protocol.Publications;
 import dev.skein.server.gateway.protocol.Refusal;
-import dev.skein.server.messaging.deletion.ChannelDeleter;
 import dev.skein.server.peer.PeerErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The server API's calls that remove messages. Refused attempts are audited too. Called on event loops. */
 record ApiDeletions(EdgeParts parts) {
@@ -68,22 +63,15 @@ record ApiDeletions(EdgeParts parts) {
             String action,
             String details,
             Function<DeleteMessagesResponse, Message> result) {
-        Error denied = denial(caller, request);
+
         return parts.audit()
                 .record(
                         new Audit.Action(caller.holder(), "", action, request.getChannel(), details),
-                        () -> denied == null
-                                ? parts.deleter().delete(request)
-                                : CompletableFuture.failedFuture(new ReplicationException(denied)))
+                        parts.deleter().prepare(caller, request))
                 .handleAsync(
                         (done, failure) -> failure == null
                                 ? new ApiAnswer.Result(result.apply(done))
                                 : new ApiAnswer.Refused(Refusal.of(PeerErrors.ofRead(failure))),
                         parts.loops().here(0)::execute);
-    }
-
-    private static @Nullable Error denial(Caller caller, DeleteMessagesRequest request) {
-        Error denied = caller.may(Permission.PERMISSION_DELETE, request.getChannel());
-        return denied == null && request.hasNotice() ? caller.mayPublish(ChannelDeleter.notice(request)) : denied;
     }
 }

@@ -16,6 +16,7 @@ import dev.skein.proto.edge.v1.ApiUnsubscribeRequest;
 import dev.skein.proto.edge.v1.HistoryRequest;
 import dev.skein.proto.edge.v1.PresenceRequest;
 import dev.skein.proto.edge.v1.PresenceStatsRequest;
+import dev.skein.proto.error.v1.Error;
 import dev.skein.server.access.Caller;
 import dev.skein.server.access.ChangeRights;
 import dev.skein.server.gateway.channel.EdgeParts;
@@ -28,9 +29,10 @@ import dev.skein.server.gateway.protocol.Refusal;
 import dev.skein.server.gateway.session.EdgeSessions;
 import dev.skein.server.peer.PeerErrors;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What applications' servers may ask for, once it is known who asks; each looks itself at what its caller may. Called on event loops. */
 final class ApiMethods {
@@ -91,9 +93,20 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> history(Caller caller, HistoryRequest request) {
-        Optional<CompletableFuture<ApiAnswer>> denied =
-                Optional.ofNullable(caller.mayRead(request.getChannel())).map(ApiAnswer::refused);
-        return denied.orElseGet(() -> histories.read(request).thenApply(this::history));
+        return approved(caller, request.getChannel(), caller::mayRead, () -> histories
+                .read(request)
+                .thenApply(this::history));
+    }
+
+    /** Over gRPC, the caller may be a user, about whom the subscribe hook has a say. */
+    private CompletableFuture<ApiAnswer> approved(
+            Caller caller,
+            String channel,
+            Function<String, @Nullable Error> check,
+            Supplier<CompletableFuture<ApiAnswer>> read) {
+        return caller.rights()
+                .approveRead(List.of(channel), parts.loops().here(0), () -> check.apply(channel))
+                .thenCompose(denied -> denied == null ? read.get() : ApiAnswer.refused(denied));
     }
 
     CompletableFuture<ApiAnswer> foldedHistory(Caller caller, ApiFoldedHistoryRequest request) {
@@ -122,23 +135,17 @@ final class ApiMethods {
     }
 
     CompletableFuture<ApiAnswer> presence(Caller caller, PresenceRequest request) {
-        dev.skein.proto.error.v1.Error denied = caller.mayAsk(request.getChannel());
-        return denied != null
-                ? ApiAnswer.refused(denied)
-                : members.members(request.getChannel(), codec)
-                        .thenApply(answer -> answer.hasError()
-                                ? new ApiAnswer.Refused(answer.getError())
-                                : new ApiAnswer.Result(answer.getPresence()));
+        return approved(caller, request.getChannel(), caller::mayAsk, () -> members.members(request.getChannel(), codec)
+                .thenApply(answer -> answer.hasError()
+                        ? new ApiAnswer.Refused(answer.getError())
+                        : new ApiAnswer.Result(answer.getPresence())));
     }
 
     CompletableFuture<ApiAnswer> presenceStats(Caller caller, PresenceStatsRequest request) {
-        dev.skein.proto.error.v1.Error denied = caller.mayAsk(request.getChannel());
-        return denied != null
-                ? ApiAnswer.refused(denied)
-                : members.counts(request.getChannel())
-                        .thenApply(answer -> answer.hasError()
-                                ? new ApiAnswer.Refused(answer.getError())
-                                : new ApiAnswer.Result(answer.getPresenceStats()));
+        return approved(caller, request.getChannel(), caller::mayAsk, () -> members.counts(request.getChannel())
+                .thenApply(answer -> answer.hasError()
+                        ? new ApiAnswer.Refused(answer.getError())
+                        : new ApiAnswer.Result(answer.getPresenceStats())));
     }
 
     private ApiAnswer history(Histories.Answer answer) {

@@ -2,7 +2,6 @@ package dev.skein.server.gateway.api;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
 import dev.skein.proto.client.v1.ChannelMessages;
@@ -15,9 +14,9 @@ import dev.skein.proto.edge.v1.ApiBroadcastResult;
 import dev.skein.proto.edge.v1.ApiPublishRequest;
 import dev.skein.proto.edge.v1.ApiPublishResponse;
 import dev.skein.proto.edge.v1.ApiPublishResult;
-import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.PublishPermit;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.protocol.ApiChanges;
@@ -64,6 +63,9 @@ final class ApiPublishes {
         if (channels == 0 || channels > EdgeLimits.BROADCAST_MAX) {
             return ApiAnswer.badRequest("channels: " + channels + " (expected: 1 to " + EdgeLimits.BROADCAST_MAX + ")");
         }
+        if (request.hasChange()) {
+            return ApiAnswer.badRequest(Checks.text("change", "set", "none in a broadcast; publish it to its channel"));
+        }
         Loop loop = parts.loops().here(0);
         Publisher publisher = publisher();
         int bytes = 1 + request.getData().size() + request.getB64Data().length();
@@ -98,6 +100,7 @@ final class ApiPublishes {
                 .setVersion(request.getVersion())
                 .setKey(request.getKey())
                 .setTtlMs(request.getTtlMs())
+                .setUser(request.getUser())
                 .build();
     }
 
@@ -150,14 +153,12 @@ final class ApiPublishes {
         } catch (IllegalArgumentException malformed) {
             return ApiAnswer.badRequest(String.valueOf(malformed.getMessage()));
         }
-        Error denied = caller.mayPublish(section);
-        if (denied != null) {
-            parts.publishing().metrics().rejected(denied.getReason());
-            return ApiAnswer.refused(denied);
-        }
+
         CompletableFuture<ApiAnswer> answer = new CompletableFuture<>();
         publisher.publish(
-                section, EdgeLimits.PUBLISH_TIMEOUT_MILLIS, outcome -> answer.complete(answer(request, outcome)));
+                PublishPermit.check(caller, section),
+                EdgeLimits.PUBLISH_TIMEOUT_MILLIS,
+                outcome -> answer.complete(answer(request, outcome)));
         return answer;
     }
 
@@ -178,17 +179,11 @@ final class ApiPublishes {
         request.getTagsMap()
                 .forEach((tag, value) ->
                         body.addHeaders(Header.newBuilder().setKey(tag).setValue(ByteString.copyFromUtf8(value))));
-        Section section = Section.newBuilder()
+        return SectionView.of(Section.newBuilder()
                 .addChannels(ChannelMessages.newBuilder()
                         .setChannel(PrivateChannels.normalize(request.getChannel()))
                         .addMessages(body))
-                .setEphemeral(request.getSkipHistory())
-                .build();
-        try {
-            return SectionView.of(section.toByteString());
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+                .setEphemeral(request.getSkipHistory()));
     }
 
     private static ApiAnswer answer(ApiPublishRequest request, PublishOutcome outcome) {

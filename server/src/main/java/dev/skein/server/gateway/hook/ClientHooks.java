@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientHooks {
 
+    private static final HookOutcome NOT_ASKED = new HookOutcome.Approved(HookResult.getDefaultInstance(), false);
+
     private final Hooks hooks;
     private final Loop loop;
     private final TimeSource time;
@@ -127,6 +129,17 @@ public final class ClientHooks {
                 then);
     }
 
+    /** Asks the subscribe hook about a read of channels that all have one. The first refusal is the outcome. */
+    public void read(String user, List<String> channels, Consumer<HookOutcome> then) {
+        if (!new ReadApproval(this, hooks, time, user, then).start(channels)) {
+            loop.execute(() -> {
+                if (!closed) {
+                    then.accept(NOT_ASKED);
+                }
+            });
+        }
+    }
+
     /** Asks a publish hook about a message that may be ephemeral. */
     public void publish(Hook hook, String user, HookRequest.Builder message, Consumer<HookOutcome> then) {
         ask(hook, message.setUser(user).setChannel(spelling(message.getChannel())), then);
@@ -207,7 +220,7 @@ public final class ClientHooks {
 
     private CompletableFuture<HookOutcome> send(Call call) {
         if (call.onlyWaits) {
-            return CompletableFuture.completedFuture(new HookOutcome.Approved(HookResult.getDefaultInstance(), false));
+            return CompletableFuture.completedFuture(NOT_ASKED);
         }
         HookConfig.Format format = call.hook.config().format();
         HookRequest.Builder request = call.request;

@@ -1,6 +1,8 @@
 package dev.skein.server.gateway.hook;
 
 import com.codahale.metrics.MetricRegistry;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.TimeSource;
@@ -15,6 +17,7 @@ import dev.skein.server.runtime.startup.ExitCode;
 import dev.skein.server.runtime.startup.StartException;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +38,12 @@ public final class Hooks implements AutoCloseable {
     private final List<Entry> entries;
     private final List<BackendClient> clients;
     private final Set<String> forwarded;
+
+    /** When each ends, in wall-clock milliseconds. */
+    final Cache<ReadApproval.Key, Long> countApprovals = CacheBuilder.newBuilder()
+            .maximumSize(HookLimits.COUNT_APPROVALS_MAX)
+            .expireAfterWrite(Duration.ofMillis(HookLimits.COUNT_APPROVAL_MILLIS))
+            .build();
 
     Hooks(List<Hook> hooks, List<BackendClient> clients) {
         this.entries = hooks.stream()

@@ -50,6 +50,7 @@ final class Asking {
     private final SessionParts session;
     private final Publisher publisher;
     private final Histories histories;
+    private final ReadHooks readHooks;
 
     /** By channel, as long as something waits. */
     private final Map<String, PublishLine> lines = new HashMap<>();
@@ -60,6 +61,9 @@ final class Asking {
     /** Those of them that read. */
     private int reading;
 
+    /** Markers that wait for the subscribe hook, and publishes that wait for their turn. */
+    private int held;
+
     private boolean closed;
 
     Asking(EdgeParts parts, Loop loop, SessionParts session) {
@@ -68,6 +72,7 @@ final class Asking {
         this.session = session;
         this.publisher = new Publisher(parts.publishing(), loop);
         this.histories = new Histories(parts);
+        this.readHooks = new ReadHooks(parts, session);
     }
 
     void publish(int commandId, PublishRequest request) {
@@ -89,16 +94,40 @@ final class Asking {
             Hook hook = ChannelRules.isUser(session.credential().caller())
                     ? parts.hooks().ofChannel(Event.PUBLISH, request.channel())
                     : null;
-            if (hook == null) {
-                lineOf(request).add(request, null);
-            } else if (ChangeKinds.isMarker(request.change())) {
-                // The hook does not see a marker, but it must not overtake the sequences that wait there.
-                session.client().hooks().inTurn(hook, request.channel(), () -> lineOf(request)
-                        .add(request, null));
-            } else {
+            boolean marker = ChangeKinds.isMarker(request.change());
+            if (marker && readHooks.mustAsk(request.channel())) {
+                approveMarker(request);
+            } else if (hook != null && !marker) {
                 moderate(hook, request);
+            } else {
+                addInTurn(hook == null && held > 0 ? readHooks.of(request.channel()) : hook, request);
             }
         }
+    }
+
+    /** No hook sees this publish, but it must not overtake the sequences that wait for one. */
+    private void addInTurn(@Nullable Hook hook, ClientPublish request) {
+        if (hook == null) {
+            lineOf(request).add(request, null);
+        } else {
+            held++;
+            session.client().hooks().inTurn(hook, request.channel(), () -> release(request));
+        }
+    }
+
+    private void approveMarker(ClientPublish request) {
+        if (passesBeforeHook(request)) {
+            held++;
+            readHooks.ask(request.commandId(), List.of(request.channel()), () -> release(request), () -> {
+                held--;
+                end(request.data().size());
+            });
+        }
+    }
+
+    private void release(ClientPublish request) {
+        held--;
+        lineOf(request).add(request, null);
     }
 
     private @Nullable Error changeDenial(ClientPublish request) {
@@ -119,10 +148,7 @@ final class Asking {
         int commandId = request.commandId();
         String channel = request.channel();
         int bytes = request.data().size();
-        dev.skein.proto.edge.v1.Error refusal = refusalBeforeHook(request);
-        if (refusal != null) {
-            end(bytes);
-            session.client().refuse(commandId, refusal);
+        if (!passesBeforeHook(request)) {
             return;
         }
         var message =
@@ -140,6 +166,16 @@ final class Asking {
         });
     }
 
+    /** If not, the publish has been refused. */
+    private boolean passesBeforeHook(ClientPublish request) {
+        dev.skein.proto.edge.v1.Error refusal = refusalBeforeHook(request);
+        if (refusal != null) {
+            end(request.data().size());
+            session.client().refuse(request.commandId(), refusal);
+        }
+        return refusal == null;
+    }
+
     /** The backend is not asked about what the client may not publish anyway. */
     private dev.skein.proto.edge.v1.@Nullable Error refusalBeforeHook(ClientPublish request) {
         String channel = request.channel();
@@ -149,7 +185,7 @@ final class Asking {
             return unruly;
         }
         Caller caller = session.credential().caller();
-        Error denied = caller == null ? null : caller.may(Permission.PERMISSION_PUBLISH, channel);
+        Error denied = caller == null ? null : caller.may(ChangeRights.permission(request.change()), channel);
         denied = denied == null ? unknownNamespace(channel) : denied;
         denied = denied == null && caller != null
                 ? caller.mayCallHook(request.data().size())
@@ -254,13 +290,16 @@ final class Asking {
             tooMany(commandId, "unanswered reads", reading, EdgeLimits.READS_IN_FLIGHT_MAX);
         } else if (begin(commandId)) {
             reading++;
-            read.get()
-                    .whenComplete((result, failure) -> loop.execute(() -> wasRead(
-                            failure == null
-                                    ? () -> reply.accept(result)
-                                    : () -> session.client()
-                                            .refuse(commandId, Refusal.of(PeerErrors.ofRead(failure))))));
+            readHooks.ask(
+                    commandId, channels, () -> replyWhenRead(commandId, read.get(), reply), () -> wasRead(() -> {}));
         }
+    }
+
+    private <T> void replyWhenRead(int commandId, CompletableFuture<T> read, Consumer<T> reply) {
+        read.whenComplete((result, failure) -> loop.execute(() -> wasRead(
+                failure == null
+                        ? () -> reply.accept(result)
+                        : () -> session.client().refuse(commandId, Refusal.of(PeerErrors.ofRead(failure))))));
     }
 
     private void wasRead(Runnable respond) {

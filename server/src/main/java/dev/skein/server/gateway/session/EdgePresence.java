@@ -166,7 +166,8 @@ final class EdgePresence {
                                     + " (expected: at most " + EdgeLimits.PRESENCE_IN_FLIGHT_MAX + ")"));
         } else {
             inFlight++;
-            question.get().thenAccept(answer -> loop.execute(() -> answered(commandId, answer)));
+            Runnable read = () -> question.get().thenAccept(answer -> loop.execute(() -> answered(commandId, answer)));
+            new ReadHooks(parts, session).ask(commandId, List.of(channel), read, () -> inFlight--);
         }
     }
 

@@ -1,7 +1,5 @@
 package dev.skein.server.gateway.session;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.ChannelMessages;
 import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.Receipt;
@@ -13,6 +11,7 @@ import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.error.v1.RetryClass;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.PublishPermit;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
@@ -151,29 +150,17 @@ final class PublishLine {
             return;
         }
         SectionView section = section(together);
-        Error denied = denial(section, together.get(0).approval != null);
-        if (denied != null) {
-            parts.publishing().metrics().rejected(denied.getReason());
-            refuse(count, denied);
-            return;
-        }
+        Caller caller = session.credential().caller();
+        // A channel has a hook for all of a section's messages or for none.
+        PublishPermit permit = together.get(0).approval == null
+                ? PublishPermit.check(caller, section)
+                : PublishPermit.afterHook(caller, section, channel);
         underWay = count;
-        publisher.publish(section, Math.max(ATTEMPT_MILLIS_MIN, leftMillis(together.get(0))), outcome -> {
+        publisher.publish(permit, Math.max(ATTEMPT_MILLIS_MIN, leftMillis(together.get(0))), outcome -> {
             underWay = 0;
             published(count, outcome);
             next();
         });
-    }
-
-    /** What went through a hook was counted against the quota then. A channel has a hook for all or for none. */
-    private @Nullable Error denial(SectionView section, boolean approved) {
-        Caller caller = session.credential().caller();
-        if (caller == null) {
-            return null;
-        }
-        return approved
-                ? caller.rights().mayContinue(Permission.PERMISSION_PUBLISH, channel)
-                : caller.mayPublish(section);
     }
 
     private dev.skein.proto.edge.v1.@Nullable Error unruly(List<Waiting> together) {
@@ -215,11 +202,7 @@ final class PublishLine {
         if (numbering != null) {
             numbering.applyTo(section);
         }
-        try {
-            return SectionView.of(section.build().toByteString());
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return SectionView.of(section);
     }
 
     private void published(int count, PublishOutcome outcome) {

@@ -1,11 +1,11 @@
 package dev.skein.server.messaging.deletion;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.DeleteMessagesResponse;
+import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.ChannelMessages;
 import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
@@ -17,6 +17,9 @@ import dev.skein.replication.ChannelExtent;
 import dev.skein.replication.Replication;
 import dev.skein.replication.ReplicationException;
 import dev.skein.replication.control.FeatureGate;
+import dev.skein.replication.shard.row.MessageFields;
+import dev.skein.server.access.Caller;
+import dev.skein.server.access.PublishPermit;
 import dev.skein.server.messaging.publish.PublishCheck;
 import dev.skein.server.messaging.source.ChannelReads;
 import dev.skein.server.peer.locate.ShardMap;
@@ -27,6 +30,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Checks a request to delete messages, and turns it into a removal at the channel's shard. */
 public final class ChannelDeleter {
@@ -56,7 +61,39 @@ public final class ChannelDeleter {
         this.removals = removals;
     }
 
-    /** Deletes, or previews. The caller has checked the permissions. Fails with {@link ReplicationException}. */
+    /**
+     * Checks the caller's permissions now, on its loop, and names it in the notice. The result runs the deletion, or
+     * fails with the denial.
+     *
+     * @param caller null without access control
+     */
+    public Supplier<CompletableFuture<DeleteMessagesResponse>> prepare(
+            @Nullable Caller caller, DeleteMessagesRequest request) {
+        Error denied = caller == null ? null : caller.may(Permission.PERMISSION_DELETE, request.getChannel());
+        if (denied != null) {
+            return refused(denied);
+        }
+        if (!request.hasNotice()) {
+            return () -> delete(request);
+        }
+        PublishPermit notice = PublishPermit.check(caller, notice(request));
+        Error refusal = request.getNotice().hasChange()
+                ? Errors.of(Reason.REASON_INVALID_ARGUMENT, Checks.text("notice", "a change", "an ordinary message"))
+                : publishCheck.refusal(notice);
+        return refusal != null
+                ? refused(refusal.toBuilder()
+                        .setText(refusal.getText().replace("channels[0].messages[0]", "notice"))
+                        .build())
+                : () -> delete(request.toBuilder()
+                        .setNotice(MessageFields.decode(notice.section().message(0)))
+                        .build());
+    }
+
+    private static Supplier<CompletableFuture<DeleteMessagesResponse>> refused(Error error) {
+        return () -> CompletableFuture.failedFuture(new ReplicationException(error));
+    }
+
+    /** Deletes, or previews. Permissions and notice are checked already. Fails with {@link ReplicationException}. */
     public CompletableFuture<DeleteMessagesResponse> delete(DeleteMessagesRequest request) {
         if (!inFlight.tryAcquire()) {
             return CompletableFuture.failedFuture(new ReplicationException(Errors.overloaded(
@@ -80,17 +117,11 @@ public final class ChannelDeleter {
     }
 
     /** The notice as a publish of its own, for the checks that a publish has to pass. */
-    public static SectionView notice(DeleteMessagesRequest request) {
-        Section section = Section.newBuilder()
+    private static SectionView notice(DeleteMessagesRequest request) {
+        return SectionView.of(Section.newBuilder()
                 .addChannels(ChannelMessages.newBuilder()
                         .setChannel(request.getChannel())
-                        .addMessages(request.getNotice()))
-                .build();
-        try {
-            return SectionView.of(section.toByteString());
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+                        .addMessages(request.getNotice())));
     }
 
     private Located check(DeleteMessagesRequest request) {
@@ -98,13 +129,6 @@ public final class ChannelDeleter {
         FeatureGate.require(replication.control(), FeatureLevel.DELETION, "deleting messages");
         int idBytes = request.getRequestId().size();
         require(idBytes <= REQUEST_ID_BYTES_MAX, "request_id bytes", idBytes, "at most " + REQUEST_ID_BYTES_MAX);
-        require(!request.getNotice().hasChange(), "notice", "a change", "an ordinary message");
-        Error refusal = request.hasNotice() ? publishCheck.refusal(notice(request)) : null;
-        if (refusal != null) {
-            throw new ReplicationException(refusal.toBuilder()
-                    .setText(refusal.getText().replace("channels[0].messages[0]", "notice"))
-                    .build());
-        }
         return channel;
     }
 

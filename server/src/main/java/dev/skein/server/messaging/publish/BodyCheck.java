@@ -37,6 +37,7 @@ final class BodyCheck {
     private final SectionView section;
     private final NamespaceFacts facts;
     private final boolean mayReserve;
+    private final boolean authored;
     private final WireReader body;
     private @Nullable WireReader header;
     private boolean allNamed = true;
@@ -50,8 +51,10 @@ final class BodyCheck {
      * A walk.
      *
      * @param mayReserve whether headers may have reserved keys
+     * @param authored whether the node has set the authors
      */
-    BodyCheck(SectionView section, NamespaceFacts facts, boolean mayReserve) {
+    BodyCheck(SectionView section, NamespaceFacts facts, boolean mayReserve, boolean authored) {
+        this.authored = authored;
         this.section = section;
         this.facts = facts;
         this.mayReserve = mayReserve;
@@ -89,7 +92,7 @@ final class BodyCheck {
         try {
             section.body(ordinal, body);
             walk(ordinal);
-            if ((hasChange || hasUser) && !facts.changes()) {
+            if ((hasChange || (hasUser && !authored)) && !facts.changes()) {
                 return facts.changesOff();
             }
             return hasChange ? ChangeCheck.problem(section, MessageBody.parseFrom(section.message(ordinal))) : null;
@@ -139,7 +142,8 @@ final class BodyCheck {
     }
 
     private void user(int bytes) throws WrongField {
-        if (bytes > Limits.AUTHOR_BYTES_MAX) {
+        // A token's subject has its own limit.
+        if (bytes > Limits.AUTHOR_BYTES_MAX && !authored) {
             throw new WrongField(".user bytes", bytes, "at most " + Limits.AUTHOR_BYTES_MAX);
         }
         text(body, bytes, ".user");
@@ -148,7 +152,7 @@ final class BodyCheck {
 
     private void payload(int from, int to) throws WrongField {
         boolean objectOnly = facts.payload() == PayloadFormat.PAYLOAD_FORMAT_JSON_OBJECT;
-        if (!objectOnly && facts.payload() != PayloadFormat.PAYLOAD_FORMAT_JSON) {
+        if (!facts.requiresJson()) {
             return;
         }
         String problem = JsonText.problem(body.slice(from, to).toByteArray(), objectOnly);

@@ -13,6 +13,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.proto.replication.v1.PublishSection;
 import dev.skein.replication.consumer.LetterFormat;
+import dev.skein.server.access.PublishPermit;
 import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.wire.ChannelHash;
@@ -47,19 +48,26 @@ public final class PublishCheck {
 
     private final ShardMap shards;
     private final boolean mayReserve;
+    private final boolean authored;
 
     public PublishCheck(ShardMap shards) {
-        this(shards, false);
+        this(shards, false, false);
     }
 
-    private PublishCheck(ShardMap shards, boolean mayReserve) {
+    private PublishCheck(ShardMap shards, boolean mayReserve, boolean authored) {
         this.shards = shards;
         this.mayReserve = mayReserve;
+        this.authored = authored;
     }
 
     /** The same for a node's own sections, which may carry reserved headers and producer ids. */
     PublishCheck ofGateway() {
-        return new PublishCheck(shards, true);
+        return new PublishCheck(shards, true, authored);
+    }
+
+    /** The same for the section of a permit, in which the node may have set the authors. */
+    PublishCheck of(PublishPermit permit) {
+        return permit.authored() ? new PublishCheck(shards, mayReserve, true) : this;
     }
 
     /**
@@ -77,16 +85,9 @@ public final class PublishCheck {
         return shards.shardOf(ChannelName.parse(section.channel(0)));
     }
 
-    /** Whether a section is for a namespace with changes. False if its first channel is invalid. */
-    public boolean hasChanges(SectionView section) {
-        try {
-            return section.parts() > 0
-                    && shards.namespace(ChannelName.parse(section.channel(0)).namespace())
-                            .filter(NamespaceFacts::changes)
-                            .isPresent();
-        } catch (IllegalArgumentException invalid) {
-            return false;
-        }
+    /** Why a client's section is denied or can never be taken, or null. */
+    public @Nullable Error refusal(PublishPermit permit) {
+        return permit.denial() == null ? of(permit).refusal(permit.section()) : permit.denial();
     }
 
     /** Why a section can never be taken, or null. */
@@ -216,7 +217,7 @@ public final class PublishCheck {
 
     private Verdict checkBodies(SectionView section, Place place, int timeoutMs) {
         NamespaceFacts facts = Objects.requireNonNull(place.facts);
-        BodyCheck bodies = new BodyCheck(section, facts, mayReserve);
+        BodyCheck bodies = new BodyCheck(section, facts, mayReserve, authored);
         for (int part = 0; part < section.parts(); part++) {
             Error wrong = bodies.wrong(part);
             if (wrong != null) {

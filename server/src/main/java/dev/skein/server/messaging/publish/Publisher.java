@@ -8,6 +8,7 @@ import dev.skein.core.ShardId;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.PublishOutcome;
+import dev.skein.server.access.PublishPermit;
 import dev.skein.server.peer.locate.LeaderDirectory;
 import dev.skein.server.runtime.loop.Loop;
 import dev.skein.wire.Errors;
@@ -40,14 +41,30 @@ public final class Publisher {
         this.loop = loop;
     }
 
+    /** Publishes a client's section, or replies with its denial. Otherwise the same as for the node's own. */
+    public void publish(PublishPermit permit, int timeoutMs, Consumer<PublishOutcome> reply) {
+        PublishCheck.Verdict verdict = permit.denial() == null
+                ? parts.check.of(permit).check(permit.section(), timeoutMs)
+                : new PublishCheck.Refused(permit.denial());
+        publish(
+                verdict,
+                verdict instanceof PublishCheck.Passed passed
+                        ? parts.moderation.begin(
+                                permit.actor(), passed.publish().section(), reply)
+                        : reply);
+    }
+
     /**
-     * Publishes.
+     * Publishes a section of the node itself.
      *
      * @param timeoutMs as it came on the wire
      * @param reply called exactly once on the loop, perhaps before this returns; never after {@link #close}
      */
     public void publish(SectionView section, int timeoutMs, Consumer<PublishOutcome> reply) {
-        PublishCheck.Verdict verdict = parts.check.check(section, timeoutMs);
+        publish(parts.check.check(section, timeoutMs), reply);
+    }
+
+    private void publish(PublishCheck.Verdict verdict, Consumer<PublishOutcome> reply) {
         if (verdict instanceof PublishCheck.Refused refused) {
             refuse(refused.error(), reply);
         } else if (verdict instanceof PublishCheck.Passed passed) {
@@ -144,6 +161,7 @@ public final class Publisher {
      * @param time the clock
      * @param random spreads retries
      * @param metrics counts
+     * @param moderation records moderators' changes
      */
     public record Parts(
             PublishCheck check,
@@ -152,11 +170,12 @@ public final class Publisher {
             ByteBudget unanswered,
             TimeSource time,
             RandomGenerator random,
-            PublishMetrics metrics) {
+            PublishMetrics metrics,
+            ModerationAudit moderation) {
 
         /** The same for a gateway and for dead letters, which may use reserved headers and producer ids. */
         public Parts ofGateway() {
-            return new Parts(check.ofGateway(), proposals, leaders, unanswered, time, random, metrics);
+            return new Parts(check.ofGateway(), proposals, leaders, unanswered, time, random, metrics, moderation);
         }
     }
 }

@@ -22,6 +22,7 @@ import dev.skein.server.peer.Peer;
 import dev.skein.server.peer.PeerCall;
 import dev.skein.server.peer.PeerCalls;
 import dev.skein.server.peer.Reply;
+import dev.skein.server.peer.locate.NamespaceFacts;
 import dev.skein.server.peer.locate.ShardMap;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,14 +55,18 @@ public record FoldedReads(ShardMap shards, PeerCalls peers, ReaderPool readers) 
             Checks.check(request.getIncludes() >= 0, "includes", request.getIncludes(), "a serial");
             checkUser(request.getUser(), 0);
             ShardMap.Located channel = locate(request.getChannel());
+            boolean json = shards.namespace(channel.name().namespace())
+                    .map(NamespaceFacts::requiresJson)
+                    .orElse(false);
             return page(
-                    channel.shard(),
-                    ReadFoldedRequest.newBuilder()
-                            .setBytesMax(bytesMax)
-                            .setPage(request.toBuilder()
-                                    .setChannel(channel.name().full())
-                                    .setLimit(limit == 0 ? PAGE_DEFAULT : limit))
-                            .build());
+                            channel.shard(),
+                            ReadFoldedRequest.newBuilder()
+                                    .setBytesMax(bytesMax)
+                                    .setPage(request.toBuilder()
+                                            .setChannel(channel.name().full())
+                                            .setLimit(limit == 0 ? PAGE_DEFAULT : limit))
+                                    .build())
+                    .thenApply(page -> page.toBuilder().setJson(json).build());
         });
     }
 

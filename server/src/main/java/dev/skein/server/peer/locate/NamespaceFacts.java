@@ -34,6 +34,10 @@ public record NamespaceFacts(
         placements = List.copyOf(placements);
     }
 
+    public boolean requiresJson() {
+        return payload == PayloadFormat.PAYLOAD_FORMAT_JSON || payload == PayloadFormat.PAYLOAD_FORMAT_JSON_OBJECT;
+    }
+
     /** The refusal of a request that needs {@link #changes}. */
     public Error changesOff() {
         return Errors.of(Reason.REASON_CHANGES_OFF, Checks.text("namespace", name, "one with the option changes"));

@@ -2,7 +2,6 @@ package dev.skein.server.gateway.console.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.skein.core.ChannelName;
 import dev.skein.proto.admin.v1.DeleteMessagesRequest;
 import dev.skein.proto.admin.v1.Permission;
@@ -15,6 +14,7 @@ import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.PublishOutcome;
 import dev.skein.replication.ReplicationException;
+import dev.skein.server.access.PublishPermit;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.messaging.MessagingServices;
 import dev.skein.server.messaging.publish.Publisher;
@@ -44,13 +44,16 @@ final class MessageActions {
 
     /** A retry with the same {@code id} is deduplicated. */
     CompletableFuture<ObjectNode> publish(Arguments arguments, Operator operator) {
+        arguments.allowOnly("channel", "id", "key", "payload", "headers");
         String channel = channel(arguments);
         MessageBody body = body(arguments);
-        SectionView section = section(channel, body);
-        Error denied = operator.denial(caller -> caller.mayPublish(section));
+        PublishPermit permit = PublishPermit.check(operator.caller(), section(channel, body));
         String details = "channel=" + channel + " bytes=" + body.getPayload().size();
         Loop loop = services.loops().here(0);
-        return audited(operator.action("channel.publish", channel, details), denied, () -> publish(section, loop))
+        return audited(
+                        operator.action("channel.publish", channel, details),
+                        permit.denial(),
+                        () -> publish(permit, loop))
                 .thenApply(receipt -> MessageJson.object()
                         .put("serial", receipt.getSerial())
                         .put("duplicate", receipt.getDuplicate()));
@@ -90,9 +93,9 @@ final class MessageActions {
                 action, denied == null ? work : () -> CompletableFuture.failedFuture(new ReplicationException(denied)));
     }
 
-    private CompletableFuture<Receipt> publish(SectionView section, Loop loop) {
+    private CompletableFuture<Receipt> publish(PublishPermit permit, Loop loop) {
         CompletableFuture<Receipt> receipt = new CompletableFuture<>();
-        loop.execute(() -> new Publisher(services.publishing(), loop).publish(section, DEFAULT_TIMEOUT, outcome -> {
+        loop.execute(() -> new Publisher(services.publishing(), loop).publish(permit, DEFAULT_TIMEOUT, outcome -> {
             if (outcome instanceof PublishOutcome.Accepted accepted) {
                 receipt.complete(accepted.receipts().get(0));
             } else if (outcome instanceof PublishOutcome.Refused refused) {
@@ -126,13 +129,7 @@ final class MessageActions {
     }
 
     private static SectionView section(String channel, MessageBody body) {
-        Section section = Section.newBuilder()
-                .addChannels(ChannelMessages.newBuilder().setChannel(channel).addMessages(body))
-                .build();
-        try {
-            return SectionView.of(section.toByteString());
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return SectionView.of(Section.newBuilder()
+                .addChannels(ChannelMessages.newBuilder().setChannel(channel).addMessages(body)));
     }
 }

@@ -1,0 +1,95 @@
+package dev.skein.server.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.Checks;
+import dev.skein.proto.admin.v1.Permission;
+import dev.skein.proto.client.v1.Section;
+import dev.skein.proto.error.v1.Error;
+import dev.skein.proto.error.v1.Reason;
+import dev.skein.proto.replication.v1.PublishSection;
+import dev.skein.wire.Errors;
+import dev.skein.wire.SectionView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The decision on a client's publish, and what is then stored. Every front end gets its permission here, so none can
+ * store a user's message without its author, or with another user's producer.
+ *
+ * @param section what to publish in place of the section that was sent
+ * @param actor the holder of the credential, for the audit log; empty without access control
+ * @param authored whether the node has set the field {@code user}, which then needs no namespace with changes
+ * @param denial null if the publish is allowed
+ */
+public record PublishPermit(SectionView section, String actor, boolean authored, @Nullable Error denial) {
+
+    /**
+     * Checks a section, and counts it towards the quota. Call it on the caller's loop.
+     *
+     * @param caller null without access control
+     */
+    public static PublishPermit check(@Nullable Caller caller, SectionView sent) {
+        if (caller == null) {
+            return new PublishPermit(sent, "", false, null);
+        }
+        PublishPermit asSent = new PublishPermit(sent, caller.holder(), false, caller.mayPublish(sent));
+        if (asSent.denial != null || !caller.rights().sendsAsItself()) {
+            return asSent;
+        }
+        try {
+            boolean authored = caller.rights().needsAuthor(sent);
+            SectionView section = authored ? withAuthor(sent, caller.user()) : sent;
+            return new PublishPermit(withOwner(section, caller.holder()), caller.holder(), authored, null);
+        } catch (InvalidProtocolBufferException malformed) {
+            return asSent.deniedBy(Errors.of(
+                    Reason.REASON_INVALID_ARGUMENT, Checks.text("section", "malformed", "a serialised Section")));
+        }
+    }
+
+    /** For a gateway's section that was checked and counted before the publish hook approved it. */
+    public static PublishPermit afterHook(@Nullable Caller caller, SectionView section, String channel) {
+        return caller == null
+                ? check(null, section)
+                : new PublishPermit(
+                        section,
+                        caller.holder(),
+                        false,
+                        caller.rights().mayContinue(Permission.PERMISSION_PUBLISH, channel));
+    }
+
+    /** Adds the result of a further check. The first denial counts. */
+    public PublishPermit deniedBy(@Nullable Error further) {
+        return denial != null || further == null ? this : new PublishPermit(section, actor, authored, further);
+    }
+
+    /** For the section as a publish hook has rewritten it. */
+    public PublishPermit withSection(SectionView approved) {
+        return new PublishPermit(approved, actor, authored, denial);
+    }
+
+    private static SectionView withAuthor(SectionView sent, String user) throws InvalidProtocolBufferException {
+        Section.Builder section = Section.parseFrom(sent.bytes()).toBuilder();
+        section.getChannelsBuilderList()
+                .forEach(part -> part.getMessagesBuilderList().forEach(message -> message.setUser(user)));
+        return SectionView.of(section);
+    }
+
+    /** The hash includes the producer, because it stays in the log after the user's messages are erased. */
+    private static SectionView withOwner(SectionView sent, String holder) throws InvalidProtocolBufferException {
+        if (sent.producer().isEmpty()) {
+            return sent;
+        }
+        long hash = Hashing.sha256()
+                .newHasher()
+                .putBytes(sent.producer().asReadOnlyByteBuffer())
+                .putString(holder, UTF_8)
+                .hash()
+                .asLong();
+        // Of a field that comes twice the last one counts, so this replaces an owner that the client has set.
+        PublishSection owner =
+                PublishSection.newBuilder().setOwner((hash >>> 1) | 1).build();
+        return SectionView.of(sent.bytes().concat(owner.toByteString()));
+    }
+}

@@ -1,0 +1,40 @@
+package dev.skein.server.gateway.session;
+
+import dev.skein.server.gateway.channel.ChannelRules;
+import dev.skein.server.gateway.channel.EdgeParts;
+import dev.skein.server.gateway.hook.Hook;
+import dev.skein.server.gateway.hook.HookOutcome;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the subscribe hook about reads and read markers outside the session's subscriptions. Used on its loop. */
+record ReadHooks(EdgeParts parts, SessionParts session) {
+
+    /** The channel's subscribe hook, if it applies to this client. */
+    @Nullable
+    Hook of(String channel) {
+        return ChannelRules.of(parts.shards(), channel)
+                .subscribeHook(parts.hooks(), session.credential().caller());
+    }
+
+    boolean mustAsk(String channel) {
+        return of(channel) != null && !session.client().subscriptions().follows(channel);
+    }
+
+    /** Runs {@code approved}, at once if no hook has a say. Otherwise runs {@code refused} and answers the command. */
+    void ask(int commandId, List<String> channels, Runnable approved, Runnable refused) {
+        List<String> hooked = channels.stream().filter(this::mustAsk).toList();
+        if (hooked.isEmpty()) {
+            approved.run();
+            return;
+        }
+        session.client().hooks().read(session.credential().user(), hooked, outcome -> {
+            if (outcome instanceof HookOutcome.Approved) {
+                approved.run();
+            } else {
+                refused.run();
+                session.client().decline(outcome, error -> session.client().refuse(commandId, error));
+            }
+        });
+    }
+}
