@@ -36,7 +36,22 @@ final class Args {
         return value;
     }
 
-    static int utf8Length(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
+    static int utf8Length(String name, String text) {
+        return wellFormed(name, text).getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /** Refuses half a surrogate pair, which the encoder would silently replace by a question mark. */
+    static String wellFormed(String name, String text) {
+        for (int i = 0; i < text.length(); ) {
+            int character = text.codePointAt(i);
+            if (character >= Character.MIN_SURROGATE && character <= Character.MAX_SURROGATE) {
+                throw new IllegalArgumentException(Checks.text(
+                        name,
+                        "half a surrogate pair at index " + i,
+                        "whole characters; split text between code points"));
+            }
+            i += Character.charCount(character);
+        }
+        return text;
     }
 }

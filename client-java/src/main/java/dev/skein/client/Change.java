@@ -14,6 +14,10 @@ import dev.skein.core.Checks;
  */
 public record Change(Kind kind, long target, String reaction, long expectedVersion, boolean moderator, long epoch) {
 
+    public Change {
+        Args.wellFormed("reaction", reaction);
+    }
+
     /** The kinds of change. */
     public enum Kind {
         EDIT,

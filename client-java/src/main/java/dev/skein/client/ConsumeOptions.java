@@ -34,7 +34,7 @@ public final class ConsumeOptions {
 
     /** Names the worker in descriptions of the group; by default, the client's agent and a random suffix. */
     public ConsumeOptions withName(String worker) {
-        int bytes = Args.utf8Length(worker);
+        int bytes = Args.utf8Length("worker", worker);
         Checks.check(bytes <= NAME_BYTES_MAX, "name", bytes + " bytes", "at most " + NAME_BYTES_MAX + " bytes");
         ConsumeOptions copy = copy();
         copy.name = worker;

@@ -4,18 +4,29 @@ import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A message with its changes applied.
  *
- * @param message as it was published, but with the payload of its last edit
+ * @param message as it was published, but with the payload and headers of its last edit
  * @param appends the payloads appended since then, in order
  * @param version the serial of the last edit or append, or else the message's own
  * @param edited when it was last edited
  * @param reactions sorted by name
+ * @param editor the user of the last edit, or of a later append by somebody other than the author. An empty text is a
+ *     service that named no user
+ * @param json whether the namespace requires JSON, so that the payload and each append is a JSON value of its own
  */
 public record FoldedMessage(
-        Message message, List<Payload> appends, long version, Optional<Instant> edited, List<Reaction> reactions) {
+        Message message,
+        List<Payload> appends,
+        long version,
+        Optional<Instant> edited,
+        List<Reaction> reactions,
+        Optional<String> editor,
+        boolean json) {
     /**
      * The users who have added one reaction.
      *
@@ -28,13 +39,25 @@ public record FoldedMessage(
         reactions = List.copyOf(reactions);
     }
 
+    /** A message without an editor, whose parts are plain bytes. */
+    public FoldedMessage(
+            Message message, List<Payload> appends, long version, Optional<Instant> edited, List<Reaction> reactions) {
+        this(message, appends, version, edited, reactions, Optional.empty(), false);
+    }
+
     /** The serial of the original, which changes refer to. */
     public long serial() {
         return message.serial();
     }
 
-    /** The payload and its appends, joined. */
+    /**
+     * The payload and its appends, joined. With {@link #json} the result is JSON too: one string if all parts are
+     * strings, and otherwise an array of the parts.
+     */
     public Payload payload() {
+        if (json && !appends.isEmpty()) {
+            return Payload.of(joinedJson());
+        }
         ByteArrayOutputStream joined = new ByteArrayOutputStream();
         joined.writeBytes(message.payload().toByteArray());
         appends.forEach(append -> joined.writeBytes(append.toByteArray()));
@@ -44,5 +67,16 @@ public record FoldedMessage(
     /** The same read as UTF-8. */
     public String text() {
         return payload().utf8();
+    }
+
+    private String joinedJson() {
+        List<String> parts = Stream.concat(Stream.of(message.payload()), appends.stream())
+                .map(part -> part.utf8().trim())
+                .toList();
+        return parts.stream().allMatch(part -> part.length() >= 2 && part.startsWith("\"") && part.endsWith("\""))
+                ? parts.stream()
+                        .map(part -> part.substring(1, part.length() - 1))
+                        .collect(Collectors.joining("", "\"", "\""))
+                : "[" + String.join(",", parts) + "]";
     }
 }

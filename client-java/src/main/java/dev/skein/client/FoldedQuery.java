@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  */
 public record FoldedQuery(String channel, long before, int limit, String user, OptionalLong localFrom) {
     public FoldedQuery {
+        Args.wellFormed("user", user);
         Checks.check(before >= 0, "before", before, "0 or more");
         Checks.check(limit >= 1 && limit <= HistoryQuery.LIMIT_MAX, "limit", limit, "1 to " + HistoryQuery.LIMIT_MAX);
     }

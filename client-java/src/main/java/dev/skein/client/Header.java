@@ -12,7 +12,7 @@ import dev.skein.core.Limits;
 public record Header(String key, Payload value) {
 
     public Header {
-        boolean valid = !key.isEmpty() && Args.utf8Length(key) <= Limits.HEADER_KEY_BYTES_MAX;
+        boolean valid = !key.isEmpty() && Args.utf8Length("header", key) <= Limits.HEADER_KEY_BYTES_MAX;
         Checks.check(valid, "header", "\"" + key + "\"", "1 to " + Limits.HEADER_KEY_BYTES_MAX + " bytes of UTF-8");
     }
 

@@ -36,6 +36,7 @@ public record OutgoingMessage(
         timeToLive.ifPresent(
                 ttl -> Checks.check(ttl.compareTo(Duration.ofMillis(1)) >= 0, "timeToLive", ttl, "at least 1 ms"));
         key.ifPresent(OutgoingMessage::checkKey);
+        user.ifPresent(author -> Args.wellFormed("user", author));
     }
 
     /** A message without a change or a user. */
@@ -108,7 +109,7 @@ public record OutgoingMessage(
 
     /** In this user's name. A user's own token needs none. */
     public OutgoingMessage withUser(String author) {
-        int bytes = Args.utf8Length(author);
+        int bytes = Args.utf8Length("user", author);
         Checks.check(
                 bytes >= 1 && bytes <= Limits.AUTHOR_BYTES_MAX,
                 "user",
@@ -118,12 +119,12 @@ public record OutgoingMessage(
     }
 
     private static void checkKey(String key) {
-        boolean valid = !key.isEmpty() && Args.utf8Length(key) <= Limits.MESSAGE_KEY_BYTES_MAX;
+        boolean valid = !key.isEmpty() && Args.utf8Length("key", key) <= Limits.MESSAGE_KEY_BYTES_MAX;
         Checks.check(valid, "key", "\"" + key + "\"", "1 to " + Limits.MESSAGE_KEY_BYTES_MAX + " bytes of UTF-8");
     }
 
     private static void checkId(String id) {
-        boolean valid = !id.isEmpty() && Args.utf8Length(id) <= Limits.MESSAGE_ID_BYTES_MAX;
+        boolean valid = !id.isEmpty() && Args.utf8Length("messageId", id) <= Limits.MESSAGE_ID_BYTES_MAX;
         Checks.check(valid, "messageId", "\"" + id + "\"", "1 to " + Limits.MESSAGE_ID_BYTES_MAX + " bytes of UTF-8");
     }
 }

@@ -32,9 +32,11 @@ public final class Payload {
         return copy.length == 0 ? EMPTY : new Payload(copy);
     }
 
-    /** The text in UTF-8. */
+    /** The text in UTF-8. Half a surrogate pair is refused with an {@link IllegalArgumentException}. */
     public static Payload of(String text) {
-        return text.isEmpty() ? EMPTY : new Payload(text.getBytes(StandardCharsets.UTF_8));
+        return text.isEmpty()
+                ? EMPTY
+                : new Payload(Args.wellFormed("text", text).getBytes(StandardCharsets.UTF_8));
     }
 
     /** How many bytes. */

@@ -1,5 +1,6 @@
 package dev.skein.cli.output;
 
+import dev.skein.client.Author;
 import dev.skein.client.CaughtUp;
 import dev.skein.client.Change;
 import dev.skein.client.Delivery;
@@ -161,12 +162,19 @@ public final class MessageFormat {
                     folded.version(),
                     "edited",
                     folded.edited().map(Instant::toString).orElse(null),
+                    "editor",
+                    folded.editor().orElse(null),
                     "reactions",
                     reactions));
             output.print(json, "");
             return;
         }
         printMessage(output, "", whole);
+        String author = message.author().map(Author::user).orElse("");
+        folded.editor()
+                .filter(editor -> !raw && !editor.equals(author))
+                .ifPresent(editor ->
+                        output.line("   edited by: " + (editor.isEmpty() ? "(a service)" : Printable.escape(editor))));
         if (!raw && !reactions.isEmpty()) {
             output.line("   reactions: " + Printable.escape(reactions.toString()));
         }

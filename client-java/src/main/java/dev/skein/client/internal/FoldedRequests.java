@@ -71,7 +71,9 @@ record FoldedRequests(Requests requests, Duration timeout) {
                         folded.getReactionsList().stream()
                                 .map(total -> new FoldedMessage.Reaction(
                                         total.getReaction(), total.getCount(), total.getOwn()))
-                                .toList()))
+                                .toList(),
+                        folded.hasEditor() ? Optional.of(folded.getEditor()) : Optional.empty(),
+                        response.getJson()))
                 .toList();
         return new FoldedPage(
                 messages,

@@ -31,9 +31,10 @@ record ChangeSteps(Nodes nodes, Model model, MessageSteps messages) {
         List<Fold.Line> lines = fold.lines();
         Fold.Line line = lines.get(Math.max(0, lines.size() - 1 - step.ago()));
         Item target = Objects.requireNonNull(fold.channel().readable().get(line.serial()));
-        Change change = changeOf(step.kind(), line);
+        boolean moderates = step.kind() == Change.Kind.EDIT && !step.user().equals(target.user());
+        Change change = moderates ? changeOf(step.kind(), line).asModerator() : changeOf(step.kind(), line);
         boolean revises = step.kind() == Change.Kind.EDIT || step.kind() == Change.Kind.APPEND;
-        String user = revises || step.kind() == Change.Kind.DELETE ? target.user() : step.user();
+        String user = (revises && !moderates) || step.kind() == Change.Kind.DELETE ? target.user() : step.user();
         // If a time to live and the age pass together, it is open whether the change's dead letter stays.
         Item item = messages.changeItem(user, change, step.poison() && revises && target.expiryHour() == Item.NEVER);
         Receipt receipt = messages.send(step.via(), step.channel(), item);
@@ -55,10 +56,10 @@ record ChangeSteps(Nodes nodes, Model model, MessageSteps messages) {
         Disks.check(nodes, model);
     }
 
-    /** The server announces the deletions in an order of its own. */
+    /** The server announces the deletions in an order of its own. A moderator's edits stay. */
     private void follow(String channel, String user) {
         List<Model.Placed> erased = model.readable(channel).stream()
-                .filter(each -> each.item().user().equals(user))
+                .filter(each -> each.item().user().equals(user) && !each.item().isByModerator())
                 .toList();
         if (erased.isEmpty()) {
             return;

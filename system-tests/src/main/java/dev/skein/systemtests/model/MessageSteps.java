@@ -69,9 +69,7 @@ final class MessageSteps {
     void republish(Operation.Republish step) {
         Map.Entry<Long, Item> last = model.channel(step.channel()).assigned().lastEntry();
         // The changes that erase a user have no id.
-        if (last != null
-                && !last.getValue().change().map(Change::moderator).orElse(false)
-                && last.getValue().hour() == model.hour()) {
+        if (last != null && !last.getValue().isByModerator() && last.getValue().hour() == model.hour()) {
             Receipt receipt = send(step.via(), step.channel(), last.getValue());
             expect(
                     receipt.duplicate() && receipt.serial() == last.getKey(),

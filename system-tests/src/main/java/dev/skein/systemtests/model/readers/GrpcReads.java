@@ -2,6 +2,7 @@ package dev.skein.systemtests.model.readers;
 
 import static dev.skein.systemtests.model.nodes.Calls.await;
 
+import dev.skein.client.Author;
 import dev.skein.client.FoldedMessage;
 import dev.skein.client.FoldedPage;
 import dev.skein.client.FoldedQuery;
@@ -94,7 +95,9 @@ final class GrpcReads {
                                     each.reactions().stream()
                                             .mapToLong(FoldedMessage.Reaction::count)
                                             .sum(),
-                                    each.reactions().stream().anyMatch(FoldedMessage.Reaction::own)))
+                                    each.reactions().stream().anyMatch(FoldedMessage.Reaction::own),
+                                    each.message().author().map(Author::user).orElse(""),
+                                    each.editor()))
                             .toList());
             next = page.older();
         }

@@ -4,6 +4,7 @@ import dev.skein.client.Change;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** What one user sees of a channel's readable messages once their changes are applied. There is one reaction. */
@@ -12,7 +13,14 @@ public record Fold(ChannelModel channel, String user) {
     public static final String REACTION = "+1";
 
     /** A message in its present state. */
-    public record Line(long serial, long version, String text, long reactions, boolean own) {}
+    public record Line(
+            long serial,
+            long version,
+            String text,
+            long reactions,
+            boolean own,
+            String author,
+            Optional<String> editor) {}
 
     public List<Line> lines() {
         return channel.readable().entrySet().stream()
@@ -38,6 +46,7 @@ public record Fold(ChannelModel channel, String user) {
     private Line line(long serial, Item original) {
         String text = original.payload();
         long version = serial;
+        Optional<String> editor = Optional.empty();
         Set<String> reacted = new HashSet<>();
         for (Map.Entry<Long, Item> each : channel.readable().entrySet()) {
             Item item = each.getValue();
@@ -47,12 +56,13 @@ public record Fold(ChannelModel channel, String user) {
             if (item.hasPayload()) {
                 text = (item.is(Change.Kind.APPEND) ? text : "") + item.payload();
                 version = each.getKey();
+                editor = item.is(Change.Kind.EDIT) ? Optional.of(item.user()) : editor;
             } else if (item.is(Change.Kind.REACT)) {
                 reacted.add(item.user());
             } else if (item.is(Change.Kind.UNREACT)) {
                 reacted.remove(item.user());
             }
         }
-        return new Line(serial, version, text, reacted.size(), reacted.contains(user));
+        return new Line(serial, version, text, reacted.size(), reacted.contains(user), original.user(), editor);
     }
 }
