@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -95,7 +96,9 @@ public final class PublishCommand implements Callable<Integer> {
         // Validates the options before the input is awaited.
         OutgoingMessage template = template();
         try (SkeinClient client = cluster.connect()) {
-            PublishBatcher batcher = new PublishBatcher(atomic, batch -> send(client, output, batch));
+            Consumer<List<OutgoingMessage>> send = batch -> send(client, output, batch);
+            PublishBatcher batcher =
+                    new PublishBatcher(atomic, file == null && texts.isEmpty() ? new LineBatches(send) : send);
             if (file != null) {
                 batcher.add(withPayload(template, readFile(file)));
             } else if (texts.isEmpty()) {
@@ -129,8 +132,12 @@ public final class PublishCommand implements Callable<Integer> {
     private void addLines(PublishBatcher batcher, OutgoingMessage template) throws IOException {
         LineReader lines = new LineReader(System.in, Limits.MESSAGE_BYTES_CEILING);
         for (byte[] line = lines.next(); line != null; line = lines.next()) {
+            OutgoingMessage message = withPayload(template, line);
+            if (messageId != null && lines.number() > 1 && LineBatches.isBlank(message)) {
+                continue;
+            }
             checkMessageId(lines.number());
-            batcher.add(withPayload(template, line));
+            batcher.add(message);
             if (!atomic && messageId == null && !lines.hasBufferedLine()) {
                 batcher.flush();
             }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.skein.cli.SkeinCli;
+import dev.skein.client.Change;
 import dev.skein.client.HistoryQuery;
 import dev.skein.client.Message;
 import dev.skein.client.OutgoingMessage;
@@ -73,6 +74,42 @@ class CommandLineSystemTest {
         assertArrayEquals(
                 new byte[] {'a', -1, 0}, stored("lines").get(0).payload().toByteArray());
         assertEquals(8_000, stored("lines").get(130).payload().size());
+    }
+
+    @Test
+    void blankLinesAreSkippedWhereJsonIsRequiredAndARefusalNamesItsLine() throws Exception {
+        assertEquals(
+                0,
+                embedded("namespaces create json --shards 1 --payload JSON".split(" "))
+                        .exitCode());
+        Files.writeString(directory.resolve("good"), "1\r\n \r\n2\r\n\r\n");
+        Files.writeString(directory.resolve("bad"), "1\n\n".repeat(600) + "{oops\n");
+
+        Result result =
+                shell("skein publish json:good < good && skein publish blank < good && skein publish json:bad < bad");
+
+        assertEquals(
+                List.of("1", "2"),
+                stored("json:good").stream().map(Message::text).toList());
+        assertEquals(4, stored("blank").size());
+        assertEquals(1, result.exitCode());
+        assertTrue(result.err().contains("line 1201: payload: invalid JSON at column"), result::err);
+    }
+
+    @Test
+    void foldedAppendsAreJsonWhereJsonIsRequired() {
+        assertEquals(
+                0,
+                embedded("namespaces create bot --shards 1 --payload JSON --changes".split(" "))
+                        .exitCode());
+        client.publish("bot:a", OutgoingMessage.of("\"Try\"")).join();
+        client.publish("bot:a", OutgoingMessage.of(" \" this\"\n").withChange(Change.append(1)))
+                .join();
+        assertTrue(embedded("history", "bot:a", "--folded").out().contains("\"Try this\""));
+
+        client.publish("bot:a", OutgoingMessage.of("{}").withChange(Change.append(1)))
+                .join();
+        assertTrue(embedded("history", "bot:a", "--folded").out().contains("[\"Try\",\" this\",{}]"));
     }
 
     @Test
