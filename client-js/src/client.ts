@@ -51,6 +51,8 @@ export class Skein {
     const isSubscribed = (channel: string) => this.#subscriptions.get(channel)?.live === true;
     this.#outbox = new Outbox(options, (channel) => this.#sender(channel), isSubscribed);
     this.#router = new Router(options, {
+      dialing: (subject) => this.#outbox.presume(subject),
+      admit: (identity) => this.#outbox.admit(identity),
       changed: (error) => this.#changed(error),
       refused: (error) => this.#end(error),
     });

@@ -22,6 +22,8 @@ export class Connection {
   readonly subscribes = new Semaphore(SUBSCRIBES_MAX);
   /** Why it has closed. */
   error?: SkeinError;
+  /** Who the gateway has admitted, if it tells. */
+  user?: string;
   readonly #calls = new Semaphore(CALLS_MAX);
 
   constructor(
@@ -37,6 +39,7 @@ export class Connection {
     });
     // The SDK drops a publication's time and key. This replaces a private method, so its version is pinned.
     Object.assign(this.sdk, { _getPublicationContext: (_channel: string, publication: unknown) => publication });
+    this.#readUser();
     this.heartbeat = new Heartbeat(timing, () => this.#ping(), () => listener.silent(this));
     this.sdk.on('error', ({ type, error }) => {
       if (type === 'connect' || type === 'transport') {
@@ -81,6 +84,16 @@ export class Connection {
       setTimeout(() => this.sdk.disconnect());
       this.listener.closed(this, error);
     }
+  }
+
+  /** The SDK drops this field of the connect result, and a request for it would delay each failover. */
+  #readUser(): void {
+    const sdk = this.sdk as unknown as { _connectResponse(result: { skein?: { user?: string } }): void };
+    const proceed = sdk._connectResponse.bind(sdk);
+    sdk._connectResponse = (result) => {
+      this.user = result.skein && (result.skein.user ?? '');
+      proceed(result);
+    };
   }
 
   /** A gateway of an earlier release refuses the method, which is a response too. */

@@ -16,6 +16,8 @@ export const ErrorCode = {
   notAuthor: 193,
   versionConflict: 194,
   tooManyChanges: 195,
+  /** Also when the user has changed. */
+  invalidToken: 3500,
 } as const;
 
 /** A refusal by the gateway or a hook, or a failure in the client. */

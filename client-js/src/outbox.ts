@@ -1,5 +1,6 @@
 import type { Change } from './changes.js';
 import { check, ErrorCode, SkeinError } from './errors.js';
+import { type Identity, UserBinding } from './identity.js';
 import { type Entry, Lane, type LaneOwner, type StoredMessage } from './lane.js';
 import type { Receipt } from './messages.js';
 
@@ -10,6 +11,8 @@ const LANES_KEPT = 2_048;
 const TIMEOUT_MS_MAX = 86_400_000;
 
 export interface OutboxOptions {
+  /** The user's name in the token or from the connect hook. Any other closes the client. By default, the first one. */
+  user?: string;
   /**
    * Keeps unanswered messages across a page reload. Pass `sessionStorage`, which no other tab writes, and the name of
    * the signed-in user, so that the next one does not send them.
@@ -27,17 +30,20 @@ export interface PendingMessage {
   receipt: Promise<Receipt>;
 }
 
-/** The unanswered messages of all channels, and their stored copy. */
+/** The unanswered messages of all channels, the user who wrote them, and their stored copy. */
 export class Outbox implements LaneOwner {
   readonly #lanes = new Map<string, Lane>();
   readonly #timeoutMs: number;
   readonly #storage;
+  readonly #label: string;
   readonly #key: string;
+  readonly #userKey: string;
+  readonly #binding: UserBinding;
   readonly #page: Partial<EventTarget> = globalThis;
   readonly #hidden = () => this.#lanes.forEach((lane) => lane.doubtIfShared());
 
   constructor(
-    { outbox, publishTimeoutMs = 300_000 }: OutboxOptions,
+    { user, outbox, publishTimeoutMs = 300_000 }: OutboxOptions,
     readonly sender: LaneOwner['sender'],
     readonly isSubscribed: LaneOwner['isSubscribed'],
   ) {
@@ -46,7 +52,10 @@ export class Outbox implements LaneOwner {
     check(!outbox || typeof outbox.user === 'string', 'outbox.user', outbox?.user, 'the name of the signed-in user');
     this.#timeoutMs = publishTimeoutMs;
     this.#storage = outbox?.storage;
-    this.#key = `skein.outbox.1:${outbox?.user ?? ''}`;
+    this.#label = outbox?.user ?? '';
+    this.#key = `skein.outbox.1:${this.#label}`;
+    this.#userKey = `skein.outbox.user.1:${this.#label}`;
+    this.#binding = new UserBinding(user);
   }
 
   get shared(): boolean {
@@ -56,7 +65,27 @@ export class Outbox implements LaneOwner {
   /** Takes over what an earlier page has left. */
   restore(): void {
     this.#page.addEventListener?.('pagehide', this.#hidden);
-    parse(this.#storage?.getItem(this.#key) ?? '[]').forEach((message) => this.#lane(message.channel).restore(message));
+    const messages = parse(this.#storage?.getItem(this.#key) ?? '[]');
+    const hasMessages = messages.some(({ deadlineMs }) => deadlineMs > Date.now());
+    this.#binding.restore(this.#storage?.getItem(this.#userKey) ?? '{}', this.#label, hasMessages);
+    messages.forEach((message) => this.#lane(message.channel).restore(message));
+  }
+
+  presume(subject: string | undefined): void {
+    if (!this.#binding.identity) {
+      this.#binding.presume(subject);
+      this.save();
+    }
+  }
+
+  /** Returns the refusal if the messages must not be sent on a connection of this user. */
+  admit(identity: Identity): SkeinError | undefined {
+    const before = JSON.stringify(this.#binding.identity);
+    const refusal = this.#binding.admit(identity);
+    if (JSON.stringify(this.#binding.identity) !== before) {
+      this.save();
+    }
+    return refusal;
   }
 
   add(channel: string, data: unknown, change?: Change): Promise<Receipt> {
@@ -89,19 +118,27 @@ export class Outbox implements LaneOwner {
     this.#lanes.forEach((lane) => lane.resume());
   }
 
-  save(): void {
+  save(entries?: Entry[]): void {
     try {
-      this.#storage?.setItem(this.#key, JSON.stringify(this.#entries().map(({ message }) => message)));
+      this.#storage?.setItem(this.#userKey, JSON.stringify(this.#binding.identity ?? {}));
+      this.#storage?.setItem(this.#key, JSON.stringify((entries ?? this.#entries()).map(({ message }) => message)));
     } catch {
       // The storage is full. An outdated copy could send a message again that was reported as failed.
       this.#storage?.removeItem(this.#key);
     }
   }
 
+  /** After a refused token, the stored messages wait for their user to sign in again. */
   close(error: SkeinError): void {
+    const kept = this.#entries().filter(({ restored = false }) => restored || !this.#binding.inherited);
     this.#lanes.forEach((lane) => lane.close(error));
     this.#page.removeEventListener?.('pagehide', this.#hidden);
-    this.#storage?.removeItem(this.#key);
+    if (error.code === ErrorCode.invalidToken) {
+      this.save(kept);
+    } else {
+      this.#storage?.removeItem(this.#key);
+      this.#storage?.removeItem(this.#userKey);
+    }
   }
 
   #entries(): Entry[] {

@@ -3,6 +3,7 @@ import { backoffMs, fetchToken, Timer } from './async.js';
 import { Connection, type ConnectionListener } from './connection.js';
 import { dial } from './dial.js';
 import { check, ErrorCode, SkeinError, toError } from './errors.js';
+import { type Identity, subjectOf } from './identity.js';
 import { type Candidate, type GatewayList, type Probe, Regions } from './regions.js';
 
 const RECONNECT_MS_MAX = 10_000;
@@ -30,6 +31,10 @@ export interface RouterOptions {
 }
 
 export interface RouterListener {
+  /** It is about to connect with a token of this subject. */
+  dialing(subject: string | undefined): void;
+  /** Asked before anything is sent on a new connection. An error refuses it for good. */
+  admit(identity: Identity): SkeinError | undefined;
   /** The connection or its region has changed. */
   changed(error?: SkeinError): void;
   /** Connecting again would not help. */
@@ -136,12 +141,21 @@ export class Router implements ConnectionListener {
     const sdk = { token: present, getToken: present === '' ? null : getToken, websocket };
     const timing = { idleMs: this.#heartbeatMs, patienceMs: () => this.#patienceMs() };
     const open = (url: string) => new Connection(url, sdk, timing, this);
+    const subject = subjectOf(present);
+    this.#closing.signal.throwIfAborted();
+    this.listener.dialing(subject);
     const next = await dial(candidates, open, this.#closing.signal);
     if (next.error) {
       throw next.error;
     }
     if (this.#closing.signal.aborted || !isStillWanted()) {
       next.close();
+      return;
+    }
+    const refusal = this.listener.admit({ user: next.user, subject });
+    if (refusal) {
+      next.close();
+      this.listener.refused(refusal);
       return;
     }
     const previous = this.connection;

@@ -136,6 +136,27 @@ test('an expired token is replaced, and a revoked one closes the client', async 
   await assert.rejects(eve.publish('eve', 2), { name: 'SkeinError', outcomeUnknown: false });
 });
 
+test('another user is refused at a refresh and a page load, and the outbox waits for its writer', async (t) => {
+  const items = new Map();
+  const storage = {
+    getItem: (name) => items.get(name) ?? null,
+    setItem: (name, value) => items.set(name, value),
+    removeItem: (name) => items.delete(name),
+  };
+  const [outbox, channel] = [{ storage, user: 'account-7' }, 'drafts'];
+  const users = ['fay'];
+  const token = () => signer.connectionToken({ user: users.pop() ?? 'gus', ttlSeconds: 3, allow });
+  const fay = connect(t, 'fay', { outbox, token });
+  // A message waits for its channel's subscription, and this one never starts.
+  fay.subscribe(channel, { onMessage: assert.fail, token: () => Promise.reject(new Error('unavailable')) });
+  await assert.rejects(fay.publish(channel, 'draft'), { code: 3_500 });
+  await assert.rejects(connect(t, 'gus', { outbox }).pending()[0].receipt, /user: gus \(expected: fay\)/);
+  await connect(t, 'fay', { outbox }).pending()[0].receipt;
+
+  const { messages } = await api.history(channel);
+  assert.deepEqual(messages.map(({ author, data }) => [author.user, data]), [['fay', 'draft']]);
+});
+
 test('bad input is refused clearly', async (t) => {
   const ann = connect(t, 'ann');
   await assert.rejects(ann.publish('hall', undefined), /data: undefined \(expected: a JSON value\)/);
