@@ -23,6 +23,7 @@ import dev.skein.server.cluster.health.Readiness;
 import dev.skein.server.cluster.health.RolloutChecks;
 import dev.skein.server.cluster.health.Shedder;
 import dev.skein.server.cluster.status.ClusterView;
+import dev.skein.server.config.AdvertisedUrl;
 import dev.skein.server.config.AccessConfig;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.config.NodeEntry;
@@ -253,7 +254,8 @@ public final class SkeinServer implements AutoCloseable {
                     config.node().edge().map(edge -> openEdge(edge, listen.apply(edge.listen()), view, audit, time));
             config.node()
                     .edge()
-                    .flatMap(EdgeConfig::advertised)
+                    .flatMap(EdgeConfig::advertisedUrl)
+                    .map(AdvertisedUrl::address)
                     .or(() -> edgeAddress)
                     .ifPresent(facts::edgeAt);
             router.start();

@@ -30,6 +30,7 @@ final class RecordChecks {
     private static final long INCARNATION_AHEAD_MS_MAX = Duration.ofDays(366).toMillis();
 
     private static final Pattern ADDRESS = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[A-Za-z0-9._-]+):[0-9]{1,5}");
+    private static final Pattern PATH = Pattern.compile("(/[\\w.~/-]{1,300})?");
 
     private RecordChecks() {}
 
@@ -47,6 +48,7 @@ final class RecordChecks {
                 && isAddress(record.getPeerAddress())
                 && isAddress(record.getClientAddress())
                 && (record.getEdgeAddress().isEmpty() || isAddress(record.getEdgeAddress()))
+                && PATH.matcher(record.getEdgePath()).matches()
                 && record.getLoadPercent() >= 0
                 && record.getLoadPercent() <= 100
                 && record.getSessions() >= 0

@@ -106,6 +106,7 @@ final class SelfRecord {
                 .setLeft(left)
                 .setEdgeAddress(facts.getEdgeAddress())
                 .setEdgeListed(facts.getEdgeListed())
+                .setEdgePath(facts.getEdgePath())
                 .addAllShardsLed(facts.getShardsLedList())
                 .addAllSuspects(suspects)
                 .build();

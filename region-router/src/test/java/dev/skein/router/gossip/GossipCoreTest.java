@@ -68,6 +68,7 @@ class GossipCoreTest {
                 good.toBuilder().setRegion("x".repeat(1_000)).build(),
                 good.toBuilder().setPeerAddress("nowhere").build(),
                 good.toBuilder().setClientAddress("host:99999").build(),
+                good.toBuilder().setEdgePath("@other.example").build(),
                 good.toBuilder().setLoadPercent(101).build(),
                 good.toBuilder().addSuspects("").build(),
                 good.toBuilder().setQuarantined("x".repeat(600_000)).build());

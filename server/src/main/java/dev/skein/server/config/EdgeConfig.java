@@ -47,6 +47,15 @@ public record EdgeConfig(
         return new EdgeConfig(address, origins, tls, proxied, advertised, hooks, hosts, subscriptionsMax);
     }
 
+    public Optional<AdvertisedUrl> advertisedUrl() {
+        return advertised.flatMap(AdvertisedUrl::parse);
+    }
+
+    /** The advertised path prefix; empty if there is none. */
+    public String pathPrefix() {
+        return advertisedUrl().map(AdvertisedUrl::path).orElse("");
+    }
+
     /** Whether others than processes of this machine may reach the port. */
     public boolean isReachable() {
         return proxied || !Loopback.isLoopback(Address.host(listen));

@@ -236,10 +236,12 @@ final class Options {
             .help("The gateway for browsers and phones.")
             .unset("{}   The gateway for browsers and phones; unset: none.");
     static final Option<String> LISTEN = EDGE.text("listen", LISTEN_ADDRESS).required().help("Where it listens.");
-    static final Option<String> EDGE_ADVERTISED = EDGE.text("advertised", ADDRESS).byDefault("`listen`")
+    static final Option<String> EDGE_ADVERTISED = EDGE
+            .text("advertised", ValueType.text(text -> AdvertisedUrl.parse(text).isPresent(), AdvertisedUrl.EXPECTED))
+            .byDefault("`listen`")
             .help("Where browsers reach it, as reported by status, the console and `skein.gateways`.")
             .details("Nodes behind one load balancer give its address. Without it, clients are told only of a gateway"
-                    + " on loopback.");
+                    + " on loopback. The gateway serves all routes but the console with and without the URL's path.");
     static final Option<Long> EDGE_SUBSCRIPTIONS_MAX = EDGE
             .number("subscriptionsMax", EdgeConfig.SUBSCRIPTIONS_DEFAULT, 1, 10_000)
             .help("Subscriptions of one connection; more get error 106. Higher: one client can use more memory.");

@@ -70,6 +70,8 @@ public final class EdgePort implements AutoCloseable {
         ByteBudget bodies = new ByteBudget(EdgeLimits.API_BUFFER_BYTES_MAX);
         Origins allowed = new Origins(config.origins());
         Hosts hosts = new Hosts(config.hosts());
+        Optional<PathPrefix> prefix =
+                Optional.of(config.pathPrefix()).filter(path -> !path.isEmpty()).map(PathPrefix::new);
         Optional<ConsolePages> pages = console.map(shown -> new ConsolePages(shown, parts.access()));
         Entrance entrance = new Entrance(parts.loops(), Iterables.size(connections));
         ServerBootstrap bootstrap = new ServerBootstrap()
@@ -94,6 +96,7 @@ public final class EdgePort implements AutoCloseable {
                                 .addLast("limit", new BodyLimit(api, bodies))
                                 .addLast("body", new HttpObjectAggregator(EdgeLimits.API_BODY_BYTES_MAX))
                                 .addLast("edge", new EdgeHttp(sessions, api, allowed, hosts, pages, readiness));
+                        prefix.ifPresent(present -> connection.pipeline().addAfter("http", "prefix", present));
                     }
                 });
         EdgeSockets.use(bootstrap, EdgeLimits.UNACKNOWLEDGED_MILLIS_MAX);

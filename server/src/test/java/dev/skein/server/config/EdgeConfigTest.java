@@ -74,6 +74,33 @@ class EdgeConfigTest {
         assertTrue(told.contains(field), told);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "a.example:7203, a.example:7203, ''",
+        "a.example:443/chat, a.example:443, /chat",
+        "https://a.example/, a.example:443, ''",
+        "https://a.example:8443/eu/v1.2/, a.example:8443, /eu/v1.2",
+        "http://[::1]/chat, [::1]:80, /chat"
+    })
+    void anAddressOrAUrlIsAdvertised(String text, String address, String path) {
+        assertEquals(
+                Optional.of(new AdvertisedUrl(address, path)),
+                advertising(text).node().edge().flatMap(EdgeConfig::advertisedUrl));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"a", "a/b", "a:0", "wss://a", "https://u@a", "https://a/b?c", "https://a/..", "http://a//b"})
+    void aUrlThatClientsCannotUseIsRefused(String text) {
+        String told =
+                assertThrows(ConfigException.class, () -> advertising(text)).getMessage();
+        assertTrue(told.contains("node.edge.advertised"), told);
+    }
+
+    private static SkeinConfig advertising(String text) {
+        return read("  edge: {listen: '127.0.0.1:0', advertised: '" + text + "'}\n");
+    }
+
     private static SkeinConfig read(String nodeOptions) {
         return SkeinConfig.parse(ConfigText.GOOD + nodeOptions, "test.yaml");
     }

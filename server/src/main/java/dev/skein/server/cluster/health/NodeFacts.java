@@ -23,6 +23,7 @@ public final class NodeFacts implements Supplier<MemberRecord> {
     private final NodeEntry self;
     private final boolean gateway;
     private final boolean edgeListed;
+    private final String edgePath;
     private final int sessionsMax;
     private final int takesPerSecond;
     private final Replication replication;
@@ -42,6 +43,8 @@ public final class NodeFacts implements Supplier<MemberRecord> {
         this.gateway = context.config().node().isGateway();
         this.edgeListed =
                 context.config().node().edge().filter(EdgeConfig::isListed).isPresent();
+        this.edgePath =
+                context.config().node().edge().map(EdgeConfig::pathPrefix).orElse("");
         this.sessionsMax = context.config().node().sessionsMax();
         this.takesPerSecond = context.config().node().shedding().takesPerSecond();
         this.replication = replication;
@@ -117,7 +120,8 @@ public final class NodeFacts implements Supplier<MemberRecord> {
                 .setScrub(replication.scrubbed().text())
                 .setSessions(count)
                 .setEdgeAddress(edgeAddress)
-                .setEdgeListed(edgeListed)
+                .setEdgeListed(edgeListed && edgePath.isEmpty())
+                .setEdgePath(edgePath)
                 .setSessionsMax(sessionsMax)
                 .setTakesPerSecond(takesPerSecond)
                 .setShedding(shedding)

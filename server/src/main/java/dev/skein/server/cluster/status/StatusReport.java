@@ -92,7 +92,7 @@ final class StatusReport {
                 .setIncarnation(record.getIncarnation())
                 .setScrub(record.getScrub())
                 .setGateway(record.getGateway())
-                .setEdge(record.getEdgeAddress());
+                .setEdge(record.getEdgeAddress() + record.getEdgePath());
         if (snapshot.isGone(record.getNode())) {
             // Its last heartbeat describes a process that no longer runs.
             return;

@@ -87,8 +87,10 @@ public final class RouterNeighbours implements Neighbours {
             Map<String, String> edges = members.stream()
                     .map(RouterNode.MemberView::record)
                     .filter(record ->
-                            record.getEdgeListed() && !record.getEdgeAddress().isEmpty())
-                    .collect(Collectors.toUnmodifiableMap(MemberRecord::getNode, MemberRecord::getEdgeAddress));
+                            record.getEdgeListed() || !record.getEdgePath().isEmpty())
+                    .filter(record -> !record.getEdgeAddress().isEmpty())
+                    .collect(Collectors.toUnmodifiableMap(
+                            MemberRecord::getNode, record -> record.getEdgeAddress() + record.getEdgePath()));
             present = new Doubts(nodes, gateways, edges, now, false);
             doubts = present;
         }
