@@ -11,6 +11,8 @@ cluster:
   #                  that joins later has 0, and needs `skein regions add` first.
   #   namespace:     the Kubernetes namespace of its release. Default: that of this release.
   #   clusterDomain: the DNS domain of its Kubernetes cluster. Default: cluster.local.
+  #   publicUrl:     where browsers reach this region and no other, such as https://eu.chat.example.com or
+  #                  https://eu.example.com/realtime. Default: browsers are told no address of the region.
   regions:
     - {name: us, founders: 3}
     - {name: eu, founders: 3}
@@ -51,6 +53,16 @@ edge:
   # A Secret of the type kubernetes.io/tls. Empty: plain HTTP, for an Ingress that terminates TLS.
   tlsSecret: ""
   service: {type: ClusterIP, annotations: {}}
+  # An Ingress for the region's publicUrl. It routes only what browsers need, and never the console.
+  ingress:
+    enabled: false
+    # Default: the cluster's.
+    className: ""
+    annotations: {}
+    # A Secret of the type kubernetes.io/tls for the URL's host. Empty: the controller chooses the certificate.
+    tlsSecret: ""
+    # Also routes /api, for backends outside the Kubernetes cluster.
+    api: false
 
 storage:
   # Raise it at any time; the TLS Secret needs the new pods' certificates. Lowering it is refused until you have run
@@ -107,7 +119,7 @@ gateways:
     # cpu: the share of the CPU request. It needs only metrics-server.
     metric: utilization
     targetPercent: 60
-  # Gateways advertise their IP address with dashes in this domain, so that one wildcard certificate covers them all.
+  # gRPC clients get a gateway's IP address with dashes in this domain, so that one wildcard certificate covers all.
   # Default: NAMESPACE.pod.CLUSTER_DOMAIN.
   domain: ""
   # A gateway measures its CPU use against the limit.

@@ -53,7 +53,10 @@ access: {{ toJson $access }}
 {{- if .Values.edge.enabled }}
 edge:
   listen: ${LISTEN_HOST}:7203
-  advertised: ${POD_HOST}:7203
+  {{- $public := (include "skein.region" . | fromYaml).publicUrl }}
+  {{- if and $public (eq .role (include "skein.clientRole" .)) }}
+  advertised: {{ $public | quote }}
+  {{- end }}
   origins: {{ toJson .Values.edge.origins }}
   {{- if .Values.edge.tlsSecret }}
   tls: {certificate: /etc/skein/edge/tls.crt, key: /etc/skein/edge/tls.key}

@@ -27,6 +27,7 @@
   {{- fail (printf "cluster.name and region: %s (expected: at most 38 characters)" (include "skein.name" .)) }}
 {{- end -}}
 {{ toYaml (dict "namespace" $namespace "clusterDomain" ($own.clusterDomain | default "cluster.local")) }}
+publicUrl: {{ $own.publicUrl | default "" | quote }}
 {{- end }}
 
 {{/* The domain of this region's Services. */}}

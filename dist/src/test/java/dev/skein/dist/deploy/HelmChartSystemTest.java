@@ -21,6 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag(Host.TOOLS)
 class HelmChartSystemTest {
 
+    private static final String URL = "https://us.example:8443/live/";
+    private static final String PUBLIC = "cluster: {regions: [{name: us, founders: 3, publicUrl: '" + URL + "'}]}\n";
+
     private Host host;
 
     @BeforeEach
@@ -81,6 +84,35 @@ class HelmChartSystemTest {
     }
 
     @Test
+    void browsersAreToldOnlyThePublicUrlByThePodsBehindIt() throws IOException {
+        Release unset = Release.render(host, "us", "");
+        assertEquals("", advertised(unset, "gateway") + advertised(unset, "storage"));
+        assertEquals(List.of(), unset.all("Ingress"));
+
+        Release set = Release.render(host, "us", PUBLIC);
+        assertEquals(URL, advertised(set, "gateway"));
+        assertEquals("", advertised(set, "storage"));
+        assertEquals(URL, advertised(Release.render(host, "us", PUBLIC + "gateways: {enabled: false}"), "storage"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, ''", "true, ' /live/api'"})
+    void theIngressRoutesWhatBrowsersNeedAndTheApiOnRequest(boolean api, String more) throws IOException {
+        String values = PUBLIC + "edge: {ingress: {enabled: true, tlsSecret: web, api: " + api + "}}";
+        Release release = Release.render(host, "us", values);
+        JsonNode spec = release.get("Ingress", "skein-us-edge").get("spec");
+        assertEquals(
+                "/live/connection /live/emulation /live/events /live/poll /live/health" + more,
+                String.join(" ", spec.findValuesAsText("path")));
+        assertEquals("us.example", spec.at("/rules/0/host").asText());
+        assertEquals(
+                DeployFiles.documents("{hosts: [us.example], secretName: web}"), DeployFiles.elements(spec.get("tls")));
+        JsonNode backend = spec.findValue("service");
+        JsonNode service = release.get("Service", backend.get("name").asText());
+        assertEquals(service.at("/spec/ports/0/name"), backend.at("/port/name"));
+    }
+
+    @Test
     void scalingRestartsNoPodButANewConfigurationDoes() throws IOException {
         JsonNode before = storagePod("");
         assertEquals(before, storagePod("storage: {replicas: 5}"));
@@ -109,12 +141,20 @@ class HelmChartSystemTest {
                     us   | storage: {replicas: 2}                       | storage.replicas: 2 (expected: at least 3
                     us   | storage: {replica: 4}                        | replica
                     us   | gateways: {autoscaling: {minReplicas: 30}}   | minReplicas: 30 (expected: at most
+                    us   | edge: {ingress: {enabled: true}}             | publicUrl: missing (expected: a URL
+                    us   | cluster: {regions: [{name: us, founders: 0, publicUrl: us.example}]} | publicUrl
                     us   | cluster: {regions: [{name: us, founders: 0, namespace: x}]} | namespace: messaging (expected: x
                     """)
     void valuesThatCannotWorkAreRefused(String region, String values, String message) throws IOException {
         Host.Running helm = Release.template(host, region, values);
         assertEquals(1, helm.exitCode());
         assertTrue(helm.output().contains(message), helm::output);
+    }
+
+    private static String advertised(Release release, String role) {
+        JsonNode file = release.get("ConfigMap", "skein-us-" + role).at("/data/node.yaml");
+        JsonNode config = DeployFiles.documents(file.asText()).get(0);
+        return config.at("/node/edge/advertised").asText();
     }
 
     private JsonNode storagePod(String values) throws IOException {
