@@ -31,6 +31,8 @@ export class Regions {
   readonly #seeds: string[];
   readonly #scheme: string;
   #regions: Region[] = [];
+  /** True after a connection or a probe has worked, and false after a probe has failed. */
+  #reachable = new Map<string, boolean>();
 
   constructor(
     seeds: readonly string[],
@@ -46,14 +48,23 @@ export class Regions {
     this.#scheme = this.#seeds.some((url) => url.startsWith('https')) ? 'https' : 'http';
   }
 
-  /** One gateway of each region, nearest first; then the next one of each; then the configured ones. */
+  /**
+   * One gateway of each region, nearest first; then the next one of each; then the configured ones. Addresses that have
+   * worked go before all others, which may be private.
+   */
   candidates(): Candidate[] {
     const ranked = this.#ranked().sort((one, other) => Number(other.healthy) - Number(one.healthy));
     const listed = ranked
       .flatMap(({ name, urls, rttMs }) => urls.map((url, turn) => ({ url, region: name, rttMs, turn })))
       .sort((one, other) => one.turn - other.turn);
     const all: Candidate[] = [...listed, ...this.#seeds.map((url) => ({ url }))];
-    return all.filter(({ url }, index) => all.findIndex((each) => each.url === url) === index);
+    return all
+      .filter(({ url }, index) => all.findIndex((each) => each.url === url) === index)
+      .sort((one, other) => this.#doubt(one.url, one.region) - this.#doubt(other.url, other.region));
+  }
+
+  worked(url: string): void {
+    this.#reachable.set(url, true);
   }
 
   /** Tries the gateway last within its region. */
@@ -68,17 +79,25 @@ export class Regions {
     this.#regions = (list.regions ?? []).map(({ name, health, gateways = [] }) => ({
       name,
       healthy: health === 'healthy',
-      urls: gateways.map((address) => `${this.#scheme}://${address}`),
+      urls: gateways
+        .map((address) => `${this.#scheme}://${address}`)
+        .sort((one, other) => this.#doubt(one) - this.#doubt(other)),
       rttMs: earlier.find((region) => region.name === name)?.rttMs,
     }));
     // A gateway that has just started knows nothing of a region that is down.
     const missing = earlier.filter(({ name }) => !this.#regions.some((region) => region.name === name));
     this.#regions.push(...missing.map((region) => ({ ...region, healthy: false })));
+    const known = new Set(this.candidates().map(({ url }) => url));
+    this.#reachable = new Map([...this.#reachable].filter(([url]) => known.has(url)));
   }
 
   async measure(closing: AbortSignal): Promise<void> {
     const measuring = this.#regions.map(async (region) => {
-      const rttMs = region.healthy && region.urls[0] ? await this.#roundTrip(region.urls[0], closing) : undefined;
+      const url = region.healthy ? region.urls[0] : undefined;
+      const rttMs = url ? await this.#roundTrip(url, closing) : undefined;
+      if (url) {
+        this.#reachable.set(url, rttMs !== undefined);
+      }
       region.healthy = rttMs !== undefined;
       region.rttMs = rttMs ?? region.rttMs;
     });
@@ -95,6 +114,15 @@ export class Regions {
   isAway(current: string): boolean {
     const unmeasured = this.#regions.some(({ name, rttMs }) => name === current && rttMs === undefined);
     return unmeasured || this.#nearerThan(current).length > 0 || (this.preferred ?? current) !== current;
+  }
+
+  /** 0 if the address has worked, or is untried in a `region` that has; 1 if nothing is known; 2 if it has failed. */
+  #doubt(url: string, region?: string): number {
+    const reachable = this.#reachable.get(url);
+    if (reachable !== undefined) {
+      return reachable ? 0 : 2;
+    }
+    return this.#regions.find(({ name }) => name === region)?.urls.some((each) => this.#reachable.get(each)) ? 0 : 1;
   }
 
   #nearerThan(current: string): Region[] {

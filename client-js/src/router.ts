@@ -163,6 +163,7 @@ export class Router implements ConnectionListener {
       this.#abandonedMs = [Date.now(), ...this.#abandonedMs].slice(0, DOUBLINGS_MAX);
     }
     this.connection = next;
+    this.#regions.worked(next.url);
     this.region = candidates.find(({ url }) => url === next.url)?.region;
     this.#connectedMs = Date.now();
     previous?.close();
@@ -184,6 +185,10 @@ export class Router implements ConnectionListener {
         this.listener.changed();
       }
       await this.#regions.measure(this.#closing.signal);
+      if (isCurrent()) {
+        // A proxy may pass WebSockets and refuse the probe.
+        this.#regions.worked(connection.url);
+      }
       const better = this.#regions.betterThan(list.region);
       if (better && better.url !== connection.url && isCurrent()) {
         await this.#connect([better], isCurrent);

@@ -45,6 +45,27 @@ test('a preferred region wins over the nearest', async ({ mock }) => {
   assert.equal(regions.betterThan('us'), undefined);
 });
 
+test('an address that has worked goes before those that never have', async () => {
+  const regions = new Regions(['https://other', 'https://seed'], () => Promise.reject(new Error('unreachable')));
+  regions.worked('https://seed');
+  regions.update({ regions: [region('us'), region('eu')] });
+  regions.failed('https://seed');
+  assert.equal(urls(regions), 'seed us1 eu1 us2 eu2 other');
+
+  await regions.measure(new globalThis.AbortController().signal);
+  assert.equal(urls(regions), 'seed us2 eu2 other us1 eu1');
+});
+
+test('the next survey measures a region at another address, with its path prefix', async () => {
+  const probe = async (url) => ({ ok: url === 'https://app:443/eu/health', text: async () => '' });
+  const regions = new Regions(['https://seed'], probe, 'eu');
+  for (const expected of [undefined, 'https://app:443/eu', 'https://app:443/eu']) {
+    regions.update({ regions: [{ ...region('eu'), gateways: ['pod:7203', 'app:443/eu'] }] });
+    await regions.measure(new globalThis.AbortController().signal);
+    assert.equal(regions.betterThan('us')?.url, expected);
+  }
+});
+
 test('a WebSocket URL is refused with the expected form', () => {
   assert.throws(() => new Regions(['ws://a/connection/websocket']), /gateways: ws:.* \(expected: base URLs/);
 });

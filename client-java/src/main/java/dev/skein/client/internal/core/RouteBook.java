@@ -40,6 +40,7 @@ public final class RouteBook {
     private final Map<String, Long> failedUntil = new HashMap<>();
     private Map<String, Long> rttMicros = Map.of();
     private @Nullable RouteTable table;
+    private String lastWorked = "";
 
     /** Of earlier tables, the latest last: a table made while a region was out of sight leaves its nodes out. */
     private final LinkedHashSet<String> seen = new LinkedHashSet<>();
@@ -100,6 +101,7 @@ public final class RouteBook {
 
     public void worked(String endpoint) {
         failedUntil.remove(endpoint);
+        lastWorked = endpoint;
     }
 
     /** Names of nodes that failed lately, for the router. */
@@ -190,7 +192,17 @@ public final class RouteBook {
         order.addAll(seen);
         List<String> all = new ArrayList<>(order);
         all.sort(Comparator.comparingLong(this::avoidedUntil));
+        if (seemsBehindLoadBalancer() && all.indexOf(lastWorked) > 1) {
+            // Second, so that a client which can reach the nodes after all finds that out.
+            all.remove(lastWorked);
+            all.add(1, lastWorked);
+        }
         return all.subList(0, Math.min(all.size(), CANDIDATES_MAX));
+    }
+
+    /** The last session used a configured address that is no node's, and no node has answered a probe. */
+    private boolean seemsBehindLoadBalancer() {
+        return configured.contains(lastWorked) && !seen.isEmpty() && !seen.contains(lastWorked) && rttMicros.isEmpty();
     }
 
     /** The other addresses, in the order that they would have once this one had failed. */

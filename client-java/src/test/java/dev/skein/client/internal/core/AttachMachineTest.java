@@ -660,6 +660,19 @@ class AttachMachineTest implements AttachMachine.Observer {
     }
 
     @Test
+    void returnsToTheLoadBalancerWithoutWaitingForEveryNodeBehindIt() {
+        attachTo("us");
+        routes("us", "eu");
+        hold(Duration.ofSeconds(3));
+        end(last(), "reset");
+        clock.advance(Duration.ofMillis(350));
+        assertEquals(List.of("seed:1", "us:1", "seed:1"), endpoints());
+
+        welcome(dialled.get(1), "us");
+        assertEquals(List.of("us:1", "us:2", "eu:1", "eu:2", "seed:1"), book.candidates(null));
+    }
+
+    @Test
     void triesFailedNodesLast() {
         routes("us", "eu");
         book.failed("us:1");
