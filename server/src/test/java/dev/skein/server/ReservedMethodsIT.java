@@ -167,6 +167,16 @@ class ReservedMethodsIT {
         assertTrue(reply.at("/error/message").asText().contains(text), reply::toString);
     }
 
+    @ParameterizedTest
+    @CsvSource({"skein-js, ann, {\"user\":\"ann\"}", "skein-js, '', {}", "js, ann, ''"})
+    void theConnectResultTellsClientJsItsUser(String name, String user, String expected) {
+        String token = user.isEmpty() ? "" : AccessCluster.bare(token("users", user));
+        try (EdgeClient client = new EdgeClient(address(cluster.gateway))) {
+            JsonNode reply = client.ask("connect", json("{'name':'%s','token':'%s'}".formatted(name, token)));
+            assertEquals(expected, reply.required("connect").path("skein").toString());
+        }
+    }
+
     @Test
     void gatewaysAreListedByRegion() {
         EdgeClient ann = connect(cluster.storage, "ann");

@@ -416,7 +416,7 @@ public final class EdgeSession implements Live {
         served.open(claims, request, new ServerSubscriptions.Opening() {
             @Override
             public void begun(Map<String, SubscribeResult> results) {
-                connected(commandId, results, data);
+                connected(commandId, request, results, data);
             }
 
             @Override
@@ -433,7 +433,8 @@ public final class EdgeSession implements Live {
         }
     }
 
-    private void connected(int commandId, Map<String, SubscribeResult> subscriptions, ByteString data) {
+    private void connected(
+            int commandId, ConnectRequest request, Map<String, SubscribeResult> subscriptions, ByteString data) {
         state = State.CONNECTED;
         shared.audience().arrived(client.info().getUser(), this);
         long interval = TimeUnit.SECONDS.toNanos(EdgeLimits.PING_SECONDS);
@@ -448,6 +449,10 @@ public final class EdgeSession implements Live {
                 .setTime(parts.time().wallMillis());
         if (!secret.isEmpty()) {
             result.setSession(secret).setNode(parts.node());
+        }
+        if (request.getName().equals("skein-js")) {
+            // It must not send one user's outbox as another. Other SDKs get only the fields of their protocol.
+            result.getSkeinBuilder().setUser(credential.user());
         }
         int ttl = credential.ttlSeconds();
         if (ttl > 0) {
