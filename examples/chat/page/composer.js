@@ -2,43 +2,72 @@
 import { ErrorCode } from '@skein/client';
 import { TEXT_LENGTH_MAX } from '../rules.js';
 import { byId, hideError, showError } from './dom.js';
-import { scrollToEnd, textOf } from './messages.js';
+import { scrollToEnd } from './messages.js';
+import { textOf } from './row.js';
+import { focusNewest } from './selection.js';
+
+/** Safari ends a composition before the keydown of its last key, which then has only this code to show for it. */
+const IME_KEY_CODE = 229;
 
 const input = byId('text');
-let editing;
+/** The current room's unsent `text`. While a message is being edited, `editing` has that `message` and its `text`. */
+let shown;
 
-/** Without a message, returns to writing new ones. */
+/** Without a message, returns to the unsent text. */
 export function edit(message) {
-  editing = message;
-  input.value = message ? textOf(message) : '';
-  byId('cancel').hidden = !message;
-  byId('send').textContent = message ? 'Save' : 'Send';
-  if (message) input.focus();
+  shown.editing = message && { message, text: textOf(message) };
+  draw();
+  input.focus();
 }
 
-export function composeIn({ room, typing }, redraw) {
-  edit();
-  input.maxLength = TEXT_LENGTH_MAX;
-  input.oninput = () => editing || typing.announce();
-  input.onkeydown = ({ key, isComposing }) => {
-    if (key === 'Escape' && editing && !isComposing) edit();
+export function composeIn({ room, typing, draft }, redraw) {
+  shown = draft;
+  draw();
+  input.disabled = byId('send').disabled = false;
+  // On a phone, the keyboard would cover the room.
+  if (!matchMedia('(pointer: coarse)').matches) input.focus();
+  input.oninput = () => {
+    (draft.editing ?? draft).text = input.value;
+    if (!draft.editing) typing.announce();
   };
-  byId('cancel').onclick = () => edit();
-  byId('send').disabled = false;
   byId('composer').onsubmit = (event) => {
     event.preventDefault();
     const data = { text: input.value };
+    const edited = draft.editing?.message;
     // The client resends until it knows the outcome, so the page needs no retry of its own.
-    const sent = editing ? room.edit(editing.serial, data, { expectedVersion: editing.version }) : room.send(data);
-    sent.catch((error) => failed(error, data)).finally(redraw);
-    if (!editing) scrollToEnd();
+    const sent = edited ? room.edit(edited.serial, data, { expectedVersion: edited.version }) : room.send(data);
+    sent.catch((error) => failed(error, draft, data)).finally(redraw);
+    if (!edited) {
+      draft.text = '';
+      scrollToEnd();
+    }
     hideError();
     edit();
     redraw();
   };
 }
 
-function failed(error, { text }) {
-  showError(error.code === ErrorCode.versionConflict ? new Error('The message was changed on another device.') : error);
-  input.value ||= text;
+function draw() {
+  const { text } = shown.editing ?? shown;
+  if (input.value !== text) input.value = text;
+  byId('cancel').hidden = !shown.editing;
+  byId('send').textContent = shown.editing ? 'Save' : 'Send';
 }
+
+function failed(error, draft, { text }) {
+  showError(error.code === ErrorCode.versionConflict ? new Error('The message was changed on another device.') : error);
+  draft.text ||= text;
+  draw();
+}
+
+input.maxLength = TEXT_LENGTH_MAX;
+input.addEventListener('keydown', (event) => {
+  // An input method uses the same keys to choose and to cancel.
+  if (event.isComposing || event.keyCode === IME_KEY_CODE) return;
+  if (event.key === 'Escape') edit();
+  if (event.key === 'ArrowUp') {
+    event.preventDefault();
+    focusNewest();
+  }
+});
+byId('cancel').onclick = () => edit();

@@ -45,7 +45,7 @@ const countUnread = coalesced(500, async () => {
 const rooms = profile.rooms.map(({ name, channel, isPrivate }) => {
   const badge = element('span', { className: 'badge' });
   const link = element('a', { href: `#${name}` }, `# ${name}`, isPrivate && element('small', {}, 'private'), badge);
-  return { channel, isPrivate, badge, link, typing: new Typing(skein, channel, user, redraw) };
+  return { channel, isPrivate, badge, link, draft: { text: '' }, typing: new Typing(skein, channel, user, redraw) };
 });
 
 async function open(entry) {

@@ -40,13 +40,16 @@ const actions = {
     return browser?.version();
   },
   async open(number, { url, width, height, scheme }) {
-    const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, deviceScaleFactor: 1, isMobile: width < 500, hasTouch: width < 500 });
+    const touch = width < 500;
+    const context = await browser.newContext({
+      viewport: { width, height }, colorScheme: scheme, locale: 'en-US', isMobile: touch, hasTouch: touch,
+    });
     const page = await context.newPage();
     page.setDefaultTimeout(TIMEOUT);
     const problems = [];
     page.on('pageerror', (error) => problems.push(String(error)));
     page.on('console', (message) => message.type() === 'error' && /Content Security|Refused/.test(message.text()) && problems.push(message.text()));
-    pages.set(number, { page, problems });
+    pages.set(number, { page, problems, touch });
     await page.goto(url);
   },
   async wait(number, { condition }) {
@@ -61,16 +64,56 @@ const actions = {
   async evaluate(number, { expression }) {
     return pages.get(number).page.evaluate(expression);
   },
-  async say(number, { text }) {
+  // All input goes through the browser's keyboard, mouse and touch screen. Playwright's fill() would press no key.
+  async type(number, { text }) {
+    await pages.get(number).page.keyboard.type(text);
+  },
+  async press(number, { keys }) {
+    for (const key of keys) {
+      await pages.get(number).page.keyboard.press(key);
+    }
+  },
+  async pressUntilFocused(number, { key, selector, pressesMax }) {
     const { page } = pages.get(number);
-    await page.fill('#text', text);
-    await page.click('#send:enabled');
+    const isFocused = () => page.evaluate((wanted) => document.activeElement.matches(wanted), selector);
+    for (let presses = 0; !(await isFocused()); presses++) {
+      if (presses === pressesMax) {
+        throw new Error(`not focused after ${presses} presses`);
+      }
+      await page.keyboard.press(key);
+    }
+  },
+  async compose(number, { text, keys }) {
+    const { page } = pages.get(number);
+    const devTools = await page.context().newCDPSession(page);
+    await devTools.send('Input.imeSetComposition', { text, selectionStart: text.length, selectionEnd: text.length });
+    for (const key of keys) {
+      // 229 marks a key that the input method has consumed.
+      await devTools.send('Input.dispatchKeyEvent', { type: 'rawKeyDown', key, windowsVirtualKeyCode: 229 });
+    }
+    await page.keyboard.insertText(text);
   },
   async fill(number, { selector, text }) {
-    await pages.get(number).page.fill(selector, text);
+    await actions.click(number, { selector });
+    // A date and time has seven parts, which are overwritten from the first.
+    const isTime = (await pages.get(number).page.getAttribute(selector, 'type')) === 'datetime-local';
+    await actions.press(number, { keys: isTime ? Array(6).fill('ArrowLeft') : ['ControlOrMeta+a', 'Backspace'] });
+    await actions.type(number, { text });
   },
   async click(number, { selector }) {
-    await pages.get(number).page.click(selector);
+    const { page, touch } = pages.get(number);
+    await (touch ? page.tap(selector) : page.click(selector));
+  },
+  // page.tap() would hold back a tap that lands on an element which appears under the finger.
+  async tapAt(number, { selector, x, y }) {
+    const { page } = pages.get(number);
+    const box = await page.locator(selector).boundingBox();
+    await page.touchscreen.tap(box.x + x, box.y + y);
+  },
+  async wheel(number, { selector, pixels }) {
+    const { page } = pages.get(number);
+    await page.hover(selector);
+    await page.mouse.wheel(0, pixels);
   },
   async reload(number) {
     await pages.get(number).page.reload();

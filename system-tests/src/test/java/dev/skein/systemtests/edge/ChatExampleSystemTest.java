@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ChatExampleSystemTest {
     private static final Duration SETTLING = Duration.ofMinutes(2);
     private static final int COUNTED = 80;
+    private static final String NEWEST = "#messages li:last-child";
     private static ChatExample chat;
     private static NodeJs browser;
 
@@ -68,39 +69,96 @@ class ChatExampleSystemTest {
     void bothUsersEndWithTheFoldedHistoryAfterTheLossOfARegion(String room, boolean killed) throws IOException {
         Page ann = signIn("ann", "us", room, 900);
         Page bob = signIn("bob", "eu", room, 900);
-        ann.evaluate("say('@bot count to " + COUNTED + "'), writing = true");
-        bob.evaluate("writing = true");
-        ann.await("shows('bot 1 2 3') && shows('bob m1')");
-
-        if (killed) {
-            chat.cluster.kill(PlaceName.region("us"));
-        } else {
-            chat.cluster.partition(PlaceName.region("us"));
-        }
-        Map<String, Integer> written = new HashMap<>();
-        try {
-            awaitRegion(ann, "eu|ap");
-            String later = "shows('ann m" + (ann.evaluate("written").asInt() + 5) + "')";
-            eventually(SETTLING, () -> assertTrue(bob.evaluate(later).asBoolean(), later));
-            written.put("ann", ann.evaluate("writing = false, written").asInt());
-            written.put("bob", bob.evaluate("writing = false, written").asInt());
-        } finally {
-            chat.cluster.restore(PlaceName.region("us"));
-        }
-
         String answer =
                 IntStream.rangeClosed(1, COUNTED).mapToObj(String::valueOf).collect(Collectors.joining(" "));
-        eventually(SETTLING, () -> {
-            List.of(ann, bob)
-                    .forEach(page -> assertEquals("[]", page.evaluate("errors").toString()));
-            List<String> folded = chat.folded("chat:" + room);
-            written.forEach((user, count) -> assertEquals(expected(count), textsOf(user, folded)));
-            assertEquals(List.of(answer), textsOf("bot", folded));
-            assertEquals(folded, transcript(ann));
-            assertEquals(folded, transcript(bob));
-        });
+        ann.type("@bot count to " + COUNTED + "\n");
+        try (ChatWriter annWrites = new ChatWriter(ann, "ann");
+                ChatWriter bobWrites = new ChatWriter(bob, "bob")) {
+            ann.await("shows('bot 1 2 3') && shows('bob m1')");
+
+            if (killed) {
+                chat.cluster.kill(PlaceName.region("us"));
+            } else {
+                chat.cluster.partition(PlaceName.region("us"));
+            }
+            Map<String, List<String>> written = new HashMap<>();
+            try {
+                awaitRegion(ann, "eu|ap");
+                String later = "shows('ann m" + (annWrites.written() + 5) + "')";
+                eventually(SETTLING, () -> assertTrue(bob.evaluate(later).asBoolean(), later));
+                written.put("ann", annWrites.stopWriting());
+                written.put("bob", bobWrites.stopWriting());
+            } finally {
+                chat.cluster.restore(PlaceName.region("us"));
+            }
+
+            eventually(SETTLING, () -> {
+                List.of(ann, bob)
+                        .forEach(page -> assertEquals("[]", page.evaluate("errors").toString()));
+                List<String> folded = chat.folded("chat:" + room);
+                written.forEach((user, texts) -> assertEquals(texts, textsOf(user, folded)));
+                assertEquals(List.of(answer), textsOf("bot", folded));
+                assertEquals(folded, transcript(ann));
+                assertEquals(folded, transcript(bob));
+            });
+        }
         assertEquals(answer, appended("chat:" + room));
         List.of(ann, bob).forEach(Page::assertNoProblems);
+    }
+
+    @Test
+    void twoUsersChatByKeyboardAlone() throws IOException {
+        Page cat = changeRoom(signIn("cat", "ap", "general", 900), "random");
+        Page dan = changeRoom(signIn("dan", "eu", "general", 900), "random");
+        cat.type("Hello\nLunch at 12\n").await("shows('cat Lunch at 12')");
+        dan.await("shows('cat Lunch at 12')").press("ArrowUp", "Tab", "Enter");
+
+        cat.await("shows('12 👍 1')").press("ArrowUp").tabTo(".edit").press("Enter", "Backspace");
+        cat.compose("時", "ArrowUp", "Escape", "Enter").type("?\n");
+        // The focus is still on the button, although its message has changed twice.
+        dan.await("shows('cat Lunch at 1時? 👍 1')").await(note("edited")).press("Space");
+        cat.await("transcript().at(-1).endsWith('1時?')");
+
+        cat.press("ArrowUp").tabTo(".delete").press("Enter");
+        for (Page page : List.of(cat, dan)) {
+            page.await("!shows('Lunch')").awaitFocus(NEWEST);
+        }
+        dan.press("Escape").type("Bye\n");
+        cat.await("shows('dan Bye')").press("ArrowDown", "ArrowDown").awaitFocus("#text");
+        List.of(cat, dan).forEach(Page::assertNoProblems);
+    }
+
+    @Test
+    void eachRoomKeepsItsDraftAndItsUnfinishedEdit() throws IOException {
+        Page fay = signIn("fay", "ap", "general", 900);
+        fay.type("Sent\nUnsent").press("Escape").await("shows('fay Sent')");
+        changeRoom(fay, "random").await(draft("")).type("Other");
+        changeRoom(fay, "general").await(draft("Unsent")).await("shows('fay Sent')");
+
+        fay.press("ArrowUp").tabTo(".edit").press("Enter").type(" twice");
+        changeRoom(fay, "random").await(draft("Other"));
+        changeRoom(fay, "general").await(draft("Sent twice")).press("Enter");
+        fay.await("shows('fay Sent twice')").await(draft("Unsent"));
+
+        fay.press("ArrowUp").tabTo(".edit").press("Enter", "Escape");
+        fay.await(draft("Unsent")).assertNoProblems();
+    }
+
+    @Test
+    void aTapOnAMessageOnlyShowsItsButtons() throws IOException {
+        Page gus = signIn("gus", "ap", "general", 375);
+        String text = "This line is as wide as a phone, or nearly.";
+        gus.say(text);
+        gus.await("shows('gus " + text + "')");
+
+        for (int x = 100; x < 340; x += 40) {
+            gus.click("#text").tapAt(NEWEST + " .text", x, 1).awaitFocus(NEWEST);
+        }
+
+        // A user's changes keep their order, so this one follows any that a tap has sent.
+        gus.click(NEWEST + " .react:nth-child(3)").await("shows('🎉 1')");
+        assertEquals(List.of(text + " 🎉 1"), textsOf("gus", transcript(gus)));
+        gus.click(NEWEST + " .reaction").await("!shows('🎉')").assertNoProblems();
     }
 
     @Test
@@ -125,7 +183,7 @@ class ChatExampleSystemTest {
         ann.click("#messages li:last-child").click("#messages li:last-child .react");
         bob.await("shows('👍 1')");
         eventually(() -> {
-            bob.fill("#text", "").fill("#text", "One more");
+            bob.fill("#text", "One more");
             assertEquals(
                     "bob is typing…",
                     ann.evaluate("document.querySelector('#typing').textContent")
@@ -136,8 +194,10 @@ class ChatExampleSystemTest {
         assertEquals(375, bob.evaluate("document.documentElement.scrollWidth").asInt());
 
         ann.click("#messages li:last-child").click("#messages li:last-child .delete");
-        bob.await("!shows('<img')")
-                .await("document.querySelector('#scroller').scrollTop = 0, transcript().length === 120");
+        bob.await("!shows('<img')");
+        eventually(() -> assertEquals(120, transcript(bob.wheel("#scroller", -10_000)).size()));
+        // Tab does not stop at each of the messages on its way.
+        ann.tabBackTo("[href$=general]").tabTo("#text");
         assertEquals(chat.folded("chat:$staff"), transcript(bob));
         List.of(ann, bob).forEach(Page::assertNoProblems);
 
@@ -153,11 +213,23 @@ class ChatExampleSystemTest {
     private static Page signIn(String user, String region, String room, int width) throws IOException {
         Page page = Page.open(
                 browser, chat.url + "/?region=" + region + "#" + room, width, 700, width < 500 ? "dark" : "light");
-        awaitRegion(page.fill("#name", user).click("#login button"), region);
-        try (InputStream script = NodeJs.class.getResourceAsStream("/sdk/chat-user.js")) {
+        awaitRegion(page.awaitFocus("#name").type(user + "\n"), region);
+        try (InputStream script = NodeJs.class.getResourceAsStream("/sdk/chat-observer.js")) {
             page.await("!document.querySelector('#send').disabled").evaluate(new String(script.readAllBytes(), UTF_8));
         }
         return page;
+    }
+
+    private static Page changeRoom(Page page, String room) {
+        return page.tabBackTo("[href$=" + room + "]").press("Enter").awaitFocus("#text");
+    }
+
+    private static String draft(String text) {
+        return "document.querySelector('#text').value === '" + text + "'";
+    }
+
+    private static String note(String text) {
+        return "document.querySelector('" + NEWEST + " small').textContent === '" + text + "'";
     }
 
     private static void awaitRegion(Page page, String regions) {
@@ -167,13 +239,6 @@ class ChatExampleSystemTest {
                         List.of("region (" + regions + ")"),
                         List.of(page.evaluate("document.querySelector('#status').textContent")
                                 .asText())));
-    }
-
-    /** What {@code chat-user.js} makes of so many messages. */
-    private static List<String> expected(int messages) {
-        return IntStream.range(0, messages)
-                .mapToObj(i -> "m" + i + (i % 3 == 0 ? " edited" : "") + (i % 2 == 0 ? " 👍 1" : ""))
-                .toList();
     }
 
     private static List<String> textsOf(String user, List<String> lines) {

@@ -10,6 +10,11 @@ import java.util.Optional;
 /** A page in a headless Chromium, which all pages of a Node.js process share. */
 final class Page {
 
+    /** An element that takes more presses is out of a user's reach. */
+    private static final int TABS_MAX = 12;
+
+    private static final int ARROWS_MAX = 1_000;
+
     private final NodeJs nodeJs;
     private final int number;
 
@@ -46,16 +51,67 @@ final class Page {
 
     /** Says something in the chat. */
     void say(String text) {
-        ask("say", Map.of("text", text));
+        fill("#text", text).click("#send");
     }
 
-    /** Replaces the text of a field. */
+    /** Presses a key for each character, wherever the focus is. A line feed is Enter. */
+    Page type(String text) {
+        ask("type", Map.of("text", text));
+        return this;
+    }
+
+    /** Presses keys by name, such as {@code Shift+Tab}. */
+    Page press(String... keys) {
+        ask("press", Map.of("keys", keys));
+        return this;
+    }
+
+    /** Enters text through an input method, and presses the keys before the composition ends. */
+    Page compose(String text, String... keys) {
+        ask("compose", Map.of("text", text, "keys", keys));
+        return this;
+    }
+
+    Page tabTo(String selector) {
+        return pressUntilFocused("Tab", selector, TABS_MAX);
+    }
+
+    Page tabBackTo(String selector) {
+        return pressUntilFocused("Shift+Tab", selector, TABS_MAX);
+    }
+
+    Page arrowUpTo(String selector) {
+        return pressUntilFocused("ArrowUp", selector, ARROWS_MAX);
+    }
+
+    private Page pressUntilFocused(String key, String selector, int pressesMax) {
+        ask("pressUntilFocused", Map.of("key", key, "selector", selector, "pressesMax", pressesMax));
+        return this;
+    }
+
+    Page awaitFocus(String selector) {
+        return await("document.activeElement.matches(\"" + selector + "\")");
+    }
+
+    /** Taps whatever is at this offset from an element's top left corner. */
+    Page tapAt(String selector, int x, int y) {
+        ask("tapAt", Map.of("selector", selector, "x", x, "y", y));
+        return this;
+    }
+
+    /** Turns the mouse wheel over an element; negative is up. */
+    Page wheel(String selector, int pixels) {
+        ask("wheel", Map.of("selector", selector, "pixels", pixels));
+        return this;
+    }
+
+    /** Clicks a field, and types over its text. */
     Page fill(String selector, String text) {
         ask("fill", Map.of("selector", selector, "text", text));
         return this;
     }
 
-    /** Clicks an element, once it is visible and enabled. */
+    /** Clicks an element, once it is visible and enabled. At phone width, taps it. */
     Page click(String selector) {
         ask("click", Map.of("selector", selector));
         return this;
