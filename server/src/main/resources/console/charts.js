@@ -3,13 +3,14 @@
 import { el, say, svg } from './dom.js';
 
 const HEIGHT = 132;
-const PAD = { left: 52, right: 8, top: 10, bottom: 18 };
+const PAD = { label: 6, right: 8, top: 10, bottom: 18 };
 const POINTS = 180;
+const MARKS = [0, 0.5, 1];
 
-// A round figure that the highest value fits under.
+// A round figure that the highest value fits under. From 2 up its half is whole, so no label is rounded.
 function ceiling(value) {
   const power = 10 ** Math.floor(Math.log10(value || 1));
-  return [1, 2, 2.5, 5, 10].map((step) => step * power).find((step) => step >= value) ?? power * 10;
+  return [1, 2, 4, 6, 8, 10].map((step) => step * power).find((step) => step >= value) ?? power * 10;
 }
 
 export class Chart {
@@ -27,21 +28,30 @@ export class Chart {
     new ResizeObserver(() => this.lines && this.show(this.lines)).observe(this.node);
   }
 
+  // The width of an axis label, which depends on the machine's fonts.
+  widthOf(text) {
+    const label = this.drawing.appendChild(svg('text', { class: 'axis' }, text));
+    const width = Math.ceil(label.getComputedTextLength()) + 1;
+    label.remove();
+    return width;
+  }
+
   // Lines by key, the newest value last.
   show(lines) {
     this.lines = lines;
     const shown = this.series.map(([, key]) => lines[key] ?? []);
     const width = Math.max(200, this.drawing.clientWidth || this.node.clientWidth - 32);
     const top = ceiling(Math.max(this.least, ...shown.flat()));
-    const x = (index, length) => PAD.left + ((index + POINTS - length) / (POINTS - 1)) * (width - PAD.left - PAD.right);
+    const left = Math.max(...MARKS.map((part) => this.widthOf(this.unit(top * part)))) + PAD.label;
+    const x = (index, length) => left + ((index + POINTS - length) / (POINTS - 1)) * (width - left - PAD.right);
     const y = (value) => PAD.top + (1 - value / top) * (HEIGHT - PAD.top - PAD.bottom);
     this.drawing.setAttribute('viewBox', `0 0 ${width} ${HEIGHT}`);
-    const marks = [0, 0.5, 1].flatMap((part) => [
-      svg('line', { class: 'mark', x1: PAD.left, x2: width - PAD.right, y1: y(top * part), y2: y(top * part) }),
-      svg('text', { class: 'axis', x: PAD.left - 6, y: y(top * part) + 4, 'text-anchor': 'end' }, this.unit(top * part)),
+    const marks = MARKS.flatMap((part) => [
+      svg('line', { class: 'mark', x1: left, x2: width - PAD.right, y1: y(top * part), y2: y(top * part) }),
+      svg('text', { class: 'axis', x: left - PAD.label, y: y(top * part) + 4, 'text-anchor': 'end' }, this.unit(top * part)),
     ]);
     const times = [
-      svg('text', { class: 'axis', x: PAD.left, y: HEIGHT - 3 }, '3 min ago'),
+      svg('text', { class: 'axis', x: left, y: HEIGHT - 3 }, '3 min ago'),
       svg('text', { class: 'axis', x: width - PAD.right, y: HEIGHT - 3, 'text-anchor': 'end' }, 'now'),
     ];
     const paths = shown.filter((line) => line.length > 1).flatMap((line, index) => {

@@ -7,6 +7,7 @@ const SHOWN_MAX = 300;
 const PATIENCE_MS = 2_500;
 const TOKEN = 'skein-token';
 const UNAUTHORIZED = [101, 109, 3500];
+const PERMISSION_DENIED = 103;
 
 let servers = [];
 let regions = [];
@@ -146,6 +147,9 @@ function connect() {
     if (client === mine) {
       connection(`refused: ${context.reason}`, 'bad');
       byId('send').disabled = true;
+      if (context.code === PERMISSION_DENIED && sessionStorage.getItem(TOKEN)) {
+        askForToken(context.reason);
+      }
     }
   });
   subscription.on('publication', publication => {
@@ -159,6 +163,11 @@ function connect() {
 }
 
 function askForToken(why) {
+  // The channel comes from the address, and this text goes into a shell. Only a plain name is repeated.
+  const channel = /^[\p{L}\p{N}_.:$#@/-]+$/u.test(CHANNEL) ? CHANNEL : 'CHANNEL';
+  const claims = `--user ann \\\n  --allow 'publish,subscribe,history=${channel}'`;
+  say(byId('token-command'), `skein token create --config node.yaml ${claims}`);
+  say(byId('dev-token-command'), `export SKEIN_TOKEN_SECRET=<the secret>\nskein token create --audience skein ${claims}`);
   say(byId('refused'), sessionStorage.getItem(TOKEN) ? why : '');
   byId('sign-in').showModal();
   byId('sign-in-form').onsubmit = (event) => {

@@ -33,6 +33,21 @@ export function say(node, text) {
   }
 }
 
+// Replaces only what differs, so that focus, selections and clicks survive a refresh.
+export function update(parent, children) {
+  children.forEach((child, index) => {
+    const old = parent.childNodes[index];
+    if (!old) {
+      parent.append(child);
+    } else if (child.cloneNode().isEqualNode(old.cloneNode())) {
+      update(old, [...child.childNodes]);
+    } else {
+      old.replaceWith(child);
+    }
+  });
+  [...parent.childNodes].slice(children.length).forEach((old) => old.remove());
+}
+
 export function count(number, one, many = `${one}s`) {
   return `${number.toLocaleString('en')} ${number === 1 ? one : many}`;
 }

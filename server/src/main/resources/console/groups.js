@@ -3,7 +3,7 @@
 import { call, explain, sleep } from './api.js';
 import { channelLink } from './channel-list.js';
 import { offerSignOut } from './credential.js';
-import { byId, count, duration, el, say, utc } from './dom.js';
+import { byId, count, duration, el, say, update, utc } from './dom.js';
 import { GroupActions } from './group-actions.js';
 import { showText, untrusted } from './text.js';
 
@@ -68,21 +68,6 @@ function groupRow(group) {
     figure('dead-letters',
       deadLetterChannel ? el('a', { href: channelLink(deadLetterChannel) }, number(deadLetters)) : NONE),
     figure('workers', number(group.workerCount)));
-}
-
-// Replaces only what differs, so that focus, selections and clicks survive a refresh.
-function update(parent, children) {
-  children.forEach((child, index) => {
-    const old = parent.children[index];
-    if (!old) {
-      parent.append(child);
-    } else if (child.tagName === 'TR' && child.cloneNode().isEqualNode(old.cloneNode())) {
-      update(old, [...child.children]);
-    } else if (!child.isEqualNode(old)) {
-      old.replaceWith(child);
-    }
-  });
-  [...parent.children].slice(children.length).forEach((old) => old.remove());
 }
 
 function showGroups() {

@@ -1,6 +1,6 @@
 // One card a region: its nodes, each with its state, leaders, sessions and memory.
 
-import { colourOf, count, el } from './dom.js';
+import { colourOf, count, el, update } from './dom.js';
 
 const MEBIBYTE = 1 << 20;
 
@@ -36,9 +36,8 @@ function card(state, region) {
 }
 
 export function showRegions(place, state) {
-  const shown = JSON.stringify(state.regions);
-  if (place.dataset.shown !== shown) {
-    place.dataset.shown = shown;
-    place.replaceChildren(...state.regions.map((region) => card(state, region)));
-  }
+  const focused = place.querySelector('a:focus')?.href;
+  update(place, state.regions.map((region) => card(state, region)));
+  // A change of health replaces the whole card.
+  [...place.querySelectorAll('a')].find(({ href }) => href === focused)?.focus({ preventScroll: true });
 }

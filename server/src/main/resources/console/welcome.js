@@ -11,7 +11,7 @@ export function isDevelopmentNode({ cluster, node, regions }) {
 
 function step(title, lines, ...note) {
   return el('article', {},
-    el('h3', {}, title), el('pre', { tabindex: 0 }, lines.filter(Boolean).join('\n')),
+    el('h3', {}, title), el('pre', { class: 'snippet' }, lines.filter(Boolean).join('\n')),
     el('p', { class: 'quiet' }, ...note));
 }
 
@@ -30,13 +30,16 @@ export function showWelcome({ regions }) {
       'skein subscribe room --last 10',
     ], 'Watch it arrive in the channel ', el('a', { href: '/console/channels#channel=default:room' }, 'room'), '.'),
     step('Listen in a page served from localhost', [
-      `const url = '${location.origin}/events?channel=room${secured ? '&token=\' + token' : '\''};`,
+      `const url = '${location.origin}/events?channel=room${secured ? '\'\n  + \'&token=\' + token' : '\''};`,
       'new EventSource(url).onmessage = (e) => console.log(e.data);',
-    ], 'Or open the ', el('a', { href: '/console/chat' }, 'chat'), ' in two tabs.'),
+    ], 'Or open the ', el('a', { href: '/console/chat' }, 'chat'), ' in two tabs.',
+    secured && ' It shows how to create a token.'),
     step('Connect from JavaScript', [
       'import { Skein } from \'@skein/client\';',
-      `const client = new Skein({ gateways: '${location.origin}'${secured ? ', token' : ''} });`,
-      'await client.subscribe(\'room\', { onMessage: console.log }).started;',
+      'const client = new Skein({',
+      `  gateways: '${location.origin}'${secured ? ', token' : ''} });`,
+      'const onMessage = console.log;',
+      'await client.subscribe(\'room\', { onMessage }).started;',
       'await client.publish(\'room\', { text: \'hello\' });',
     ], 'It reconnects, resumes and publishes exactly once.'),
     step('Connect from Java', [

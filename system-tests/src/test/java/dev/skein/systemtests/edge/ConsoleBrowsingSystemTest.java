@@ -1,5 +1,6 @@
 package dev.skein.systemtests.edge;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,7 +42,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleBrowsingSystemTest {
 
     private static final String ROOT = "root.0123456789abcdef0123456789abcdef";
+    private static final String TOKEN_SECRET = "a-secret-of-at-least-32-characters";
     private static final String MARKUP = "<img src=/console/icon.svg onload=\"document.title='run'\"><b id=bold>b</b>";
+    private static final String SNIPPETS_FIT =
+            "[...document.querySelectorAll('pre')].every((each) => each.scrollWidth <= each.clientWidth)";
     private static final Path PICTURES = Page.pictures();
 
     @TempDir
@@ -70,7 +74,7 @@ class ConsoleBrowsingSystemTest {
                   id: browsed
                   transport: plaintext
                   edge: {listen: "127.0.0.1:%d"}
-                  access: {rootKey: "%s"}
+                  access: {rootKey: "%s", tokens: {secret: %s, audience: skein}}
                   logSegmentBytes: 4MiB
                   dataDirectory: "%s"
                 """
@@ -79,7 +83,9 @@ class ConsoleBrowsingSystemTest {
                                 ports.get(1),
                                 ports.get(2),
                                 Files.writeString(directory.resolve("root"), ROOT),
+                                TOKEN_SECRET,
                                 directory.resolve("data"));
+        Files.writeString(directory.resolve("node.yaml"), config);
         cluster = EmbeddedCluster.start(List.of(SkeinConfig.parse(config, "test.yaml")));
         console = "http://127.0.0.1:" + ports.get(2) + "/console";
         client = SkeinClient.builder()
@@ -276,7 +282,7 @@ class ConsoleBrowsingSystemTest {
 
         page.click("#reset-earliest").click("#confirm-ok").await(cell("mailer", "lag", "2"));
         page.click("#reset-latest").click("#confirm-ok").await(cell("mailer", "lag", "0"));
-        page.fill("#reset-time", "2020-01-01T00:00")
+        page.fill("#reset-time", newYear(2020))
                 .click("#reset-since")
                 .click("#confirm-ok")
                 .await(cell("mailer", "lag", "2"))
@@ -288,10 +294,10 @@ class ConsoleBrowsingSystemTest {
         publish("lounge", 3);
         client.presence("lounge").enter(Payload.of("<b>away</b>")).join();
         Page page = open("/channels#channel=lounge&serial=2", 1280, "light").await(serials("2,1"));
-        page.fill("#seek-time", "2999-01-01T00:00")
+        page.fill("#seek-time", newYear(2999))
                 .click("#time-form button")
                 .await(text("#messages-problem", "No message was published at or after that time."));
-        page.fill("#seek-time", "2020-01-01T00:00").click("#time-form button").await(serials("1"));
+        page.fill("#seek-time", newYear(2020)).click("#time-form button").await(serials("1"));
         page.click("#members summary")
                 .await(text("#member-rows td:last-child", "<b>away</b>"))
                 .picture(PICTURES.resolve("members.png"), false);
@@ -343,9 +349,51 @@ class ConsoleBrowsingSystemTest {
             String shown = page.evaluate("document.body.innerText").asText();
             assertTrue(shown.contains("export SKEIN_ENDPOINTS=" + endpoint), shown);
             assertFalse(shown.contains("region"), shown);
-            page.picture(PICTURES.resolve("development.png"), false);
+            page.await(SNIPPETS_FIT).picture(PICTURES.resolve("development.png"), false);
+            // At this width the lines are too long in any font.
+            Page.open(nodeJs, page.evaluate("location.href").asText(), 320, 700, "light")
+                    .await(text("#headline", "Skein is running"))
+                    .await(SNIPPETS_FIT);
             page.assertNoProblems();
         }
+    }
+
+    @Test
+    void theLabelsOfAChartAreExactAndFit() {
+        String wrongLabels =
+                """
+                Promise.all([import('/console/charts.js'), import('/console/dom.js')]).then(([{ Chart }, dom]) => {
+                  const place = document.querySelector('#charts');
+                  return [dom.milliseconds, (value) => String(Math.round(value))].flatMap((unit) => {
+                    const chart = new Chart(place, 'Test', [['value', 'value', 'series-a']], unit, 4);
+                    return [0, 5, 23, 4900, 120000].flatMap((value) => {
+                      chart.show({ value: [0, value] });
+                      const [, half, top] = chart.drawing.querySelectorAll('text');
+                      const exact = 2 * parseFloat(half.textContent) === parseFloat(top.textContent);
+                      return [half, top].filter((it) => !exact || it.getBBox().x < 0).map((it) => it.textContent);
+                    });
+                  });
+                })""";
+        Page page = signIn(Page.open(nodeJs, console, 1280, 900, "light"), ROOT).await(text("#node", "browsed"));
+
+        assertEquals("[]", page.evaluate(wrongLabels).toString());
+    }
+
+    @Test
+    void theChatShowsACommandThatCreatesItsToken() throws IOException {
+        Page page = Page.open(nodeJs, console + "/chat", 1280, 900, "light").awaitFocus("#token");
+        page.await(SNIPPETS_FIT).picture(PICTURES.resolve("chat-token.png"), false);
+        String command = page.evaluate("document.querySelector('#token-command').innerText")
+                .asText();
+        String forDevelopment = page.evaluate("document.querySelector('#dev-token-command').innerText")
+                .asText();
+
+        page.type(outputOf(command.replace("console-chat", "another")))
+                .await("document.querySelector('#refused').innerText.includes('permission subscribe')")
+                .type(outputOf(forDevelopment.replace("<the secret>", TOKEN_SECRET)))
+                .await(text("#connection", "connected"));
+
+        page.tabTo("#text").type("hello\n").await(serials("1")).assertNoProblems();
     }
 
     @Test
@@ -357,6 +405,17 @@ class ConsoleBrowsingSystemTest {
         page.click("nav [href='/console/channels']").await(text("#namespace", "default"));
 
         page.click("#sign-out").click("#credential").assertNoProblems();
+    }
+
+    /** Runs a {@code skein} command in a shell, beside the node's configuration. */
+    private static String outputOf(String command) throws IOException {
+        String skein = "skein() { \"$JAVA_HOME/bin/java\" dev.skein.cli.SkeinCli \"$@\"; }; ";
+        ProcessBuilder shell = new ProcessBuilder("sh", "-c", skein + command)
+                .directory(directory.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        shell.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        return new String(shell.start().getInputStream().readAllBytes(), UTF_8);
     }
 
     private static void publish(String channel, int count) {
@@ -373,6 +432,11 @@ class ConsoleBrowsingSystemTest {
 
     private static Page signIn(Page page, String key) {
         return page.fill("#credential", key).click("#sign-in button");
+    }
+
+    /** The keys for 01/01/year, 12:00:00 AM. */
+    private static String newYear(int year) {
+        return "0101" + year + "120000A";
     }
 
     private static String payload(Page page, int serial) {

@@ -77,6 +77,7 @@ class ConsoleSystemTest {
                     .await("document.querySelectorAll('.shard[data-leader=us-a]').length === " + SHARDS)
                     .await("document.querySelectorAll('.rtt').length === 3");
         }
+        console.tabTo("[data-node=us-a] a");
         Page ann = Page.open(nodeJs, page("us", "/console/chat"), 900, 640, "light");
         Page bob = Page.open(nodeJs, page("ap", "/console/chat"), 390, 640, "dark");
         ann.await(servedBy("us"));
@@ -87,6 +88,8 @@ class ConsoleSystemTest {
             (number % 2 == 0 ? bob : ann).await(shown(number - 1)).say("message " + number);
         }
         load();
+        console.await("!document.querySelector('[data-node=us-a]').innerText.includes(' 0 clients')")
+                .awaitFocus("[data-node=us-a] a");
         console.picture(PICTURES.resolve("console.png"), true);
         phone.picture(PICTURES.resolve("console-phone.png"), false);
 
@@ -142,8 +145,7 @@ class ConsoleSystemTest {
         String row = "document.querySelector('[data-row=" + node + "]')";
         console.await(row + ".querySelector('[data-column=disk]').innerText.includes('free')");
         for (String state : List.of("draining", "alive")) {
-            console.evaluate(row + ".querySelector('button').click()");
-            console.evaluate("document.querySelector('#drain-confirm').click()");
+            console.click("[data-row=" + node + "] button").click("#drain-confirm");
             console.await("!document.querySelector('#drain').open")
                     .await(row + ".querySelector('[data-column=state]').innerText === '" + state + "'");
         }
