@@ -6,7 +6,7 @@
 
   <groupId>dev.skein</groupId>
   <artifactId>skein-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Skein</name>
   <description>Multi-region replicated messaging: one order per channel, everywhere, through the loss of a region.</description>
@@ -94,7 +94,7 @@
     <test.jvmArgs>
       -Xmx512m -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -Djava.awt.headless=true -Dio.netty.jfr.enabled=false -Dskein.test.fork=${surefire.forkNumber}
-      -Dskein.sim.times=${skein.sim.times} ${test.pages}
+      -Dskein.sim.times=${skein.sim.times} -Dskein.version=${project.version} ${test.pages}
     </test.jvmArgs>
     <!-- The profile `slow` runs the tests with that tag, and ten times as many schedules of the simulations. -->
     <test.tags>!slow</test.tags>
@@ -279,7 +279,16 @@
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-jar-plugin</artifactId>
+          <version>3.4.2</version>
+          <configuration>
+            <archive>
+              <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
+            </archive>
+          </configuration>
+        </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>

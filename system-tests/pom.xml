@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.skein</groupId>
     <artifactId>skein-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>skein-system-tests</artifactId>
   <name>Skein :: system-tests</name>
@@ -124,6 +124,8 @@
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
+              <overWriteReleases>true</overWriteReleases>
+              <silent>true</silent>
             </configuration>
           </execution>
         </executions>

@@ -29,6 +29,7 @@ import dev.skein.cli.output.StandardOutput;
 import dev.skein.cli.recovery.RecoverCommand;
 import dev.skein.cli.replay.ReplayCommand;
 import dev.skein.cli.token.TokenCommand;
+import dev.skein.core.SoftwareVersion;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "skein",
         mixinStandardHelpOptions = true,
-        version = "skein 0.1.0",
+        versionProvider = SkeinCli.Version.class,
         description = "Publishes, subscribes and operates a Skein cluster.",
         synopsisSubcommandLabel = "COMMAND",
         preprocessor = LeadingOptions.class,
@@ -175,6 +176,15 @@ public final class SkeinCli implements Runnable {
             return exitCode;
         } catch (OutputException failed) {
             return Failures.report(failed, root);
+        }
+    }
+
+    /** The text of {@code --version}. */
+    static final class Version implements CommandLine.IVersionProvider {
+
+        @Override
+        public String[] getVersion() {
+            return new String[] {"skein " + SoftwareVersion.get()};
         }
     }
 }

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  */
 record Installation(Path root, Path home) {
 
-    static final Path ARCHIVE = Path.of(System.getProperty("skein.archive", "target/skein-0.1.0-SNAPSHOT.tar.gz"))
+    static final String VERSION = System.getProperty("skein.version");
+    static final Path ARCHIVE = Path.of(System.getProperty("skein.archive", "target/skein-" + VERSION + ".tar.gz"))
             .toAbsolutePath();
 
     static Installation unpack(Path root) throws IOException {

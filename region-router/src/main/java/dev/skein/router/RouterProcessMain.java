@@ -1,6 +1,7 @@
 package dev.skein.router;
 
 import dev.skein.core.Checks;
+import dev.skein.core.SoftwareVersion;
 import dev.skein.core.tls.CredentialFiles;
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.core.tls.Loopback;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "router",
         mixinStandardHelpOptions = true,
-        version = "Skein router 0.1.0",
+        versionProvider = RouterProcessMain.Version.class,
         description = "Tells clients which nodes to connect to. Stores and serves no messages.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:stopped", "1:failed", "2:bad usage", "3:the port is in use"})
@@ -177,5 +178,14 @@ public final class RouterProcessMain implements Callable<Integer> {
         return failure.getCause() == null
                 ? failure.getMessage()
                 : failure.getCause().getMessage();
+    }
+
+    /** The text of {@code --version}. */
+    static final class Version implements CommandLine.IVersionProvider {
+
+        @Override
+        public String[] getVersion() {
+            return new String[] {"Skein router " + SoftwareVersion.get()};
+        }
     }
 }

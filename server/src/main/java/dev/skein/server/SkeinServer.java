@@ -2,6 +2,7 @@ package dev.skein.server;
 
 import com.codahale.metrics.MetricRegistry;
 import dev.skein.core.NodeId;
+import dev.skein.core.SoftwareVersion;
 import dev.skein.core.TimeSource;
 import dev.skein.proto.replication.v1.NodeRecord;
 import dev.skein.replication.Replication;
@@ -48,7 +49,6 @@ import dev.skein.server.runtime.House;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.runtime.PeerDirectory;
 import dev.skein.server.runtime.metrics.BucketedRegistry;
-import dev.skein.server.runtime.startup.SoftwareVersion;
 import dev.skein.server.runtime.startup.StartException;
 import dev.skein.server.runtime.tls.NodeTransport;
 import io.grpc.BindableService;

@@ -1,5 +1,6 @@
 package dev.skein.server;
 
+import dev.skein.core.SoftwareVersion;
 import dev.skein.core.tls.CredentialsException;
 import dev.skein.server.access.keys.AccessFileException;
 import dev.skein.server.config.ConfigException;
@@ -8,7 +9,6 @@ import dev.skein.server.config.SkeinConfig;
 import dev.skein.server.runtime.startup.DnsCache;
 import dev.skein.server.runtime.startup.ExitCode;
 import dev.skein.server.runtime.startup.LayoutWarnings;
-import dev.skein.server.runtime.startup.SoftwareVersion;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.skein.server;
 
+import dev.skein.core.SoftwareVersion;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.gossip.v1.MemberRecord;
 import dev.skein.proto.replication.v1.NodeRecord;
@@ -24,7 +25,6 @@ import dev.skein.server.messaging.publish.PublisherCounts;
 import dev.skein.server.runtime.ChannelCache;
 import dev.skein.server.runtime.NodeContext;
 import dev.skein.server.runtime.startup.ExitCode;
-import dev.skein.server.runtime.startup.SoftwareVersion;
 import dev.skein.server.runtime.startup.StartException;
 import dev.skein.server.runtime.startup.TwinWatch;
 import dev.skein.wire.Errors;

@@ -93,6 +93,10 @@ final class StatusReport {
                 .setScrub(record.getScrub())
                 .setGateway(record.getGateway())
                 .setEdge(record.getEdgeAddress() + record.getEdgePath());
+        if (record.getGateway()) {
+            // Gateways do not register with the control group.
+            status.setVersion(record.getVitals().getVersion());
+        }
         if (snapshot.isGone(record.getNode())) {
             // Its last heartbeat describes a process that no longer runs.
             return;

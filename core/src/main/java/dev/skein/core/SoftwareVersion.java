@@ -1,14 +1,14 @@
-package dev.skein.server.runtime.startup;
+package dev.skein.core;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** The release that this process runs, as the build recorded it in the server's jar. */
+/** The release that this process runs, as the build recorded it in this module's jar. */
 public final class SoftwareVersion {
 
-    private static final String RESOURCE = "/META-INF/maven/dev.skein/skein-server/pom.properties";
+    private static final String RESOURCE = "/META-INF/maven/dev.skein/skein-core/pom.properties";
 
     /** The version of a process that runs from class directories. */
     private static final String UNPACKAGED = "development";
