@@ -45,28 +45,31 @@
     <!-- jraft-core 1.4.1 is generated for protobuf 3.x and fails to start with 4.x; grpc-java still builds on 3.25. -->
     <jraft.version>1.4.1</jraft.version>
     <protobuf.version>3.25.9</protobuf.version>
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The one that grpc-netty brings: for its parts that grpc-netty doesn't bring. -->
-    <netty.version>4.2.17.Final</netty.version>
-    <!-- The newest one that is built on this Netty. -->
-    <async-http-client.version>3.0.13</async-http-client.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- The newest patch of the release line that grpc-netty is built on. -->
+    <netty.version>4.2.22.Final</netty.version>
+    <!-- It must not need a newer Netty. -->
+    <async-http-client.version>3.0.15</async-http-client.version>
     <!-- Newest stub generator published for linux-x86_64; its stubs run on any newer grpc-java. -->
     <grpc-generator.version>1.83.1</grpc-generator.version>
+    <!-- The one that grpc-protobuf brings, which is built on protobuf 3. -->
     <common-protos.version>2.64.1</common-protos.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <zstd.version>1.5.7-9</zstd.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <metrics.version>4.2.40</metrics.version>
     <prometheus.version>1.10.0</prometheus.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- Shaded: brings nothing with it as long as Tink isn't asked for; Ed25519 is the JDK's. -->
-    <nimbus-jose.version>10.10</nimbus-jose.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <nimbus-jose.version>10.11.1</nimbus-jose.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- The clients that docs/benchmarks.md was measured with. -->
     <kafka.version>4.1.1</kafka.version>
     <jnats.version>2.21.1</jnats.version>
     <jmh.version>1.37</jmh.version>
@@ -185,7 +188,7 @@
         <version>${common-protos.version}</version>
       </dependency>
       <!-- grpc-services asks for the jre flavour, everything else of grpc for android's: one version, the larger one. -->
-      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.6.0-jre</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency>

@@ -13,7 +13,7 @@
   <name>Skein :: example spring-boot</name>
 
   <properties>
-    <spring-boot.version>3.5.6</spring-boot.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
   </properties>
 
   <dependencyManagement>
