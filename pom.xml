@@ -54,7 +54,8 @@
     <grpc-generator.version>1.83.1</grpc-generator.version>
     <!-- The one that grpc-protobuf brings, which is built on protobuf 3. -->
     <common-protos.version>2.64.1</common-protos.version>
-    <guava.version>33.8.0-jre</guava.version>
+    <!-- The one that gRPC is built on. -->
+    <guava.version>33.7.2-jre</guava.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <zstd.version>1.6.0-3</zstd.version>
     <metrics.version>4.2.40</metrics.version>
@@ -94,6 +95,8 @@
     <it.compiler>-XX:TieredStopAtLevel=1</it.compiler>
     <test.compiler>${it.compiler}</test.compiler>
     <test.pages/>
+    <!-- Each test class logs to CLASS-output.txt in the directory of its report. FailureLogListener names the file. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.jvmArgs>
       -Xmx512m -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -Djava.awt.headless=true -Dio.netty.jfr.enabled=false -Dskein.test.fork=${surefire.forkNumber}
@@ -315,12 +318,15 @@
             <groups>${test.tags}</groups>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
+            <!-- Unit tests print one total per module. Integration tests take longer, and print each class. -->
+            <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
             <excludes>
               <exclude>**/*SystemTest.java</exclude>
             </excludes>
             <systemPropertyVariables>
               <!-- Stored inputs need no instrumented classes, and the other tests of the JVM shall not run on such. -->
               <jazzer.hooks>false</jazzer.hooks>
+              <skein.test.reports>${project.build.directory}/surefire-reports</skein.test.reports>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -337,6 +343,9 @@
               <include>**/*IT.java</include>
               <include>**/*SystemTest.java</include>
             </includes>
+            <systemPropertyVariables>
+              <skein.test.reports>${project.build.directory}/failsafe-reports</skein.test.reports>
+            </systemPropertyVariables>
           </configuration>
           <executions>
             <execution>

@@ -29,6 +29,12 @@
     <dependency><groupId>dev.skein</groupId><artifactId>skein-replication</artifactId></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
+    <dependency>
+      <groupId>dev.skein</groupId>
+      <artifactId>skein-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -15,6 +15,11 @@
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -27,7 +32,7 @@
             <!-- dev.skein.core.testing, for other modules' tests. -->
             <goals><goal>test-jar</goal></goals>
             <configuration>
-              <includes><include>**/testing/*</include></includes>
+              <includes><include>**/testing/*</include><include>META-INF/services/*</include></includes>
             </configuration>
           </execution>
         </executions>

@@ -87,8 +87,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Output of classes that run at the same time would interleave. -->
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
             <skein.server.classpath>${installation}/lib/*</skein.server.classpath>
             <skein.classes>${class.archive}</skein.classes>

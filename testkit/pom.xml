@@ -22,6 +22,12 @@
     </dependency>
     <!-- Nested in this jar with all its libraries, and never on the application's class path. -->
     <dependency><groupId>dev.skein</groupId><artifactId>skein-server</artifactId><scope>provided</scope></dependency>
+    <dependency>
+      <groupId>dev.skein</groupId>
+      <artifactId>skein-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -51,6 +57,7 @@
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <excludeArtifactIds>skein-client</excludeArtifactIds>
+              <excludeClassifiers>tests</excludeClassifiers>
               <excludeGroupIds>org.junit,org.opentest4j,org.apiguardian</excludeGroupIds>
               <outputDirectory>${project.build.outputDirectory}/META-INF/skein-server</outputDirectory>
               <silent>true</silent>

@@ -14,6 +14,8 @@
 
   <properties>
     <spring-boot.version>3.5.16</spring-boot.version>
+    <!-- Its few tests log to the console, as those of an application would. -->
+    <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencyManagement>
