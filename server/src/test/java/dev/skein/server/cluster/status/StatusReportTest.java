@@ -98,6 +98,16 @@ class StatusReportTest {
     }
 
     @Test
+    void aGatewayReportsItsVersionThroughGossip() {
+        MemberRecord.Builder gateway = MemberRecord.newBuilder().setNode("us-g").setRegion("us");
+        gateway.setGateway(true).getVitalsBuilder().setVersion("1.2.3");
+        records.put("us-g", gateway);
+        states.put("us-g", MemberState.ALIVE);
+
+        assertEquals("1.2.3", node("us-g").getVersion());
+    }
+
+    @Test
     void shardsWithoutALeaderAreShownUnasked() {
         assertEquals(0, namespace(false).getShardStatusCount());
 
