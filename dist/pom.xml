@@ -12,7 +12,7 @@
   <name>Skein :: dist</name>
 
   <properties>
-    <!-- The scripts need only target/skein, and skip compressing the archive. -->
+    <!-- The scripts need only target/skein, and skip packing the JavaScript client and the archive. -->
     <dist.archive.skip>false</dist.archive.skip>
     <dist.platforms.skip>true</dist.platforms.skip>
     <!-- Tests with this tag need the programs that deploy/check names. The profile `deploy` runs them. -->
@@ -40,6 +40,20 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <id>pack-client-js</id>
+            <phase>prepare-package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${dist.archive.skip}</skip>
+              <executable>bash</executable>
+              <arguments>
+                <argument>${project.basedir}/src/main/assembly/pack-client-js</argument>
+                <argument>${project.basedir}/../client-js</argument>
+                <argument>${project.build.directory}/client-js</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>shell-completion</id>
             <phase>prepare-package</phase>
@@ -147,6 +161,28 @@
     <profile>
       <id>platforms</id>
       <properties><dist.platforms.skip>false</dist.platforms.skip></properties>
+    </profile>
+    <profile>
+      <!-- target/bom.json, the CycloneDX bill of materials of the archive's jars. -->
+      <id>bom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>slow</id>

@@ -26,8 +26,34 @@
         <include>client-js/*.json</include>
         <include>client-js/src/**</include>
         <include>deploy/**</include>
+        <include>examples</include>
+        <include>examples/chat/**</include>
       </includes>
-      <excludes><exclude>deploy/check</exclude><exclude>deploy/compose/**</exclude></excludes>
+      <excludes>
+        <exclude>deploy/check</exclude>
+        <exclude>deploy/compose/**</exclude>
+        <exclude>examples/chat/.*/**</exclude>
+        <exclude>examples/chat/node_modules/**</exclude>
+        <exclude>examples/chat/run</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>../examples/chat</directory>
+      <outputDirectory>share/examples/chat</outputDirectory>
+      <includes><include>run</include></includes>
+      <fileMode>0755</fileMode>
+    </fileSet>
+    <!-- Missing if the build had no npm. -->
+    <fileSet>
+      <directory>${project.build.directory}/client-js</directory>
+      <outputDirectory>share/client-js</outputDirectory>
+      <includes><include>*.tgz</include></includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>../proto/src/main/proto</directory>
+      <outputDirectory>share/proto</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
     <!-- Entries for these directories, so that their modes do not depend on the umask of whoever unpacks them. -->
@@ -56,6 +82,12 @@
   <files>
     <file><source>src/main/NOTICE</source><fileMode>0644</fileMode></file>
     <file><source>../LICENSE</source><fileMode>0644</fileMode></file>
+    <file><source>../CHANGELOG.md</source><fileMode>0644</fileMode></file>
+    <file>
+      <source>../docs/reference/openapi.yaml</source>
+      <outputDirectory>share</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
     <file>
       <source>${project.build.directory}/skein-completion.bash</source>
       <outputDirectory>share</outputDirectory>

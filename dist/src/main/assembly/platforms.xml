@@ -30,11 +30,12 @@
         <zipfileset src="${installation}/lib/${zstd.jar}" includes="@{zstd}/libzstd-jni-*"/>
       </zip>
       <tar destfile="${output}/${archive.name}-@{id}.tar.gz" compression="gzip" longfile="posix">
-        <tarfileset dir="${installation}" prefix="${archive.name}" excludes="bin/* lib/${rocksdb.jar} lib/${zstd.jar}">
+        <tarfileset dir="${installation}" prefix="${archive.name}"
+                    excludes="${programs} lib/${rocksdb.jar} lib/${zstd.jar}">
           <present present="srconly" targetdir="${stored}"/>
         </tarfileset>
         <tarfileset dir="${stored}" prefix="${archive.name}" includes="lib/**"/>
-        <tarfileset dir="${installation}" prefix="${archive.name}" includes="bin/*" filemode="755"/>
+        <tarfileset dir="${installation}" prefix="${archive.name}" includes="${programs}" filemode="755"/>
         <tarfileset dir="${work}" prefix="${archive.name}/lib" includes="*.jar"/>
       </tar>
       <delete dir="${work}"/>
@@ -47,6 +48,7 @@
     <property name="work" location="${output}/work"/>
     <property name="stored" location="${output}/stored"/>
     <property name="archive.name" value="skein-${project.version}"/>
+    <property name="programs" value="bin/* share/examples/chat/run"/>
     <property name="rocksdb.jar" value="rocksdbjni-${rocksdb.version}.jar"/>
     <property name="zstd.jar" value="zstd-jni-${zstd.version}.jar"/>
     <delete dir="${output}"/>

@@ -72,6 +72,23 @@ class ArchiveIT {
     }
 
     @Test
+    void holdsWhatAnApplicationNeedsOutsideACheckout() throws IOException {
+        installation.run(
+                0,
+                """
+                set -ex
+                cd "$INSTALLATION/share"
+                ls ../CHANGELOG.md openapi.yaml proto/skein/client/v1/messaging.proto examples/chat/page/index.html
+                test -x examples/chat/run
+                test -z "$(find . -name node_modules)"
+                if command -v npm; then
+                  tar -tzf client-js/skein-client-%s.tgz package/dist/index.js package/LICENSE
+                fi
+                """
+                        .formatted(Installation.VERSION));
+    }
+
+    @Test
     void aServersClassPathHoldsOnlyTheServer() throws IOException {
         String classPath = installation
                 .run(0, "SKEIN_JAVA_OPTS=-XshowSettings:properties skein server --version")

@@ -35,6 +35,7 @@ class PlatformArchivesIT {
         assertEquals(
                 Installation.names(Path.of("target/skein/lib")),
                 Installation.names(installation.home().resolve("lib")));
+        assertTrue(Files.isExecutable(installation.home().resolve("share/examples/chat/run")));
         assertEquals(1, nativeLibraries(installation, "rocksdbjni"));
         assertEquals(1, nativeLibraries(installation, "zstd-jni"));
         if (machine.equals(System.getProperty("os.name") + " " + System.getProperty("os.arch"))) {
