@@ -164,12 +164,16 @@ paths:
       parameters:
         - *channel
         - *after
+        - name: envelope
+          in: query
+          description: Sends each message as /poll does, with its author, in place of the bare payload.
+          schema: {type: boolean, default: false}
         - {name: Last-Event-ID, in: header, description: Overrides `after`., schema: {type: string}}
       responses:
         "200":
           description: >-
             A message is an unnamed event with its position as the id and its payload as the data. The named events
-            are `open`, `base64` for a payload that is not text, `gap` as in /poll, `reset` and `refused`.
+            are `open`, `base64` for a payload that is not text, `change` and `gap` as in /poll, `reset` and `refused`.
           content: &events {text/event-stream: {schema: {type: string}}}
         4XX: *refused
   /health:
@@ -336,6 +340,10 @@ components:
               time: {type: integer, format: int64, description: Milliseconds since 1970.}
               data: {description: "The payload, if it is JSON."}
               b64data: {type: string, contentEncoding: base64, description: Any other payload.}
+              info: {$ref: "#/components/schemas/ClientInfo"}
+              change: {$ref: "#/components/schemas/ApiChange"}
+              key: {type: string}
+              tags: {type: object, additionalProperties: {type: string}}
         gap:
           type: object
           description: A range of serials that will never be delivered.

@@ -48,11 +48,13 @@ final class FeedMessages {
             out.writeBinaryField("b64data", data);
         }
         if (publication.hasInfo()) {
-            write(out, "info", publication.getInfo());
+            out.writeFieldName("info");
+            writeValue(out, publication.getInfo());
         }
         MessageBody body = message.stored().getBody();
         if (body.hasChange()) {
-            write(out, "change", ApiChanges.written(body.getChange()));
+            out.writeFieldName("change");
+            writeValue(out, ApiChanges.written(body.getChange()));
         }
         if (!publication.getKey().isEmpty()) {
             out.writeStringField("key", publication.getKey());
@@ -62,8 +64,7 @@ final class FeedMessages {
         out.writeEndObject();
     }
 
-    private static void write(JsonGenerator out, String name, Message value) throws IOException {
-        out.writeFieldName(name);
+    private static void writeValue(JsonGenerator out, Message value) throws IOException {
         out.writeRawValue(new String(Codecs.JSON.write(value), UTF_8));
     }
 
