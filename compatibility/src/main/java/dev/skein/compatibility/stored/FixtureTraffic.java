@@ -1,5 +1,6 @@
 package dev.skein.compatibility.stored;
 
+import com.google.protobuf.UnknownFieldSet;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
@@ -23,6 +24,11 @@ final class FixtureTraffic {
     private static final List<String> PRODUCERS = List.of("producer-ada-001", "producer-bo-0002", "producer-cy-0003");
     private static final List<String> CHANNELS =
             List.of("chat:lobby", "chat:garden", "chat:kitchen", "chat:attic", "aged:news", "aged:weather");
+
+    /** {@code PublishSection.owner}, as a node adds it for a user. Formats before 8 do not know the field. */
+    private static final UnknownFieldSet OWNER = UnknownFieldSet.newBuilder()
+            .addField(9, UnknownFieldSet.Field.newBuilder().addVarint(77).build())
+            .build();
 
     private final FixtureNode node;
     private final List<Published> publishes = new ArrayList<>();
@@ -101,7 +107,10 @@ final class FixtureTraffic {
             section.setProducer(copyFromUtf8(producer)).setFirstSequence(last + 1);
             lastSequences.put(key, last + messageCount(section.build()));
         }
-        PublishResponse response = PublishResponse.getDefaultInstance();
+        if (producer.equals(PRODUCERS.get(2))) {
+section.setUnknownFields(OWNER);
+}
+PublishResponse response = PublishResponse.getDefaultInstance();
         try {
             response = node.publish(section.build());
         } catch (StatusRuntimeException refused) {
