@@ -33,10 +33,11 @@ import picocli.CommandLine.Option;
         description = {
             "Checks the guarantees while a region fails, on a local cluster.",
             "Clients publish and subscribe in every region. The drill takes the busiest home region out, restores it,"
-                    + " and checks what clients, histories and replicas show.",
+                    + " and checks what clients, histories and replicas show. It reports the pauses, and limits them"
+                    + " only if a flag says so.",
             "",
-            "Exit codes: 0 all guarantees held, 1 one was violated or the drill failed, 2 usage, 3 the cluster did not"
-                    + " start.",
+            "Exit codes: 0 all guarantees held, 1 one was violated, a given limit was missed or the drill failed,"
+                    + " 2 usage, 3 the cluster did not start.",
             ""
         })
 public final class DrillMain implements Callable<Integer> {
@@ -71,8 +72,8 @@ public final class DrillMain implements Callable<Integer> {
             names = "--rate",
             paramLabel = "N",
             description =
-                    "Chat messages per second, besides the probes (default: 150, or the rate that spreads the input"
-                            + " over the rounds, at most 500).")
+                    "Chat messages per second, besides the probes (default: what the machine can carry, up to"
+                            + " 150, or up to 500 for a long input).")
     private int rate;
 
     @Option(
@@ -85,7 +86,7 @@ public final class DrillMain implements Callable<Integer> {
     @Option(
             names = "--outage-seconds",
             paramLabel = "N",
-            description = "How long the region is out (${DEFAULT-VALUE}).")
+            description = "How long the region is out, or longer until traffic resumes (${DEFAULT-VALUE}).")
     private int outageSeconds = 12;
 
     @Option(
@@ -103,15 +104,15 @@ public final class DrillMain implements Callable<Integer> {
     @Option(
             names = "--publish-gap-max-ms",
             paramLabel = "N",
-            description = "Allowed p99 of the publish pause in surviving regions (default: 3000; drain: 500).")
+            description = "Allowed p99 of the publish pause in surviving regions (default: no limit).")
     private @Nullable Long publishGapMax;
 
     @Option(
             names = "--reattach-max-ms",
             paramLabel = "N",
             description =
-                    "Allowed p99 of the time that the lost region's clients need to reconnect (${DEFAULT-VALUE}).")
-    private long reattachMax = 5_000;
+                    "Allowed p99 of the time that the lost region's clients need to reconnect (default: no limit).")
+    private @Nullable Long reattachMax;
 
     @Option(
             names = "--latency-seconds",
@@ -183,6 +184,10 @@ public final class DrillMain implements Callable<Integer> {
                 options.mutation(),
                 Duration.ofSeconds(latencySeconds),
                 options.patience(),
-                new DrillPlan.Bounds(publishGapMax == null ? outage.gapMillisMax() : publishGapMax, reattachMax));
+                new DrillPlan.Bounds(limit(publishGapMax), limit(reattachMax)));
+    }
+
+    private static long limit(@Nullable Long millis) {
+        return millis == null ? DrillPlan.Bounds.NONE : millis;
     }
 }

@@ -11,14 +11,12 @@ import dev.skein.local.process.Progress;
 import dev.skein.local.run.ClusterStartException;
 import dev.skein.local.traffic.Arrivals;
 import dev.skein.local.traffic.Chat;
-import dev.skein.local.traffic.ChatPacer;
 import dev.skein.local.traffic.Fleet;
 import dev.skein.local.traffic.ForcedRetries;
 import dev.skein.local.traffic.FullSubscriber;
 import dev.skein.local.traffic.Harvest;
 import dev.skein.local.traffic.Homes;
 import dev.skein.local.traffic.LiveLine;
-import dev.skein.local.traffic.Probes;
 import dev.skein.local.traffic.Settling;
 import dev.skein.local.traffic.Tally;
 import dev.skein.replication.Mutation;
@@ -133,13 +131,7 @@ public final class Drill {
         List<Round> rounds = new ArrayList<>();
         try (SkeinClient operator = fleet.operator();
                 ForcedRetries retries = new ForcedRetries(cluster, history, arrivals, random);
-                ChatPacer pacer = new ChatPacer(
-                        chat,
-                        homes,
-                        fleet,
-                        plan.regions(),
-                        plan.rateFor(chat.lines().size()));
-                Probes probes = new Probes(fleet, plan.regions(), homes.probeChannels());
+                DrillTraffic traffic = new DrillTraffic(plan, chat, fleet, history, progress);
                 LiveLine live = new LiveLine(tally, progress)) {
             RoundRunner runner =
                     new RoundRunner(plan, cluster, history, homes, fleet, retries, operator, random, progress);
@@ -149,11 +141,9 @@ public final class Drill {
                 lag.putAll(new SparseDelivery(plan, fleet, history).measure(homes.sparseChannel()));
             }
             long start = System.nanoTime();
-            pacer.start();
-            probes.start();
-            rounds(runner, rounds);
-            finish(pacer, chat);
-            probes.close();
+            rounds(runner, traffic, rounds);
+            finish(traffic, chat);
+            traffic.close();
             live.close();
             long end = System.nanoTime();
             progress.say("traffic ended: " + tally);
@@ -161,15 +151,18 @@ public final class Drill {
             progress.say("reading histories and replicas");
             problems.addAll(
                     new Harvest(cluster, fleet, operator, history, homes, progress).gather(plan.regions(), channels));
-            return new DrillRun(plan, history, rounds, problems, tally.reasons(), resident(cluster), lag, start, end);
+            return new DrillRun(plan, history, rounds, traffic.report(), traffic.stalls(), problems, tally.reasons(), resident(cluster), lag, start, end);
         }
     }
 
     /** A round that can't go on ends the outages, but what was seen is judged all the same. */
-    private void rounds(RoundRunner runner, List<Round> rounds) throws InterruptedException {
+    private void rounds(RoundRunner runner, DrillTraffic traffic, List<Round> rounds) throws InterruptedException {
         try {
+            traffic.start();
+            // A load that was too high may have caused elections.
+            runner.awaitHome();
             for (int round = 1; round <= plan.rounds(); round++) {
-                rounds.add(runner.run(round));
+                rounds.add(runner.run(round, traffic));
                 Thread.sleep(AFTERMATH.toMillis());
             }
         } catch (IOException e) {
@@ -200,15 +193,13 @@ public final class Drill {
         }
     }
 
-    private void finish(ChatPacer pacer, Chat chat) throws InterruptedException {
+    private void finish(DrillTraffic traffic, Chat chat) throws InterruptedException {
         long input = plan.input().isPresent() ? chat.lines().size() : 0;
-        long goal = Math.max(plan.messages(), input);
-        pacer.finishAfter(Math.max(goal, pacer.said()));
-        if (pacer.said() < goal) {
-            progress.say("publishing the rest of the chat, " + (goal - pacer.said()) + " messages");
-        }
-        if (!pacer.awaitEnd(plan.patience())) {
-            problems.add("the chat did not end: " + pacer.said() + " messages (expected: " + goal + ")");
+        try {
+            // After an aborted round, the rest of the chat would only delay the report.
+            traffic.finish(problems.isEmpty() ? Math.max(plan.messages(), input) : 0);
+        } catch (IOException e) {
+            problems.add(String.valueOf(e.getMessage()));
         }
     }
 

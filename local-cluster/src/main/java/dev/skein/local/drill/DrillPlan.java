@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param input recorded chat; empty: generated
  * @param messages chat messages at least; 0: all of the input, or as many as the rounds take
- * @param rate chat messages a second, from all regions together; 0: 150, or what lets the input last as long as the rounds
+ * @param rate chat messages a second, from all regions together; 0: what the machine can carry
  * @param mode how the region is lost
  * @param wan a word of {@link WanProfile}
  * @param rounds outages
@@ -65,13 +65,16 @@ public record DrillPlan(
      * @param publishGapMillis 99th percentile of the surviving regions' publish gaps
      * @param reattachMillis 99th percentile of the lost region's clients' way to another node
      */
-    public record Bounds(long publishGapMillis, long reattachMillis) {}
+    public record Bounds(long publishGapMillis, long reattachMillis) {
+        /** A limit that no pause exceeds. */
+        public static final long NONE = Long.MAX_VALUE;
+    }
 
-    /** Messages a second for a chat of so many lines. */
-    int rateFor(int lines) {
+    /** The loads to choose from for a chat of so many lines, in ascending order. */
+    List<Load> loadsFor(int lines) {
         long lasting = lines / (rounds * ROUND_SECONDS);
         long wanted = input.isPresent() ? Math.min(RATE_OF_INPUT_MAX, lasting) : 0;
-        return rate > 0 ? rate : (int) Math.max(RATE_DEFAULT, wanted);
+        return rate > 0 ? List.of(new Load(rate, 1)) : Load.stepsTo((int) Math.max(RATE_DEFAULT, wanted));
     }
 
     public DrillPlan {

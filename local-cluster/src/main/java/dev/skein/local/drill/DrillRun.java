@@ -10,6 +10,8 @@ import java.util.Map;
  * @param plan what was done
  * @param history what was seen
  * @param rounds the outages
+ * @param load how the machine carried the traffic
+ * @param stalls traffic that did not resume
  * @param problems what could not be read or done; a run with one has not been proved
  * @param failures reasons of failed and open publishes
  * @param residentMebibytes by node, in the end
@@ -21,6 +23,8 @@ public record DrillRun(
         DrillPlan plan,
         History history,
         List<Round> rounds,
+        LoadReport load,
+        List<String> stalls,
         List<String> problems,
         Map<String, Long> failures,
         Map<String, Long> residentMebibytes,
@@ -30,6 +34,7 @@ public record DrillRun(
 
     public DrillRun {
         rounds = List.copyOf(rounds);
+        stalls = List.copyOf(stalls);
         problems = List.copyOf(problems);
     }
 }

@@ -14,9 +14,6 @@ public enum OutageMode {
     /** Planned: the nodes are told to hand leaderships and clients over, and nothing is lost at all. */
     DRAIN;
 
-    private static final long PLANNED_GAP_MILLIS_MAX = 500;
-    private static final long LOSS_GAP_MILLIS_MAX = 3_000;
-
     /** By the word that a user writes. */
     public static OutageMode named(String word) {
         for (OutageMode mode : values()) {
@@ -30,11 +27,6 @@ public enum OutageMode {
     /** Whether nobody may notice: publishes never fail, and the standstill is short. */
     public boolean isPlanned() {
         return this == DRAIN;
-    }
-
-    /** Bound of the surviving regions' publish gap, p99, when none is given. */
-    public long gapMillisMax() {
-        return isPlanned() ? PLANNED_GAP_MILLIS_MAX : LOSS_GAP_MILLIS_MAX;
     }
 
     /** The word that a user writes. */

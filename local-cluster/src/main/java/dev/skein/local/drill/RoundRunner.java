@@ -24,10 +24,9 @@ import java.util.Set;
 /** Takes the busiest home region out and brings it back, with publishes in flight that are retried elsewhere. */
 final class RoundRunner {
 
-    /** Traffic before an outage, which comes at any moment of it: a pace, nothing is waited for. */
-    private static final Duration CALM_MIN = Duration.ofSeconds(3);
-
+    /** Lets an outage come at any moment of the nodes' timers. */
     private static final int CALM_SPREAD_MILLIS = 3_000;
+
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration SEND_HOME_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(40);
@@ -66,7 +65,7 @@ final class RoundRunner {
         this.progress = progress;
     }
 
-    Round run(int number) throws IOException, InterruptedException {
+    Round run(int number, DrillTraffic traffic) throws IOException, InterruptedException {
         Leaders leaders = new Leaders(cluster.status(true));
         String victim = leaders.busiest(plan.regions());
         List<String> survivors =
@@ -76,7 +75,8 @@ final class RoundRunner {
                 + " is the busiest home region, it leads " + led + " of " + homes.shards() + " shards");
         List<String> channels = homes.retryChannels();
         List<CutOff> committed = committedUnheard(victim, channels);
-        Thread.sleep(CALM_MIN.toMillis() + random.nextInt(CALM_SPREAD_MILLIS));
+        Thread.sleep(random.nextInt(CALM_SPREAD_MILLIS));
+        traffic.awaitNoBacklog();
         List<CutOff> inFlight = retries.publishUnheard(victim, channels);
 
         Set<Integer> channelsLed = channelsLedIn(victim, leaders);
@@ -86,6 +86,7 @@ final class RoundRunner {
         int half = committed.size() / 2;
         say(inFlight.size(), retries.retry(inFlight, survivors.get(0), false, RETRY_TIMEOUT), survivors.get(0));
         say(half, retries.retry(committed.subList(0, half), survivors.get(0), true, RETRY_TIMEOUT), survivors.get(0));
+        traffic.awaitFailover(victim);
         sleepUntil(start + plan.outage().toNanos());
 
         heal(victim, survivors);
@@ -98,6 +99,7 @@ final class RoundRunner {
         String far = survivors.get(survivors.size() - 1);
         List<CutOff> late = committed.subList(half, committed.size());
         say(late.size(), retries.retry(late, far, true, RETRY_TIMEOUT), far);
+        traffic.awaitResumed("after " + victim + " was restored");
         return new Round(number, victim, led, homes.shards(), channelsLed, start, ledAgain, end, whole);
     }
 

@@ -41,18 +41,24 @@ public final class DrillReport {
         return new DrillReport(run, all, gaps);
     }
 
-    private static Verdict boundedOutage(Gaps gaps, DrillRun run) {
-        DrillPlan.Bounds bounds = run.plan().bounds();
-        List<String> broken = new ArrayList<>();
+    /** The limits that were exceeded, by their flags. */
+    private static Map<String, String> missedLimits(Gaps gaps, DrillPlan.Bounds bounds) {
+        Map<String, String> missed = new LinkedHashMap<>();
         if (gaps.survivingPublish().p99() > bounds.publishGapMillis()) {
-            broken.add("publish gap p99 in surviving regions: "
+            missed.put("--publish-gap-max-ms", "publish gap p99 in surviving regions: "
                     + Math.round(gaps.survivingPublish().p99()) + " ms (expected: at most " + bounds.publishGapMillis()
                     + ")");
         }
         if (gaps.reattach().p99() > bounds.reattachMillis()) {
-            broken.add("reconnect p99 of the lost region's clients: "
+            missed.put("--reattach-max-ms", "reconnect p99 of the lost region's clients: "
                     + Math.round(gaps.reattach().p99()) + " ms (expected: at most " + bounds.reattachMillis() + ")");
         }
+        return missed;
+    }
+
+    private static Verdict boundedOutage(Gaps gaps, DrillRun run) {
+        List<String> broken = new ArrayList<>(missedLimits(gaps, run.plan().bounds()).values());
+        broken.addAll(run.stalls());
         if (gaps.strayed() > 0) {
             broken.add(gaps.strayed() + " clients of the lost region found no other node");
         }
@@ -79,7 +85,23 @@ public final class DrillReport {
 
     /** Whether every promise was kept and everything could be looked at. */
     public boolean isClean() {
-        return run.problems().isEmpty() && verdicts.stream().allMatch(Verdict::isKept);
+        return result() == DrillResult.HELD;
+    }
+
+    DrillResult result() {
+        // Each missed limit also counts once against BOUNDED_OUTAGE, where readers of the JSON report expect it.
+        int missed = missedFlags().size();
+        if (violations(Promise.values()) > missed) {
+            return DrillResult.VIOLATED;
+        }
+        if (!run.problems().isEmpty() || verdicts.stream().anyMatch(verdict -> verdict.checked() == 0)) {
+            return DrillResult.INCOMPLETE;
+        }
+        return missed > 0 ? DrillResult.LIMIT_MISSED : DrillResult.HELD;
+    }
+
+    List<String> missedFlags() {
+        return List.copyOf(missedLimits(gaps, run.plan().bounds()).keySet());
     }
 
     long violations(Promise... promises) {
@@ -130,6 +152,8 @@ public final class DrillReport {
         DrillPlan plan = run.plan();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("kept", isClean());
+        json.put("result", result().name());
+        json.put("missedLimits", missedFlags());
         json.put("acked", acknowledged());
         json.put("lost", violations(Promise.ACKED_NOT_LOST));
         json.put("duplicated", violations(Promise.AT_MOST_ONCE));
@@ -166,6 +190,10 @@ public final class DrillReport {
         json.put("zones", plan.zones());
         json.put("shards", plan.shards());
         json.put("publishedPerSecond", Math.round(run.history().publishCount() / trafficSeconds()));
+        json.put("rate", run.load().load().rate());
+        json.put("probeIntervalMs", run.load().load().probeMillis());
+        json.put("cpuPercent", run.load().cpuPercent());
+        json.put("saturated", run.load().isSaturated());
         json.put("roundDetails", rounds());
         json.put("verdicts", verdicts.stream().map(Verdict::toJson).toList());
         json.put("problems", run.problems());

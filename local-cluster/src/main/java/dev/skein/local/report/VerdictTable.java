@@ -1,6 +1,7 @@
 package dev.skein.local.report;
 
 import dev.skein.local.drill.DrillPlan;
+import dev.skein.local.drill.LoadReport;
 import java.util.Map;
 
 /** The report for people. */
@@ -52,6 +53,27 @@ public final class VerdictTable {
         }
     }
 
+    private void speed(DrillReport report) {
+        LoadReport load = report.run().load();
+        Spread pause = report.gaps().survivingPublish();
+        line("load: %s", load.load());
+        if (pause.count() > 0) {
+            line("publishing from surviving regions paused for %.0f ms at the median, %.0f at p99", pause.p50(), pause.p99());
+        }
+        if (load.isSaturated()) {
+            line(
+                    "the machine was saturated (CPU %d %% busy%s), which lengthens pauses",
+                    load.cpuPercent(), load.reduced() ? ", load reduced" : "");
+        }
+    }
+
+    private static String headline(DrillReport report) {
+        DrillResult result = report.result();
+        return result == DrillResult.LIMIT_MISSED
+                ? result.headline() + " (" + String.join(", ", report.missedFlags()) + ")"
+                : result.headline();
+    }
+
     private void end(DrillReport report) {
         DrillPlan plan = report.run().plan();
         line("");
@@ -66,10 +88,11 @@ public final class VerdictTable {
                 plan.mode().word(),
                 plan.wan(),
                 plan.seed());
+        speed(report);
         Map<String, Object> json = report.toJson();
         line(
                 "%s: lost %s, duplicated %s, reordered %s, gaps %s",
-                report.isClean() ? "ALL GUARANTEES HELD" : "A GUARANTEE WAS VIOLATED",
+                headline(report),
                 json.get("lost"),
                 json.get("duplicated"),
                 json.get("reordered"),

@@ -16,8 +16,8 @@ public final class ChatPacer implements AutoCloseable {
     private final Homes homes;
     private final Fleet fleet;
     private final List<String> regions;
-    private final int rate;
     private final Thread thread = new Thread(this::run, "chat");
+    private volatile int rate;
     private volatile long goal = Long.MAX_VALUE;
     private volatile long said;
 
@@ -32,6 +32,11 @@ public final class ChatPacer implements AutoCloseable {
 
     public void start() {
         thread.start();
+    }
+
+    /** Changes the messages per second, from the next message on. */
+    public void rate(int perSecond) {
+        rate = perSecond;
     }
 
     public long said() {
@@ -54,12 +59,12 @@ public final class ChatPacer implements AutoCloseable {
     }
 
     private void run() {
-        long start = System.nanoTime();
+        long due = System.nanoTime();
         try {
             while (said < goal && !Thread.currentThread().isInterrupted()) {
-                waitUntil(start + said * NANOS_PER_SECOND / rate);
+                waitUntil(due);
+                due += NANOS_PER_SECOND / rate;
                 if (fleet.isQuiet()) {
-                    start += NANOS_PER_SECOND / rate;
                     continue;
                 }
                 say(chat.line(said));

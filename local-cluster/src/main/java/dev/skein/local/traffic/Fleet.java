@@ -172,6 +172,14 @@ public final class Fleet implements AutoCloseable {
         return subscribers.values();
     }
 
+    /** The last serial of a channel that the subscribers of all regions have received. */
+    public long deliveredEverywhere(String channel) {
+        return subscribers.values().stream()
+                .mapToLong(subscriber -> subscriber.position(channel))
+                .min()
+                .orElse(0);
+    }
+
     /** Another publisher in a region, for as long as the run. */
     public RecordingPublisher newPublisher(String role, String region, Tally tally) throws IOException {
         RecordingPublisher publisher = publisher(role, region, tally);

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 public final class Probes implements AutoCloseable {
 
     /** Of one region on one channel; also what a gap can be told apart from nothing. */
-    static final long PERIOD_MILLIS = 100;
+    public static final long PERIOD_MILLIS = 100;
 
     private final Fleet fleet;
     private final List<String> regions;
@@ -22,6 +22,8 @@ public final class Probes implements AutoCloseable {
         thread.setDaemon(true);
         return thread;
     });
+    private volatile int thinning = 1;
+    private long ticks;
     private long turn;
 
     public Probes(Fleet fleet, List<String> regions, List<String> channels) {
@@ -31,16 +33,22 @@ public final class Probes implements AutoCloseable {
     }
 
     public void start() {
-        start(1);
+        timer.scheduleAtFixedRate(this::publish, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** @param thinning multiplies the time between two probes */
     public void start(int thinning) {
-        timer.scheduleAtFixedRate(this::publish, 0, PERIOD_MILLIS * thinning, TimeUnit.MILLISECONDS);
+        thin(thinning);
+        start();
+    }
+
+    /** Multiplies the time between two probes, before or after the start. */
+    public void thin(int factor) {
+        thinning = factor;
     }
 
     private void publish() {
-        if (fleet.isQuiet()) {
+        if (ticks++ % thinning != 0 || fleet.isQuiet()) {
             return;
         }
         turn++;

@@ -9,6 +9,8 @@ import dev.skein.local.check.Promise;
 import dev.skein.local.check.Verdict;
 import dev.skein.local.drill.DrillPlan;
 import dev.skein.local.drill.DrillRun;
+import dev.skein.local.drill.Load;
+import dev.skein.local.drill.LoadReport;
 import dev.skein.local.drill.OutageMode;
 import dev.skein.local.drill.Round;
 import dev.skein.local.history.Client;
@@ -36,6 +38,9 @@ class DrillReportTest {
     private final History history = new History();
     private final int channel = history.channel("default:drill.probe/0");
     private final int probe = history.addClient(new Client("probe", "eu"));
+    private DrillPlan.Bounds bounds = new DrillPlan.Bounds(3_000, 5_000);
+    private LoadReport load = new LoadReport(new Load(150, 1), false, 40);
+    private List<String> stalls = List.of();
 
     @Test
     void isCleanWhenEverythingWasKept() {
@@ -52,6 +57,46 @@ class DrillReportTest {
         assertFalse(report.isClean());
         assertEquals(1, report.violations(Promise.BOUNDED_OUTAGE));
         assertTrue(VerdictTable.of(report).contains("3100 ms (expected: at most 3000)"));
+        assertTrue(VerdictTable.of(report).contains("A TIME LIMIT WAS MISSED (--publish-gap-max-ms): lost 0"));
+        assertEquals(false, report.toJson().get("kept"));
+    }
+
+    @Test
+    void withoutALimitALongPauseIsOnlyReported() {
+        bounds = new DrillPlan.Bounds(DrillPlan.Bounds.NONE, DrillPlan.Bounds.NONE);
+        receiptsAt(900, 4_091);
+
+        DrillReport report = report(List.of(), KEPT);
+        assertTrue(report.isClean());
+        assertTrue(VerdictTable.of(report).contains("paused for 3191 ms"));
+    }
+
+    @Test
+    void trafficThatDidNotResumeIsAViolationWithoutAnyLimit() {
+        bounds = new DrillPlan.Bounds(DrillPlan.Bounds.NONE, DrillPlan.Bounds.NONE);
+        stalls = List.of("traffic from eu did not resume while us was out");
+        receiptsAt(900, 6_000);
+
+        assertEquals(DrillResult.VIOLATED, report(List.of(), KEPT).result());
+    }
+
+    @Test
+    void aLostMessageOutranksAMissedLimitAndAFailedStep() {
+        receiptsAt(900, 4_000);
+        Verdict lost = new Verdict(Promise.ACKED_NOT_LOST, 9, "messages", 1, List.of("one"));
+
+        assertEquals(DrillResult.VIOLATED, report(List.of("round 2 was aborted"), lost).result());
+    }
+
+    @Test
+    void saysWhenTheMachineWasSaturated() {
+        assertFalse(VerdictTable.of(report(List.of(), KEPT)).contains("saturated"));
+
+        load = new LoadReport(new Load(150, 1), false, 97);
+        assertTrue(VerdictTable.of(report(List.of(), KEPT)).contains("saturated (CPU 97 % busy)"));
+
+        load = new LoadReport(new Load(30, 2), true, 60);
+        assertTrue(VerdictTable.of(report(List.of(), KEPT)).contains("saturated (CPU 60 % busy, load reduced)"));
     }
 
     @Test
@@ -66,6 +111,7 @@ class DrillReportTest {
         DrillReport report = report(List.of("the replica of default/0 on us-a can't be read: down"), KEPT);
         assertFalse(report.isClean());
         assertTrue(VerdictTable.of(report).contains("can't be read"));
+        assertEquals(DrillResult.INCOMPLETE, report.result());
     }
 
     @Test
@@ -107,7 +153,7 @@ class DrillReportTest {
     private DrillReport report(List<String> problems, Verdict... verdicts) {
         Round round = new Round(1, "us", 2, 4, Set.of(channel), 1_000 * MILLI, 0, 5_000 * MILLI, 8_000 * MILLI);
         DrillRun run =
-                new DrillRun(plan(), history, List.of(round), problems, Map.of(), Map.of(), Map.of(), 0, 9_000 * MILLI);
+                new DrillRun(plan(), history, List.of(round), load, stalls, problems, Map.of(), Map.of(), Map.of(), 0, 9_000 * MILLI);
         return DrillReport.of(run, List.of(verdicts));
     }
 
@@ -130,6 +176,6 @@ class DrillReportTest {
                 "",
                 Duration.ZERO,
                 Duration.ofSeconds(1),
-                new DrillPlan.Bounds(3_000, 5_000));
+                bounds);
     }
 }

@@ -39,6 +39,8 @@ class DrillSystemTest {
         for (String field : FIELDS.split(" ")) {
             assertTrue(report.has(field), field);
         }
+        assertEquals("HELD", report.get("result").asText());
+        assertTrue(report.get("rate").asInt() > 0, report.toString());
         assertEquals(0, report.get("lost").asInt());
         assertTrue(report.get("acked").asInt() >= 800, report.toString());
         assertTrue(report.get("unknownResolved").asInt() > 0, report.toString());
@@ -54,6 +56,7 @@ class DrillSystemTest {
         assertEquals(1, drillDefect("ack-before-commit", "--silence-ms=500"));
 
         assertTrue(broken().contains("G1 ACKED_NOT_LOST"), () -> broken().toString());
+        assertEquals("VIOLATED", report().get("result").asText());
     }
 
     @Test
@@ -66,7 +69,7 @@ class DrillSystemTest {
 
     // What a defect withholds never comes, so waiting for it is kept short.
     private int drillDefect(String defect, String... more) {
-        List<String> arguments = new ArrayList<>(List.of("--mutation=" + defect, "--patience-seconds=8"));
+        List<String> arguments = new ArrayList<>(List.of("--mutation=" + defect, "--rate=80", "--patience-seconds=8"));
         arguments.addAll(List.of(more));
         return drill(arguments.toArray(String[]::new));
     }
@@ -78,7 +81,6 @@ class DrillSystemTest {
                 "--report=" + folder.resolve("report.json"),
                 "--wan=close",
                 "--shards=8",
-                "--rate=80",
                 "--outage-seconds=5",
                 "--publish-gap-max-ms=60000",
                 "--reattach-max-ms=60000",
