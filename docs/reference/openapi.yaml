@@ -696,6 +696,13 @@ paths:
         description: A poll's position or an event's id.
         schema:
           type: string
+      - name: envelope
+        in: query
+        description: Sends each message as /poll does, with its author, in place of
+          the bare payload.
+        schema:
+          type: boolean
+          default: false
       - name: Last-Event-ID
         in: header
         description: Overrides `after`.
@@ -705,7 +712,7 @@ paths:
         '200':
           description: A message is an unnamed event with its position as the id and
             its payload as the data. The named events are `open`, `base64` for a payload
-            that is not text, `gap` as in /poll, `reset` and `refused`.
+            that is not text, `change` and `gap` as in /poll, `reset` and `refused`.
           content:
             text/event-stream:
               schema:
@@ -1091,6 +1098,16 @@ components:
                 type: string
                 contentEncoding: base64
                 description: Any other payload.
+              info:
+                $ref: '#/components/schemas/ClientInfo'
+              change:
+                $ref: '#/components/schemas/ApiChange'
+              key:
+                type: string
+              tags:
+                type: object
+                additionalProperties:
+                  type: string
         gap:
           type: object
           description: A range of serials that will never be delivered.
@@ -1237,6 +1254,12 @@ components:
           minimum: 0
           description: 'How long the message may be read, in milliseconds; 0: as long
             as retention keeps it.'
+        change:
+          $ref: '#/components/schemas/ApiChange'
+          description: Refused, because a target belongs to one channel.
+        user:
+          type: string
+          description: The author, in a namespace with `changes`.
     ApiBroadcastResult:
       type: object
       properties:
@@ -1333,6 +1356,14 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/ApiReaction'
+        editor:
+          type: string
+          description: Who edited it last; empty for a service that named no user.
+        kept_tags:
+          type: object
+          additionalProperties:
+            type: string
+          description: 'After an edit or append: the tags that the next edit keeps.'
     ClientInfo:
       type: object
       description: Who published, or is there.
@@ -2169,6 +2200,10 @@ components:
         time:
           type: integer
           format: int64
+        skein:
+          $ref: '#/components/schemas/ConnectIdentity'
+          description: Skein's addition. Only a client with the name skein-js gets
+            it.
     SubscribeResult:
       type: object
       description: A subscription has started.
@@ -2201,6 +2236,13 @@ components:
           type: boolean
         delta:
           type: boolean
+    ConnectIdentity:
+      type: object
+      description: Who a connection acts as.
+      properties:
+        user:
+          type: string
+          description: 'Empty: a guest.'
     Refresh:
       type: object
       properties:

@@ -35,7 +35,8 @@ class AdvertisedUrlIT {
         try {
             String edge = gateway.edgeAddress().orElseThrow();
             for (String base : new String[] {storage.edgeAddress().orElseThrow(), edge, edge + "/api"}) {
-                eventually(() -> assertEquals(200, EdgeHttpCall.get(base, "/ready").statusCode()));
+                eventually(
+                        () -> assertEquals(200, EdgeHttpCall.get(base, "/ready").statusCode()));
                 assertEquals(200, EdgeHttpCall.get(base, "/health").statusCode());
                 var info = EdgeHttpCall.post(base, "/api/info", "{}", "X-API-Key", "backend");
                 assertEquals(200, info.statusCode(), info::body);

@@ -1,9 +1,9 @@
 package dev.skein.compatibility.stored;
 
-import com.google.protobuf.UnknownFieldSet;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import dev.skein.compatibility.stored.Fixture.Published;
 import dev.skein.proto.client.v1.ChannelMessages;
 import dev.skein.proto.client.v1.DescribeChannelRequest;
@@ -108,9 +108,9 @@ final class FixtureTraffic {
             lastSequences.put(key, last + messageCount(section.build()));
         }
         if (producer.equals(PRODUCERS.get(2))) {
-section.setUnknownFields(OWNER);
-}
-PublishResponse response = PublishResponse.getDefaultInstance();
+            section.setUnknownFields(OWNER);
+        }
+        PublishResponse response = PublishResponse.getDefaultInstance();
         try {
             response = node.publish(section.build());
         } catch (StatusRuntimeException refused) {

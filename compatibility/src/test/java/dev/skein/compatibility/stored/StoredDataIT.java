@@ -318,7 +318,8 @@ class StoredDataIT {
             StoredMessage before = newest(node, channel);
             MessageBody.Builder body = MessageBody.newBuilder().setPayload(copyFromUtf8("after the upgrade"));
             Receipt receipt = node.publish(section(channel, body)
-                            .setProducer(last.getProducer()).setUnknownFields(last.getUnknownFields())
+                            .setProducer(last.getProducer())
+                            .setUnknownFields(last.getUnknownFields())
                             .setFirstSequence(last.getFirstSequence() + FixtureTraffic.messageCount(last))
                             .build())
                     .getReceipts(0);

@@ -71,9 +71,8 @@ public final class DrillMain implements Callable<Integer> {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description =
-                    "Chat messages per second, besides the probes (default: what the machine can carry, up to"
-                            + " 150, or up to 500 for a long input).")
+            description = "Chat messages per second, besides the probes (default: what the machine can carry, up to"
+                    + " 150, or up to 500 for a long input).")
     private int rate;
 
     @Option(

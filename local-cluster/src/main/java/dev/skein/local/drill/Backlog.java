@@ -42,7 +42,8 @@ final class Backlog {
         for (int id = firstId; id < history.publishCount() && !stalled.isEmpty(); id++) {
             Publish publish = history.publish(id);
             if (publish.isAcknowledged() && isDelivered(publish)) {
-                stalled.remove(route(history.client(publish.client()).region(), history.channelName(publish.channel())));
+                stalled.remove(
+                        route(history.client(publish.client()).region(), history.channelName(publish.channel())));
             }
         }
         return List.copyOf(stalled);

@@ -151,7 +151,18 @@ public final class Drill {
             progress.say("reading histories and replicas");
             problems.addAll(
                     new Harvest(cluster, fleet, operator, history, homes, progress).gather(plan.regions(), channels));
-            return new DrillRun(plan, history, rounds, traffic.report(), traffic.stalls(), problems, tally.reasons(), resident(cluster), lag, start, end);
+            return new DrillRun(
+                    plan,
+                    history,
+                    rounds,
+                    traffic.report(),
+                    traffic.stalls(),
+                    problems,
+                    tally.reasons(),
+                    resident(cluster),
+                    lag,
+                    start,
+                    end);
         }
     }
 

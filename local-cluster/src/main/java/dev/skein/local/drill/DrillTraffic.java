@@ -35,7 +35,8 @@ final class DrillTraffic implements AutoCloseable {
         this.history = history;
         this.progress = progress;
         this.probeChannels = homes.probeChannels();
-        this.pacer = new ChatPacer(chat, homes, fleet, plan.regions(), loads.get(0).rate());
+        this.pacer =
+                new ChatPacer(chat, homes, fleet, plan.regions(), loads.get(0).rate());
         this.probes = new Probes(fleet, plan.regions(), probeChannels);
         this.backlog = new Backlog(history, fleet::deliveredEverywhere);
         this.governor = new LoadGovernor(loads, this::apply, this::nextAge, progress);

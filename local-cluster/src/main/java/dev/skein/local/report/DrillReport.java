@@ -45,19 +45,26 @@ public final class DrillReport {
     private static Map<String, String> missedLimits(Gaps gaps, DrillPlan.Bounds bounds) {
         Map<String, String> missed = new LinkedHashMap<>();
         if (gaps.survivingPublish().p99() > bounds.publishGapMillis()) {
-            missed.put("--publish-gap-max-ms", "publish gap p99 in surviving regions: "
-                    + Math.round(gaps.survivingPublish().p99()) + " ms (expected: at most " + bounds.publishGapMillis()
-                    + ")");
+            missed.put(
+                    "--publish-gap-max-ms",
+                    "publish gap p99 in surviving regions: "
+                            + Math.round(gaps.survivingPublish().p99()) + " ms (expected: at most "
+                            + bounds.publishGapMillis()
+                            + ")");
         }
         if (gaps.reattach().p99() > bounds.reattachMillis()) {
-            missed.put("--reattach-max-ms", "reconnect p99 of the lost region's clients: "
-                    + Math.round(gaps.reattach().p99()) + " ms (expected: at most " + bounds.reattachMillis() + ")");
+            missed.put(
+                    "--reattach-max-ms",
+                    "reconnect p99 of the lost region's clients: "
+                            + Math.round(gaps.reattach().p99()) + " ms (expected: at most " + bounds.reattachMillis()
+                            + ")");
         }
         return missed;
     }
 
     private static Verdict boundedOutage(Gaps gaps, DrillRun run) {
-        List<String> broken = new ArrayList<>(missedLimits(gaps, run.plan().bounds()).values());
+        List<String> broken =
+                new ArrayList<>(missedLimits(gaps, run.plan().bounds()).values());
         broken.addAll(run.stalls());
         if (gaps.strayed() > 0) {
             broken.add(gaps.strayed() + " clients of the lost region found no other node");

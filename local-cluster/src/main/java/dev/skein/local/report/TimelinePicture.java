@@ -26,7 +26,9 @@ public final class TimelinePicture {
                         plan.mode().word(),
                         plan.wan(),
                         plan.rounds(),
-                        report.isClean() ? "all guarantees held" : report.result().headline()),
+                        report.isClean()
+                                ? "all guarantees held"
+                                : report.result().headline()),
                 plan.regions(),
                 report.run().history(),
                 report.run().startNanos(),

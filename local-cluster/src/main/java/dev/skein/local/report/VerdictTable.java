@@ -58,7 +58,9 @@ public final class VerdictTable {
         Spread pause = report.gaps().survivingPublish();
         line("load: %s", load.load());
         if (pause.count() > 0) {
-            line("publishing from surviving regions paused for %.0f ms at the median, %.0f at p99", pause.p50(), pause.p99());
+            line(
+                    "publishing from surviving regions paused for %.0f ms at the median, %.0f at p99",
+                    pause.p50(), pause.p99());
         }
         if (load.isSaturated()) {
             line(
@@ -92,10 +94,6 @@ public final class VerdictTable {
         Map<String, Object> json = report.toJson();
         line(
                 "%s: lost %s, duplicated %s, reordered %s, gaps %s",
-                headline(report),
-                json.get("lost"),
-                json.get("duplicated"),
-                json.get("reordered"),
-                json.get("gaps"));
+                headline(report), json.get("lost"), json.get("duplicated"), json.get("reordered"), json.get("gaps"));
     }
 }

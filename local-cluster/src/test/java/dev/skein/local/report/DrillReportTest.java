@@ -85,7 +85,9 @@ class DrillReportTest {
         receiptsAt(900, 4_000);
         Verdict lost = new Verdict(Promise.ACKED_NOT_LOST, 9, "messages", 1, List.of("one"));
 
-        assertEquals(DrillResult.VIOLATED, report(List.of("round 2 was aborted"), lost).result());
+        assertEquals(
+                DrillResult.VIOLATED,
+                report(List.of("round 2 was aborted"), lost).result());
     }
 
     @Test
@@ -152,8 +154,18 @@ class DrillReportTest {
 
     private DrillReport report(List<String> problems, Verdict... verdicts) {
         Round round = new Round(1, "us", 2, 4, Set.of(channel), 1_000 * MILLI, 0, 5_000 * MILLI, 8_000 * MILLI);
-        DrillRun run =
-                new DrillRun(plan(), history, List.of(round), load, stalls, problems, Map.of(), Map.of(), Map.of(), 0, 9_000 * MILLI);
+        DrillRun run = new DrillRun(
+                plan(),
+                history,
+                List.of(round),
+                load,
+                stalls,
+                problems,
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                0,
+                9_000 * MILLI);
         return DrillReport.of(run, List.of(verdicts));
     }
 

@@ -94,7 +94,8 @@ class ChatExampleSystemTest {
 
             eventually(SETTLING, () -> {
                 List.of(ann, bob)
-                        .forEach(page -> assertEquals("[]", page.evaluate("errors").toString()));
+                        .forEach(page ->
+                                assertEquals("[]", page.evaluate("errors").toString()));
                 List<String> folded = chat.folded("chat:" + room);
                 written.forEach((user, texts) -> assertEquals(texts, textsOf(user, folded)));
                 assertEquals(List.of(answer), textsOf("bot", folded));
@@ -195,7 +196,8 @@ class ChatExampleSystemTest {
 
         ann.click("#messages li:last-child").click("#messages li:last-child .delete");
         bob.await("!shows('<img')");
-        eventually(() -> assertEquals(120, transcript(bob.wheel("#scroller", -10_000)).size()));
+        eventually(() ->
+                assertEquals(120, transcript(bob.wheel("#scroller", -10_000)).size()));
         // Tab does not stop at each of the messages on its way.
         ann.tabBackTo("[href$=general]").tabTo("#text");
         assertEquals(chat.folded("chat:$staff"), transcript(bob));
