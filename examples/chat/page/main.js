@@ -13,6 +13,7 @@ const skein = new Skein({
   // On one machine all regions are equally near, so ?region=eu chooses one.
   region: new URLSearchParams(location.search).get('region') ?? undefined,
   token: () => post('/token'),
+  user,
   outbox: { storage: sessionStorage, user },
   onStatus: ({ state, region, error }) => {
     Object.assign(byId('status'), { className: state, textContent: region ? `region ${region}` : state });

@@ -7,7 +7,7 @@ const clock = new Intl.DateTimeFormat(undefined, { hour: '2-digit', minute: '2-d
 export const textOf = ({ data, appends = [] }) => [data, ...appends].map((part) => part?.text ?? '').join('');
 
 function editNote({ edited, editor, author }) {
-  if (editor && editor !== author?.user) return `edited by ${editor}`;
+  if (editor !== undefined && editor !== (author?.user ?? '')) return `edited by ${editor || 'system'}`;
   // The bot ends each answer with an edit.
   return edited && author?.user !== 'bot' ? 'edited' : '';
 }
