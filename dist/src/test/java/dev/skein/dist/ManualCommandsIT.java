@@ -3,7 +3,6 @@ package dev.skein.dist;
 import static dev.skein.core.testing.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.skein.local.process.Ports;
@@ -102,16 +101,7 @@ class ManualCommandsIT {
         assumeTrue(installation.run(0, "command -v npm || true").contains("npm"), "npm is not on the PATH");
         theCommandsWork("docs/tutorial-chat.md");
 
-        Path agent = Path.of("../system-tests/src/test/resources/sdk").toAbsolutePath();
-        Files.copy(
-                Path.of("src/test/resources/tutorial-page.js"),
-                installation.work().resolve("tutorial-page.js"));
-        String shown = installation.run(
-                0,
-                "cp '" + agent
-                        + "'/{package*.json,browser.js} . && npm ci --ignore-scripts --no-audit --no-fund && node tutorial-page.js");
-        assumeFalse(shown.contains("no Chromium"), "no Chromium is available for this machine");
-        assertTrue(shown.contains("both pages agree"), shown);
+        BrowserScript.run(installation, "tutorial-page.js");
     }
 
     private void run(CommandBlock block) throws IOException {
