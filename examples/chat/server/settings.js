@@ -1,8 +1,8 @@
-// The backend's settings, from the environment. scripts/chat sets them.
+// The backend's settings, from the environment. The script `run` sets them.
 
 function required(name) {
   if (!process.env[name]) {
-    console.error(`${name}: not set (expected: a value; scripts/chat shows how to start the chat)`);
+    console.error(`${name}: not set (expected: a value; examples/chat/run shows how to start the chat)`);
     process.exit(2);
   }
   return process.env[name];
