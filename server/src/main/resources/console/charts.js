@@ -48,7 +48,8 @@ export class Chart {
     this.drawing.setAttribute('viewBox', `0 0 ${width} ${HEIGHT}`);
     const marks = MARKS.flatMap((part) => [
       svg('line', { class: 'mark', x1: left, x2: width - PAD.right, y1: y(top * part), y2: y(top * part) }),
-      svg('text', { class: 'axis', x: left - PAD.label, y: y(top * part) + 4, 'text-anchor': 'end' }, this.unit(top * part)),
+      svg('text', { class: 'axis', x: left - PAD.label, y: y(top * part) + 4, 'text-anchor': 'end' },
+        this.unit(top * part)),
     ]);
     const times = [
       svg('text', { class: 'axis', x: left, y: HEIGHT - 3 }, '3 min ago'),

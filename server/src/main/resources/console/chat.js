@@ -167,7 +167,8 @@ function askForToken(why) {
   const channel = /^[\p{L}\p{N}_.:$#@/-]+$/u.test(CHANNEL) ? CHANNEL : 'CHANNEL';
   const claims = `--user ann \\\n  --allow 'publish,subscribe,history=${channel}'`;
   say(byId('token-command'), `skein token create --config node.yaml ${claims}`);
-  say(byId('dev-token-command'), `export SKEIN_TOKEN_SECRET=<the secret>\nskein token create --audience skein ${claims}`);
+  say(byId('dev-token-command'),
+    `export SKEIN_TOKEN_SECRET=<the secret>\nskein token create --audience skein ${claims}`);
   say(byId('refused'), sessionStorage.getItem(TOKEN) ? why : '');
   byId('sign-in').showModal();
   byId('sign-in-form').onsubmit = (event) => {

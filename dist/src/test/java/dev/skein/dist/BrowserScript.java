@@ -15,7 +15,8 @@ final class BrowserScript {
         Path agent = Path.of("../system-tests/src/test/resources/sdk").toAbsolutePath();
         Path scripts = Path.of("src/test/resources").toAbsolutePath();
         installation.run(0, "cp '%s'/{package*.json,browser.js} '%s'/*.js .".formatted(agent, scripts));
-        String shown = installation.run(0, "npm ci --ignore-scripts --no-audit --no-fund && node " + scriptAndArguments);
+        String shown =
+                installation.run(0, "npm ci --ignore-scripts --no-audit --no-fund && node " + scriptAndArguments);
         assumeFalse(shown.contains("no Chromium"), "no Chromium is available for this machine");
         assertTrue(shown.contains("both pages agree"), shown);
     }
