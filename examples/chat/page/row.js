@@ -60,14 +60,13 @@ export class Row {
 
   /** Tab skips these buttons, because the selected message offers the same reactions. */
   #showTotals(reactions) {
-    const unused = new Map([...this.#totals.children].map((button) => [button.value, button]));
-    for (const { reaction: value, count, own } of reactions) {
-      const button = unused.get(value)
-        ?? this.#totals.appendChild(this.#reactionButton({ className: 'reaction', value, tabIndex: -1 }));
+    const buttons = this.#totals.children;
+    [...buttons].forEach((button) => reactions.some(({ reaction }) => reaction === button.value) || button.remove());
+    reactions.forEach(({ reaction: value, count, own }, i) => {
+      const button = [...buttons].find((each) => each.value === value)
+        ?? this.#totals.insertBefore(this.#reactionButton({ className: 'reaction', value, tabIndex: -1 }), buttons[i]);
       Object.assign(button, { textContent: `${value} ${count}`, ariaPressed: own });
-      unused.delete(value);
-    }
-    unused.forEach((button) => button.remove());
+    });
   }
 
   #reactionButton(properties) {
