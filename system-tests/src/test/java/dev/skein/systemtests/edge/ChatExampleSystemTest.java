@@ -146,6 +146,21 @@ class ChatExampleSystemTest {
     }
 
     @Test
+    void aModeratorsEditNamesTheModerator() throws IOException {
+        Page hal = signIn("hal", "ap", "general", 900).type("Rude\n").await("shows('hal Rude')");
+        long serial = hal.evaluate("document.querySelector('" + NEWEST + "').value").asLong();
+
+        OutgoingMessage edit = OutgoingMessage.of("{\"text\": \"Polite\"}")
+                .withChange(Change.edit(serial).asModerator())
+                .withUser("ann");
+        chat.operator.publish("chat:general", edit).join();
+
+        hal.await("shows('hal Polite')").await(note("edited by ann"));
+        hal.press("ArrowUp").tabTo(".edit").press("Enter").type("r\n");
+        hal.await("shows('hal Politer')").await(note("edited")).assertNoProblems();
+    }
+
+    @Test
     void aTapOnAMessageOnlyShowsItsButtons() throws IOException {
         Page gus = signIn("gus", "ap", "general", 375);
         String text = "This line is as wide as a phone, or nearly.";
