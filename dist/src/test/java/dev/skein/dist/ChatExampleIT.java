@@ -41,7 +41,8 @@ class ChatExampleIT {
         try (Shell chat = installation.start(run)) {
             eventually(
                     Duration.ofMinutes(3),
-                    () -> assertTrue(chat.output().contains(url) || !chat.process().isAlive(), chat::output));
+                    () -> assertTrue(
+                            chat.output().contains(url) || !chat.process().isAlive(), chat::output));
             chat.awaitOutput("The chat is at " + url);
             try {
                 BrowserScript.run(installation, "chat-example-page.js " + url);

@@ -52,6 +52,7 @@ final class AccessCluster implements AutoCloseable {
                   - {secret: browsers, audience: skein, holders: users, clientPort: false, allow: %2$s}
                 apiKeys: [{name: configured, key: configured, allow: %2$s}, {name: operator, key: operator}]
                 guests: {allow: %3$s}
+              webhooks: {allow: ["%4$s"]}
               edge:
                 listen: "127.0.0.1:0"
                 hosts: ["*.app.example"]

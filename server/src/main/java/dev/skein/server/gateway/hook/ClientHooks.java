@@ -20,7 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -131,7 +133,13 @@ public final class ClientHooks {
 
     /** Asks the subscribe hook about a read of channels that all have one. The first refusal is the outcome. */
     public void read(String user, List<String> channels, Consumer<HookOutcome> then) {
-        if (!new ReadApproval(this, hooks, time, user, then).start(channels)) {
+        BiConsumer<String, Consumer<HookOutcome>> ask = (channel, answered) -> inChannel(
+                Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, channel)),
+                user,
+                channel,
+                ByteString.EMPTY,
+                answered);
+        if (!new ReadApproval(ask, hooks.countApprovals, time, user, then).start(channels)) {
             loop.execute(() -> {
                 if (!closed) {
                     then.accept(NOT_ASKED);

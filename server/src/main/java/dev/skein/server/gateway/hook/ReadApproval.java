@@ -1,13 +1,12 @@
 package dev.skein.server.gateway.hook;
 
-import com.google.protobuf.ByteString;
+import com.google.common.cache.Cache;
 import dev.skein.core.TimeSource;
-import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.protocol.Refusal;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -21,8 +20,8 @@ final class ReadApproval {
 
     record Key(String user, String channel) {}
 
-    private final ClientHooks client;
-    private final Hooks hooks;
+    private final BiConsumer<String, Consumer<HookOutcome>> ask;
+    private final Cache<Key, Long> recent;
     private final TimeSource time;
     private final String user;
     private final Consumer<HookOutcome> then;
@@ -31,10 +30,20 @@ final class ReadApproval {
     private int inFlight;
     private boolean decided;
 
-    /** @param then gets the first refusal, or else one approval */
-    ReadApproval(ClientHooks client, Hooks hooks, TimeSource time, String user, Consumer<HookOutcome> then) {
-        this.client = client;
-        this.hooks = hooks;
+    /**
+     * An approval that has asked nothing yet.
+     *
+     * @param ask sends the request about one channel
+     * @param then gets the first refusal, or else one approval
+     */
+    ReadApproval(
+            BiConsumer<String, Consumer<HookOutcome>> ask,
+            Cache<Key, Long> recent,
+            TimeSource time,
+            String user,
+            Consumer<HookOutcome> then) {
+        this.ask = ask;
+        this.recent = recent;
         this.time = time;
         this.user = user;
         this.then = then;
@@ -51,11 +60,10 @@ final class ReadApproval {
     private void askMore() {
         while (!unasked.isEmpty() && inFlight < HookLimits.CLIENT_IN_FLIGHT_MAX) {
             Key key = new Key(user, unasked.remove());
-            Long approvedUntil = reusable ? hooks.countApprovals.getIfPresent(key) : null;
+            Long approvedUntil = reusable ? recent.getIfPresent(key) : null;
             if (approvedUntil == null || approvedUntil <= time.wallMillis()) {
-                Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, key.channel()));
                 inFlight++;
-                client.inChannel(hook, user, key.channel(), ByteString.EMPTY, outcome -> answered(key, outcome));
+                ask.accept(key.channel(), outcome -> answered(key, outcome));
             }
         }
     }
@@ -63,13 +71,13 @@ final class ReadApproval {
     private void answered(Key key, HookOutcome outcome) {
         inFlight--;
         if (!(outcome instanceof HookOutcome.Approved approval)) {
-            hooks.countApprovals.invalidate(key);
+            recent.invalidate(key);
             decide(outcome);
         } else if (approval.expiresMs() <= time.wallMillis()) {
             decide(new HookOutcome.Refused(Refusal.EXPIRED.error()));
         } else {
             if (reusable) {
-                hooks.countApprovals.put(key, approval.expiresMs());
+                recent.put(key, approval.expiresMs());
             }
             askMore();
             if (inFlight == 0) {
