@@ -71,6 +71,11 @@ record SectionApplier(
             marks = SectionShape.idMarks(section, keys);
         }
         SequenceVerdict verdict = producers.check(section, marks);
+        if (verdict instanceof SequenceVerdict.Refuse
+                && section.owner() != 0
+                && progress.hasLevel(FeatureLevel.IDENTITY)) {
+            verdict = producers.check(section, SectionShape.marksWithoutAuthors(section, keys));
+        }
         if (verdict instanceof SequenceVerdict.Refuse refuse) {
             return new PublishOutcome.Refused(refuse.error());
         }
@@ -157,7 +162,8 @@ record SectionApplier(
         ChannelKey channel = section.channelKey(0);
         WireReader reader = section.reader();
         for (int i = from; i < section.messages(); i++) {
-            known += ids.find(channel, ids.idOf(section, i, reader)) != null ? 1 : 0;
+            ByteString id = ids.idOf(section, i, reader);
+            known += ids.find(channel, id, ids.storedId(section, i, id)) != null ? 1 : 0;
         }
         return known;
     }
@@ -222,7 +228,8 @@ record SectionApplier(
             RunBuilder run = null;
             for (int i = from; i < to; i++) {
                 ByteString id = ids.idOf(section, i, reader);
-                Receipt original = ids.find(channel, id);
+                ByteString storedId = ids.storedId(section, i, id);
+                Receipt original = ids.find(channel, id, storedId);
                 if (original != null) {
                     tell(channel, head, fresh, i);
                     fresh = i + 1;
@@ -232,7 +239,7 @@ record SectionApplier(
                     channels.append(run, ordinal, i, section.messageBytes(i));
                     receipts.add(head.lastSerial, progress.shardSerial, progress.logTime, false);
                     if (!id.isEmpty()) {
-                        ids.remember(channel, id, head.lastSerial);
+                        ids.remember(channel, storedId, head.lastSerial);
                     }
                 }
             }

@@ -3,6 +3,8 @@ package dev.skein.replication.shard;
 import com.google.protobuf.ByteString;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Limits;
+import dev.skein.proto.client.v1.ChannelMessages;
+import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.shard.row.Keys;
 import dev.skein.replication.shard.row.MessageFields;
@@ -72,6 +74,19 @@ final class SectionShape {
             }
         }
         return marks;
+    }
+
+    /** The marks that a user's section had below feature level 8, where the node did not always add the author. */
+    static int[] marksWithoutAuthors(SectionView section, ChannelKey[] channels) {
+        Section.Builder bare = Section.newBuilder().setEphemeral(section.ephemeral());
+        for (int part = 0; part < section.parts(); part++) {
+            ChannelMessages.Builder messages = bare.addChannelsBuilder();
+            for (int i = section.first(part); i < section.first(part + 1); i++) {
+                messages.addMessages(
+                        MessageFields.decode(section.message(i)).toBuilder().clearUser());
+            }
+        }
+        return marks(SectionView.of(bare), channels);
     }
 
     /** Marks that are made of the channel and the message id alone. */

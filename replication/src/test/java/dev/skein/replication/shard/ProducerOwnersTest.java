@@ -36,13 +36,30 @@ final class ProducerOwnersTest {
         assertEquals("=1", send(ANN, 1));
         raiseLevel();
         assertEquals("=1", send(ANN, 1));
-        assertEquals("2", send(ANN, 2));
+        assertEquals("2", send(EVE, 2));
+        assertEquals("3", send(ANN, 2));
         TestShard fromSnapshot = room.copy(directory);
 
-        assertEquals("UNKNOWN_PRODUCER", send(EVE, 3));
-        assertEquals("=2", send(ANN, 2));
-        assertEquals("3", send(ANN, 3));
+        assertEquals("4", send(SERVICE, 2));
+        assertEquals("=1 =3 5", send(ANN, 1) + " " + send(ANN, 2) + " " + send(ANN, 3));
         room.assertFollowedBy(fromSnapshot);
+    }
+
+    @Test
+    void aRetryIsRecognisedAlthoughTheNodeNowAddsItsAuthor() {
+        assertEquals("1", sendFirst("", "text"));
+        raiseLevel();
+
+        assertEquals("=1", sendFirst("ann", "text"));
+        assertEquals("SEQUENCE_REUSED", sendFirst("ann", "other"));
+    }
+
+    private String sendFirst(String user, String text) {
+        return ChangingShard.describe(room.shard.publish(
+                TestShard.bodies(ChangingShard.message(user, text).build().toByteString())
+                        .setProducer(ALICE)
+                        .setFirstSequence(1)
+                        .setOwner(ANN)));
     }
 
     private void raiseLevel() {

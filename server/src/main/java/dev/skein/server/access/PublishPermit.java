@@ -41,7 +41,7 @@ public record PublishPermit(SectionView section, String actor, boolean authored,
         try {
             boolean authored = caller.rights().needsAuthor(sent);
             SectionView section = authored ? withAuthor(sent, caller.user()) : sent;
-            return new PublishPermit(withOwner(section, caller.holder()), caller.holder(), authored, null);
+            return new PublishPermit(withOwner(section, caller), caller.holder(), authored, null);
         } catch (InvalidProtocolBufferException malformed) {
             return asSent.deniedBy(Errors.of(
                     Reason.REASON_INVALID_ARGUMENT, Checks.text("section", "malformed", "a serialised Section")));
@@ -77,19 +77,18 @@ public record PublishPermit(SectionView section, String actor, boolean authored,
     }
 
     /** The hash includes the producer, because it stays in the log after the user's messages are erased. */
-    private static SectionView withOwner(SectionView sent, String holder) throws InvalidProtocolBufferException {
-        if (sent.producer().isEmpty()) {
-            return sent;
-        }
+    private static SectionView withOwner(SectionView sent, Caller caller) throws InvalidProtocolBufferException {
         long hash = Hashing.sha256()
                 .newHasher()
                 .putBytes(sent.producer().asReadOnlyByteBuffer())
-                .putString(holder, UTF_8)
+                .putString(caller.holder(), UTF_8)
                 .hash()
                 .asLong();
         // Of a field that comes twice the last one counts, so this replaces an owner that the client has set.
-        PublishSection owner =
-                PublishSection.newBuilder().setOwner((hash >>> 1) | 1).build();
+        PublishSection owner = PublishSection.newBuilder()
+                .setOwner(sent.producer().isEmpty() ? 0 : (hash >>> 1) | 1)
+                .setUserIds(caller.rights().isUser())
+                .build();
         return SectionView.of(sent.bytes().concat(owner.toByteString()));
     }
 }

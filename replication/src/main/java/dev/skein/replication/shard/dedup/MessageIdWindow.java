@@ -1,5 +1,8 @@
 package dev.skein.replication.shard.dedup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
 import dev.skein.proto.client.v1.Receipt;
@@ -12,6 +15,7 @@ import dev.skein.replication.shard.row.RowWriter;
 import dev.skein.replication.store.Cursor;
 import dev.skein.replication.store.MemoryBudget;
 import dev.skein.replication.store.ShardStore;
+import dev.skein.wire.Authors;
 import dev.skein.wire.ByteRange;
 import dev.skein.wire.ChannelKey;
 import dev.skein.wire.SectionView;
@@ -59,6 +63,29 @@ public final class MessageIdWindow {
     /** A message's id, by a reader of the section; empty when it has none or none is remembered. */
     public ByteString idOf(SectionView section, int ordinal, WireReader reader) {
         return window() == 0 ? ByteString.EMPTY : MessageFields.messageId(section, ordinal, reader);
+    }
+
+    /** An id that a user chose is stored with its author, so that it cannot make another's message a duplicate. */
+    public ByteString storedId(SectionView section, int ordinal, ByteString id) {
+        if (!section.userIds() || id.isEmpty() || !progress.hasLevel(FeatureLevel.IDENTITY)) {
+            return id;
+        }
+        byte[] hash = Hashing.sha256()
+                .newHasher()
+                .putInt(id.size())
+                .putBytes(id.asReadOnlyByteBuffer())
+                .putString(Authors.user(MessageFields.decode(section.message(ordinal))), UTF_8)
+                .hash()
+                .asBytes();
+        // No id that a publisher can send begins like this, because it is not UTF-8.
+        hash[0] = -1;
+        return ByteString.copyFrom(hash);
+    }
+
+    /** Looks under both ids: a user's original has the plain one if it was restored, or is from before level 8. */
+    public @Nullable Receipt find(ChannelKey channel, ByteString id, ByteString storedId) {
+        Receipt original = find(channel, storedId);
+        return original != null || storedId.equals(id) ? original : find(channel, id);
     }
 
     /** The original's receipt, marked as a duplicate; null when the id is new, empty or forgotten. */

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.skein.replication.shard.row.RecentRow;
 import dev.skein.replication.shard.row.RowReader;
 import dev.skein.replication.shard.row.RowWriter;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** What is known of a producer besides its remembered sections. Owned by the apply thread. */
@@ -21,8 +20,8 @@ public final class Producer extends RecentRow<ByteString> {
     /** Time in the key of the producer's one row in {@code Keys.PRODUCER_CHECKS}. */
     long checkTime;
 
-    /** The owner of its sections; empty until it has sent one at feature level 8. */
-    OptionalLong owner = OptionalLong.empty();
+    /** Whether it has sent a section at feature level 8. Until then it may be any user's. */
+    boolean attributed;
 
     /** Not part of the row. */
     final SectionStarts sections = new SectionStarts();
@@ -42,7 +41,7 @@ public final class Producer extends RecentRow<ByteString> {
         producer.lastTime = reader.number();
         producer.rememberedFrom = reader.number();
         producer.checkTime = reader.number();
-        producer.owner = reader.hasMore() ? OptionalLong.of(reader.number()) : OptionalLong.empty();
+        producer.attributed = reader.hasMore() && reader.number() != 0;
         return producer;
     }
 
@@ -57,7 +56,6 @@ public final class Producer extends RecentRow<ByteString> {
                 .number(lastTime)
                 .number(rememberedFrom)
                 .number(checkTime);
-        owner.ifPresent(row::number);
-        return row.done();
+        return (attributed ? row.number(1) : row).done();
     }
 }

@@ -15,7 +15,6 @@ import dev.skein.replication.store.Cursor;
 import dev.skein.wire.ReceiptRuns;
 import dev.skein.wire.SectionView;
 import java.util.List;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +59,8 @@ public final class ProducerTable {
 
     public SequenceVerdict check(SectionView section, int[] marks) {
         long first = section.firstSequence();
-        Producer producer = known(storedId(section));
+        Producer own = known(storedId(section));
+        Producer producer = own == null ? unattributed(section) : own;
         if (producer == null) {
             return first == 1
                     ? new SequenceVerdict.Fresh(List.of())
@@ -84,11 +84,13 @@ public final class ProducerTable {
         ByteString id = storedId(section);
         Producer producer = known(id);
         if (producer == null) {
+            Producer earlier = unattributed(section);
             producer = start(id);
+            if (earlier != null) {
+                copySections(earlier, producer);
+            }
         }
-        if (producer.owner.isEmpty() && progress.hasLevel(FeatureLevel.IDENTITY)) {
-            producer.owner = OptionalLong.of(section.owner());
-        }
+        producer.attributed = progress.hasLevel(FeatureLevel.IDENTITY);
         RememberedSection remembered = RememberedSection.of(section, from, marks, publication);
         writes.put(Keys.sequence(id, remembered.first()), remembered.row());
         producer.sections.add(remembered.first());
@@ -103,7 +105,25 @@ public final class ProducerTable {
         }
     }
 
-    /** A producer from before level 8 keeps its id and its sequences, and belongs to whoever uses it next. */
+    /** Nobody knows whose a producer from before level 8 is, so each user who sends its id continues from a copy. */
+    private @Nullable Producer unattributed(SectionView section) {
+        Producer earlier = known(section.producer());
+        return earlier == null || earlier.attributed ? null : earlier;
+    }
+
+    private void copySections(Producer from, Producer to) {
+        to.rememberedFrom = from.rememberedFrom;
+        for (long first = from.rememberedFrom; first <= from.last; ) {
+            byte[] row = writes.get(Keys.sequence(from.id, first));
+            if (row == null) {
+                throw new StateBrokenException("sequence " + first + " should be remembered but isn't");
+            }
+            writes.put(Keys.sequence(to.id, first), row);
+            to.sections.add(first);
+            first = RememberedSection.end(first, row);
+        }
+    }
+
     private ByteString storedId(SectionView section) {
         long owner = section.owner();
         if (owner == 0 || !progress.hasLevel(FeatureLevel.IDENTITY)) {
@@ -115,9 +135,7 @@ public final class ProducerTable {
                 .putLong(owner)
                 .hash()
                 .asBytes();
-        ByteString scoped = ByteString.copyFrom(hash, 0, Keys.PRODUCER_BYTES);
-        Producer earlier = known(scoped) == null ? known(section.producer()) : null;
-        return earlier != null && earlier.owner.orElse(owner) == owner ? earlier.id : scoped;
+        return ByteString.copyFrom(hash, 0, Keys.PRODUCER_BYTES);
     }
 
     private static long confirmed(SectionView section) {
@@ -235,7 +253,6 @@ public final class ProducerTable {
         }
         producer.last = 0;
         producer.rememberedFrom = 1;
-        producer.owner = OptionalLong.empty();
 
         return producer;
     }
