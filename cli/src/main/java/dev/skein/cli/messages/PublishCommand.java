@@ -131,12 +131,13 @@ public final class PublishCommand implements Callable<Integer> {
     /** A batch never waits for input, unless the whole input has to be checked first. */
     private void addLines(PublishBatcher batcher, OutgoingMessage template) throws IOException {
         LineReader lines = new LineReader(System.in, Limits.MESSAGE_BYTES_CEILING);
+        long messages = 0;
         for (byte[] line = lines.next(); line != null; line = lines.next()) {
             OutgoingMessage message = withPayload(template, line);
-            if (messageId != null && lines.number() > 1 && LineBatches.isBlank(message)) {
+            if (messageId != null && (lines.number() > 1 || lines.hasBufferedLine()) && LineBatches.isBlank(message)) {
                 continue;
             }
-            checkMessageId(lines.number());
+            checkMessageId(++messages);
             batcher.add(message);
             if (!atomic && messageId == null && !lines.hasBufferedLine()) {
                 batcher.flush();
