@@ -173,6 +173,33 @@ class UserTokensIT {
     }
 
     @Test
+    void aUsersMessageIdSuppressesOnlyTheirOwnRetry() {
+        String publish = publishing("chat:ids", "1").replace("payload", "message_id: 'order-2' payload");
+        for (String duplicate : List.of("", ".*duplicate: true")) {
+            int serial = 0;
+            for (String sender : List.of(token("users", "eve"), ANN, ROOT)) {
+                node.rpc("Messaging/Publish", sender, publish).await(" serial: " + ++serial + " " + duplicate);
+            }
+        }
+    }
+
+    @Test
+    void aMarkerAndACountMayFollowASubscriptionByTokenUntilTheHookRefuses() {
+        cluster.publish("hooked:staff", "1");
+        String pass = AccessCluster.bare(token("users", "cy", "'channel':'hooked:staff'"));
+        try (AccessProbe socket = node.connect("/connection/websocket", token("users", "cy"), "")) {
+            socket.await("connect");
+            socket.send("{'id':2,'subscribe':{'channel':'hooked:staff','token':'" + pass + "'}}");
+            socket.send("{'id':3,'unsubscribe':{'channel':'hooked:staff'}}").await(":3,.unsubscribe");
+            socket.send(rpc(4, "publish", "'channel':'hooked:staff','change':{'kind':'read','target':1}"))
+                    .await(":4,.rpc");
+            socket.send(rpc(5, "unread", "'channels':['hooked:staff']")).await(":5,.rpc");
+            socket.send(rpc(6, "folded_history", "'channel':'hooked:staff'")).await(":6,.error");
+            socket.send(rpc(7, "unread", "'channels':['hooked:staff']")).await(":7,.error");
+        }
+    }
+
+    @Test
     void theHooksTagsFollowAnEditAndThePublishersHeadersStay() {
         String edit = publishing("hooked:tags", "\"%s\"").replace("payload", "change {kind: 1 target: TARGET} payload");
         String page = "channel: 'hooked:tags' limit: 1 before: ";

@@ -26,8 +26,8 @@ public interface ChannelHooks {
         /** Gives {@code approved} the end of the approval in wall-clock milliseconds. The result cancels the request. */
         Runnable subscribe(String channel, LongConsumer approved, Consumer<Denial> denied);
 
-        /** Asks the subscribe hook about a read of these channels, or about a read marker. */
-        void read(List<String> channels, Runnable approved, Consumer<Denial> denied);
+        /** Asks the subscribe hook about a read of these channels. Unread counts and markers are no content. */
+        void read(List<String> channels, boolean content, Runnable approved, Consumer<Denial> denied);
 
         void publish(String channel, MessageBody message, Consumer<Approval> approved, Consumer<Denial> denied);
 

@@ -129,7 +129,7 @@ public final class ChannelRights {
      * not. Cancelling the result ends the hook's requests.
      */
     public CompletableFuture<@Nullable Error> approveRead(
-            List<String> channels, Loop loop, Supplier<@Nullable Error> check) {
+            List<String> channels, boolean content, Loop loop, Supplier<@Nullable Error> check) {
         asksHooks = true;
         Error denied = check.get();
         asksHooks = false;
@@ -144,7 +144,10 @@ public final class ChannelRights {
         } else {
             ChannelHooks.Client hooks = access.hooks().orElseThrow().open(caller, loop);
             loop.execute(() -> hooks.read(
-                    hooked, () -> decision.complete(caller.problem()), denial -> decision.complete(denial.error())));
+                    hooked,
+                    content,
+                    () -> decision.complete(caller.problem()),
+                    denial -> decision.complete(denial.error())));
             decision.whenComplete((result, cancelled) -> loop.execute(hooks::close));
         }
         return decision;

@@ -29,6 +29,7 @@ public final class ChangeCalls extends ChangesGrpc.ChangesImplBase {
         unary.read(
                 out,
                 channels,
+                true,
                 caller -> new ChangeRights(caller).mayRead(channels, request.getUser()),
                 () -> reads.page(
                         request.toBuilder().setUser(user).build(),
@@ -42,6 +43,7 @@ public final class ChangeCalls extends ChangesGrpc.ChangesImplBase {
         unary.read(
                 out,
                 request.getChannelsList(),
+                false,
                 caller -> new ChangeRights(caller).mayRead(request.getChannelsList(), request.getUser()),
                 () -> reads.unread(request.toBuilder().setUser(user).build()));
     }

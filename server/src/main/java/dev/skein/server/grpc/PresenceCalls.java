@@ -116,14 +116,15 @@ public final class PresenceCalls extends PresenceGrpc.PresenceImplBase {
     }
 
     private <T> void ask(String channel, StreamObserver<T> out, Supplier<CompletableFuture<T>> question) {
-        guard.read(List.of(channel), caller -> caller.mayAsk(channel), question).whenComplete((value, failure) -> {
-            if (failure == null) {
-                out.onNext(value);
-                out.onCompleted();
-            } else {
-                out.onError(Errors.toStatus(PeerErrors.ofRead(failure)));
-            }
-        });
+        guard.read(List.of(channel), true, caller -> caller.mayAsk(channel), question)
+                .whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        out.onNext(value);
+                        out.onCompleted();
+                    } else {
+                        out.onError(Errors.toStatus(PeerErrors.ofRead(failure)));
+                    }
+                });
     }
 
     static ChannelMember written(Member member) {

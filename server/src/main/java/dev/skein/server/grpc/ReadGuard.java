@@ -17,13 +17,16 @@ record ReadGuard(Loops loops, PublishMetrics metrics) {
 
     /** Fails with a {@link ReplicationException} if the read is denied. It may start on an event loop. */
     <T> CompletableFuture<T> read(
-            List<String> channels, Function<Caller, @Nullable Error> check, Supplier<CompletableFuture<T>> read) {
+            List<String> channels,
+            boolean content,
+            Function<Caller, @Nullable Error> check,
+            Supplier<CompletableFuture<T>> read) {
         Caller caller = Caller.ofCall();
         if (caller == null) {
             return CompletableFuture.completedFuture(read).thenCompose(Supplier::get);
         }
-        CompletableFuture<@Nullable Error> decision =
-                caller.rights().approveRead(channels, loops.here(caller.hashCode()), () -> check.apply(caller));
+        CompletableFuture<@Nullable Error> decision = caller.rights()
+                .approveRead(channels, content, loops.here(caller.hashCode()), () -> check.apply(caller));
         if (!decision.isDone()) {
             Context.current().addListener(ended -> decision.cancel(false), Runnable::run);
         }

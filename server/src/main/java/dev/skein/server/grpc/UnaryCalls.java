@@ -138,10 +138,11 @@ final class UnaryCalls {
     <T extends MessageLite> void read(
             StreamObserver<T> caller,
             List<String> channels,
+            boolean content,
             Function<Caller, @Nullable Error> check,
             Supplier<CompletableFuture<T>> read) {
         Page<T> out = new Page<>((ServerCallStreamObserver<T>) caller);
-        answerWhenDone(guard.read(channels, check, read), out);
+        answerWhenDone(guard.read(channels, content, check, read), out);
     }
 
     void describeNamespace(DescribeNamespaceRequest request, StreamObserver<DescribeNamespaceResponse> out) {
@@ -187,7 +188,7 @@ final class UnaryCalls {
     private <T> void readChannel(
             String name, StreamObserver<T> out, BiFunction<ChannelName, ShardId, CompletableFuture<T>> call) {
         answerWhenDone(
-                guard.read(List.of(name), caller -> caller.mayRead(name), () -> {
+                guard.read(List.of(name), true, caller -> caller.mayRead(name), () -> {
                     ShardMap.Located channel = shards.locate(name);
                     return call.apply(channel.name(), channel.shard());
                 }),

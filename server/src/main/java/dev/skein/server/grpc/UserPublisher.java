@@ -114,7 +114,7 @@ final class UserPublisher {
             } else if (question == null) {
                 submit(dequeue());
             } else if (ChangeKinds.isMarker(question.message().getChange())) {
-                hooks.read(List.of(question.channel()), this::next, this::denied);
+                hooks.read(List.of(question.channel()), false, this::next, this::denied);
                 return;
             } else {
                 hooks.publish(

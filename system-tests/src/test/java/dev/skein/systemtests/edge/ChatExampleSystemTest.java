@@ -148,7 +148,8 @@ class ChatExampleSystemTest {
     @Test
     void aModeratorsEditNamesTheModerator() throws IOException {
         Page hal = signIn("hal", "ap", "general", 900).type("Rude\n").await("shows('hal Rude')");
-        long serial = hal.evaluate("document.querySelector('" + NEWEST + "').value").asLong();
+        long serial =
+                hal.evaluate("document.querySelector('" + NEWEST + "').value").asLong();
 
         OutgoingMessage edit = OutgoingMessage.of("{\"text\": \"Polite\"}")
                 .withChange(Change.edit(serial).asModerator())

@@ -105,7 +105,7 @@ final class ApiMethods {
             Function<String, @Nullable Error> check,
             Supplier<CompletableFuture<ApiAnswer>> read) {
         return caller.rights()
-                .approveRead(List.of(channel), parts.loops().here(0), () -> check.apply(channel))
+                .approveRead(List.of(channel), true, parts.loops().here(0), () -> check.apply(channel))
                 .thenCompose(denied -> denied == null ? read.get() : ApiAnswer.refused(denied));
     }
 

@@ -114,9 +114,10 @@ public final class ClientPortHooks implements ChannelHooks {
         }
 
         @Override
-        public void read(List<String> channels, Runnable approved, Consumer<ChannelHooks.Denial> denied) {
+        public void read(
+                List<String> channels, boolean content, Runnable approved, Consumer<ChannelHooks.Denial> denied) {
             client.attach(caller.connectionClaims().meta());
-            client.read(caller.user(), channels, outcome -> {
+            client.read(caller.user(), channels, content, outcome -> {
                 if (outcome instanceof HookOutcome.Approved) {
                     approved.run();
                 } else {
@@ -149,10 +150,8 @@ public final class ClientPortHooks implements ChannelHooks {
 
         private ChannelHooks.Approval rewrite(MessageBody message, HookResult result) {
             // Without the client id, so that a retry on another connection is recognised as the same message.
-            // Readers tell a hook's tags from a publisher's by the client, so a message with tags names the transport.
             ClientInfo publisher = ClientInfo.newBuilder()
                     .setUser(caller.user())
-                    .setClient(result.getTagsCount() == 0 ? "" : GRPC.transport())
                     .setConnInfo(caller.connectionClaims().info())
                     .build();
             ByteString data = result.getData().isEmpty() ? message.getPayload() : result.getData();

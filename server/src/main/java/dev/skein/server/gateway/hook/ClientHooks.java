@@ -49,6 +49,7 @@ public final class ClientHooks {
     private Map<String, String> emulatedHeaders = Map.of();
     private ByteString meta = ByteString.EMPTY;
     private int inFlight;
+    private int reads;
     private boolean closed;
 
     /** A request to a hook. */
@@ -61,6 +62,7 @@ public final class ClientHooks {
         private @Nullable CompletableFuture<HookOutcome> outcome;
         private boolean cancelled;
         private boolean onlyWaits;
+        private boolean sharesLimit;
 
         private Call(Hook hook, HookRequest.Builder request, long sinceNanos, Consumer<HookOutcome> then) {
             this.hook = hook;
@@ -132,19 +134,22 @@ public final class ClientHooks {
     }
 
     /** Asks the subscribe hook about a read of channels that all have one. The first refusal is the outcome. */
-    public void read(String user, List<String> channels, Consumer<HookOutcome> then) {
-        BiConsumer<String, Consumer<HookOutcome>> ask = (channel, answered) -> inChannel(
-                Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, channel)),
-                user,
-                channel,
-                ByteString.EMPTY,
-                answered);
-        if (!new ReadApproval(ask, hooks.countApprovals, time, user, then).start(channels)) {
-            loop.execute(() -> {
-                if (!closed) {
-                    then.accept(NOT_ASKED);
-                }
-            });
+    public void read(String user, List<String> channels, boolean content, Consumer<HookOutcome> then) {
+        BiConsumer<String, Consumer<HookOutcome>> ask = (channel, answered) -> {
+            Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, channel));
+            Call call = new Call(
+                    hook,
+                    HookRequest.newBuilder().setUser(user).setChannel(spelling(channel)),
+                    time.nanoTime(),
+                    answered);
+            call.sharesLimit = !user.isEmpty();
+            enqueue(call);
+        };
+        if (!new ReadApproval(ask, hooks.approvals(), time, user, then).start(channels, content)) {
+            // A marker must not overtake the publishes that wait for their hook.
+            String first = channels.get(0);
+            Hook hook = Objects.requireNonNull(hooks.ofChannel(Event.SUBSCRIBE, first));
+            inTurn(hook, first, () -> then.accept(NOT_ASKED));
         }
     }
 
@@ -251,7 +256,12 @@ public final class ClientHooks {
                 .setProtocol(protocol)
                 .setEncoding(format.binaryEncoding() ? "binary" : "json")
                 .setMeta(format.includeConnectionMeta() ? meta : ByteString.EMPTY);
-        return call.hook.call(headers(format), Codecs.JSON.write(request.build()));
+        Map<String, String> headers = headers(format);
+        byte[] body = Codecs.JSON.write(request.build());
+        return call.sharesLimit
+                ? hooks.readQueues.submit(
+                        request.getUser(), client.hashCode() + reads++, () -> call.hook.call(headers, body))
+                : call.hook.call(headers, body);
     }
 
     /** From the least trusted source to the most trusted, which wins. */
@@ -268,6 +278,14 @@ public final class ClientHooks {
         return headers;
     }
 
+    private void remember(HookRequest.Builder subscribe, HookOutcome outcome) {
+        if (outcome instanceof HookOutcome.Approved approved) {
+            hooks.approvals().add(subscribe.getUser(), subscribe.getChannel(), approved.expiresMs());
+        } else {
+            hooks.approvals().remove(subscribe.getUser(), subscribe.getChannel());
+        }
+    }
+
     private void ended(Call call, HookOutcome outcome) {
         if (closed) {
             return;
@@ -277,6 +295,9 @@ public final class ClientHooks {
         Event event = call.hook.config().event();
         if ((event == Event.CONNECT || event == Event.REFRESH) && outcome instanceof HookOutcome.Approved approved) {
             attach(approved.result().getMeta());
+        }
+        if (event == Event.SUBSCRIBE && !call.onlyWaits) {
+            remember(call.request, outcome);
         }
         if (!call.cancelled) {
             call.then.accept(outcome);

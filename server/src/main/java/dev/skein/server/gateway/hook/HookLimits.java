@@ -23,8 +23,8 @@ public final class HookLimits {
     /** How long a request waits behind others of its client, or the hook's timeout if longer. Reached: error 111. */
     public static final long CLIENT_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
 
-    /** How long the subscribe hook's approval serves a user's unread counts of several channels. */
-    public static final long COUNT_APPROVAL_MILLIS = 30_000;
+    /** How long an admission to a channel serves a user's unread counts and read markers. */
+    public static final long COUNT_APPROVAL_MILLIS = 300_000;
 
     /** Such approvals that a node keeps. Reached: the hook is asked again. */
     public static final int COUNT_APPROVALS_MAX = 50_000;

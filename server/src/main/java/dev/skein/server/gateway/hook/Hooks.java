@@ -1,8 +1,6 @@
 package dev.skein.server.gateway.hook;
 
 import com.codahale.metrics.MetricRegistry;
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.TimeSource;
@@ -17,7 +15,6 @@ import dev.skein.server.runtime.startup.ExitCode;
 import dev.skein.server.runtime.startup.StartException;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,11 +36,8 @@ public final class Hooks implements AutoCloseable {
     private final List<BackendClient> clients;
     private final Set<String> forwarded;
 
-    /** When each ends, in wall-clock milliseconds. */
-    final Cache<ReadApproval.Key, Long> countApprovals = CacheBuilder.newBuilder()
-            .maximumSize(HookLimits.COUNT_APPROVALS_MAX)
-            .expireAfterWrite(Duration.ofMillis(HookLimits.COUNT_APPROVAL_MILLIS))
-            .build();
+    private final RecentApprovals approvals = new RecentApprovals();
+    final UserQueues readQueues = new UserQueues();
 
     Hooks(List<Hook> hooks, List<BackendClient> clients) {
         this.entries = hooks.stream()
@@ -82,6 +76,10 @@ public final class Hooks implements AutoCloseable {
     /** Keeps what hooks need of the HTTP request that opens a connection. */
     public ClientRequest request(String transport, HttpHeaders headers) {
         return entries.isEmpty() ? ClientRequest.NONE : ClientRequest.of(transport, headers, forwarded);
+    }
+
+    public RecentApprovals approvals() {
+        return approvals;
     }
 
     /** The first hook for an event, whatever its scope. */

@@ -1,7 +1,7 @@
 package dev.skein.server.gateway.hook;
 
-import com.google.common.cache.Cache;
 import dev.skein.core.TimeSource;
+import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.protocol.Refusal;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -13,15 +13,12 @@ import java.util.function.Consumer;
  * Asks the subscribe hook whether a user who is not subscribed may read some channels. Only a few requests are under
  * way at a time, so the client's other events do not wait behind a thousand. Owned by the client's loop.
  *
- * <p>Only unread counts concern several channels. They reuse recent approvals, because pages poll them. Every other read
- * asks the hook again.
+ * <p>Unread counts and read markers reuse {@link RecentApprovals}. A read of content always asks.
  */
 final class ReadApproval {
 
-    record Key(String user, String channel) {}
-
     private final BiConsumer<String, Consumer<HookOutcome>> ask;
-    private final Cache<Key, Long> recent;
+    private final RecentApprovals recent;
     private final TimeSource time;
     private final String user;
     private final Consumer<HookOutcome> then;
@@ -38,7 +35,7 @@ final class ReadApproval {
      */
     ReadApproval(
             BiConsumer<String, Consumer<HookOutcome>> ask,
-            Cache<Key, Long> recent,
+            RecentApprovals recent,
             TimeSource time,
             String user,
             Consumer<HookOutcome> then) {
@@ -50,8 +47,8 @@ final class ReadApproval {
     }
 
     /** Returns false, and reports nothing, if all of them are approved already. */
-    boolean start(List<String> channels) {
-        reusable = channels.size() > 1 && !user.isEmpty();
+    boolean start(List<String> channels, boolean content) {
+        reusable = !content;
         channels.stream().distinct().forEach(unasked::add);
         askMore();
         return inFlight > 0;
@@ -59,26 +56,27 @@ final class ReadApproval {
 
     private void askMore() {
         while (!unasked.isEmpty() && inFlight < HookLimits.CLIENT_IN_FLIGHT_MAX) {
-            Key key = new Key(user, unasked.remove());
-            Long approvedUntil = reusable ? recent.getIfPresent(key) : null;
-            if (approvedUntil == null || approvedUntil <= time.wallMillis()) {
+            String channel = unasked.remove();
+            if (!reusable || !recent.has(user, channel, time.wallMillis())) {
                 inFlight++;
-                ask.accept(key.channel(), outcome -> answered(key, outcome));
+                ask.accept(channel, this::answered);
             }
         }
     }
 
-    private void answered(Key key, HookOutcome outcome) {
+    private void answered(HookOutcome outcome) {
         inFlight--;
-        if (!(outcome instanceof HookOutcome.Approved approval)) {
-            recent.invalidate(key);
+        if (outcome instanceof HookOutcome.Disconnected disconnected) {
+            // The client has not tried to subscribe, so only its read fails.
+            Farewell farewell = disconnected.farewell();
+            Refusal refusal = farewell.isTemporary() ? Refusal.INTERNAL : Refusal.PERMISSION_DENIED;
+            decide(new HookOutcome.Refused(refusal.error(farewell.reason())));
+        } else if (!(outcome instanceof HookOutcome.Approved approval)) {
             decide(outcome);
         } else if (approval.expiresMs() <= time.wallMillis()) {
             decide(new HookOutcome.Refused(Refusal.EXPIRED.error()));
         } else {
-            if (reusable) {
-                recent.put(key, approval.expiresMs());
-            }
+
             askMore();
             if (inFlight == 0) {
                 decide(approval);

@@ -11,6 +11,7 @@ import dev.skein.proto.edge.v1.ClientInfo;
 import dev.skein.proto.edge.v1.Publication;
 import dev.skein.proto.edge.v1.Push;
 import dev.skein.replication.TailMessage;
+import dev.skein.replication.consumer.LetterFormat;
 import dev.skein.wire.Authors;
 import dev.skein.wire.ChangeKinds;
 import java.util.Base64;
@@ -55,12 +56,21 @@ public final class Publications {
         }
         for (Header header : stored.getBody().getHeadersList()) {
             if (header.getKey().equals(Authors.HEADER)) {
-                publication.setInfo(Authors.parse(header.getValue()));
+                publication.setInfo(author(stored, header));
             } else {
                 publication.putTags(header.getKey(), header.getValue().toStringUtf8());
             }
         }
         return publication.build();
+    }
+
+    /** Readers tell a hook's tags from a publisher's by the client, which a message from the gRPC port lacks. */
+    private static ClientInfo author(StoredMessage stored, Header header) {
+        ClientInfo author = Authors.parse(header.getValue());
+        boolean hasHookTags = stored.getBody().getHeadersCount() > 1 && !LetterFormat.isLetter(stored.getProducer());
+        return hasHookTags && author.getClient().isEmpty() && !author.getUser().isEmpty()
+                ? author.toBuilder().setClient("grpc").build()
+                : author;
     }
 
     /** A publication without what clients of a codec can't be sent of its publisher; its payload is looked at elsewhere. */

@@ -118,7 +118,7 @@ final class Asking {
     private void approveMarker(ClientPublish request) {
         if (passesBeforeHook(request)) {
             held++;
-            readHooks.ask(request.commandId(), List.of(request.channel()), () -> release(request), () -> {
+            readHooks.ask(request.commandId(), List.of(request.channel()), false, () -> release(request), () -> {
                 held--;
                 end(request.data().size());
             });
@@ -265,7 +265,7 @@ final class Asking {
             String channel,
             Supplier<CompletableFuture<Histories.Answer>> read,
             Consumer<Histories.Answer.Page> reply) {
-        readAll(commandId, List.of(channel), read, answer -> {
+        readAll(commandId, List.of(channel), true, read, answer -> {
             if (answer instanceof Histories.Answer.Refused refused) {
                 session.client().refuse(commandId, refused.error());
             } else if (answer instanceof Histories.Answer.Page page) {
@@ -274,8 +274,13 @@ final class Asking {
         });
     }
 
-    /** Runs a read of these channels, if the client may read their history. */
-    <T> void readAll(int commandId, List<String> channels, Supplier<CompletableFuture<T>> read, Consumer<T> reply) {
+    /** Runs a read of these channels, if the client may read their history. Unread counts are no content. */
+    <T> void readAll(
+            int commandId,
+            List<String> channels,
+            boolean content,
+            Supplier<CompletableFuture<T>> read,
+            Consumer<T> reply) {
         Caller caller = session.credential().caller();
         dev.skein.proto.edge.v1.Error unruly = null;
         for (int i = 0; unruly == null && i < channels.size(); i++) {
@@ -291,7 +296,11 @@ final class Asking {
         } else if (begin(commandId)) {
             reading++;
             readHooks.ask(
-                    commandId, channels, () -> replyWhenRead(commandId, read.get(), reply), () -> wasRead(() -> {}));
+                    commandId,
+                    channels,
+                    content,
+                    () -> replyWhenRead(commandId, read.get(), reply),
+                    () -> wasRead(() -> {}));
         }
     }
 

@@ -167,7 +167,7 @@ final class EdgePresence {
         } else {
             inFlight++;
             Runnable read = () -> question.get().thenAccept(answer -> loop.execute(() -> answered(commandId, answer)));
-            new ReadHooks(parts, session).ask(commandId, List.of(channel), read, () -> inFlight--);
+            new ReadHooks(parts, session).ask(commandId, List.of(channel), true, read, () -> inFlight--);
         }
     }
 

@@ -443,6 +443,7 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
 
     /** The server wants no more of it. */
     void endByServer() {
+        new ReadHooks(parts, session).expelled(channel());
         if (phase == Phase.LIVE) {
             end(BY_SERVER);
         } else {

@@ -21,14 +21,27 @@ record ReadHooks(EdgeParts parts, SessionParts session) {
         return of(channel) != null && !session.client().subscriptions().follows(channel);
     }
 
+    /** A marker or a count may follow the end of a subscription that only a token or the subscribe's data allowed. */
+    void unsubscribed(String channel, long expiresMs) {
+        if (of(channel) != null) {
+            parts.hooks().approvals().add(session.credential().user(), channel, expiresMs);
+        }
+    }
+
+    void expelled(String channel) {
+        if (of(channel) != null) {
+            parts.hooks().approvals().remove(session.credential().user(), channel);
+        }
+    }
+
     /** Runs {@code approved}, at once if no hook has a say. Otherwise runs {@code refused} and answers the command. */
-    void ask(int commandId, List<String> channels, Runnable approved, Runnable refused) {
+    void ask(int commandId, List<String> channels, boolean content, Runnable approved, Runnable refused) {
         List<String> hooked = channels.stream().filter(this::mustAsk).toList();
         if (hooked.isEmpty()) {
             approved.run();
             return;
         }
-        session.client().hooks().read(session.credential().user(), hooked, outcome -> {
+        session.client().hooks().read(session.credential().user(), hooked, content, outcome -> {
             if (outcome instanceof HookOutcome.Approved) {
                 approved.run();
             } else {

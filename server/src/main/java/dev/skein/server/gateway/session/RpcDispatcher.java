@@ -95,6 +95,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
         asking.readAll(
                 commandId,
                 List.of(request.getChannel()),
+                true,
                 () -> new FoldedHistories(parts).page(request, user),
                 page -> reply(commandId, page));
     }
@@ -106,6 +107,7 @@ record RpcDispatcher(EdgeParts parts, SessionParts session, Asking asking) {
         asking.readAll(
                 commandId,
                 request.getChannelsList(),
+                false,
                 () -> new FoldedHistories(parts).unread(request, user),
                 counts -> reply(commandId, counts));
     }

@@ -103,6 +103,10 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
     void remove(String channel) {
         EdgeSubscription subscription = channels.remove(channel);
         if (subscription != null) {
+            if (!subscription.isStarting()) {
+                new ReadHooks(parts, session)
+                        .unsubscribed(channel, subscription.terms().expiresMs());
+            }
             subscription.close();
         }
     }

@@ -57,6 +57,13 @@ final class Arguments {
                         "only " + String.join(", ", known)));
     }
 
+    /** Refuses fields that the server API honours, and that would be ignored here. */
+    void refuse(String... names) {
+        for (String name : names) {
+            Checks.check(!fields.hasNonNull(name), name, "set", "none in the console; use the server API");
+        }
+    }
+
     String requiredText(String name) {
         String value = text(name);
         Checks.check(!value.isEmpty(), name, "missing", "a string");

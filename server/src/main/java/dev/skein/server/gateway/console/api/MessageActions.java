@@ -44,7 +44,7 @@ final class MessageActions {
 
     /** A retry with the same {@code id} is deduplicated. */
     CompletableFuture<ObjectNode> publish(Arguments arguments, Operator operator) {
-        arguments.allowOnly("channel", "id", "key", "payload", "headers");
+        arguments.refuse("user", "change");
         String channel = channel(arguments);
         MessageBody body = body(arguments);
         PublishPermit permit = PublishPermit.check(operator.caller(), section(channel, body));
