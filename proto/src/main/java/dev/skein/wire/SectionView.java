@@ -29,7 +29,6 @@ public final class SectionView {
     private boolean ephemeral;
     private boolean compareIds;
     private long owner;
-    private boolean userIds;
 
     private int parts;
 
@@ -126,11 +125,6 @@ public final class SectionView {
     /** Whose producer it is; 0 unless a user sent it. */
     public long owner() {
         return owner;
-    }
-
-    /** Whether a user chose the message ids. */
-    public boolean userIds() {
-        return userIds;
     }
 
     public int parts() {
@@ -236,7 +230,7 @@ public final class SectionView {
             case PublishSection.EPHEMERAL_FIELD_NUMBER -> ephemeral = value != 0;
             case PublishSection.COMPARE_IDS_FIELD_NUMBER -> compareIds = value != 0;
             case PublishSection.OWNER_FIELD_NUMBER -> owner = value;
-            case PublishSection.USER_IDS_FIELD_NUMBER -> userIds = value != 0;
+
             default -> {
                 // a field of a later version
             }

@@ -57,6 +57,7 @@ class UserTokensIT {
         }
         return switch (asked.text("/data")) {
             case "darn" -> "{'result':{'data':'censored','key':'k','tags':{'moderated':'yes'}}}";
+            case "once" -> "{'result':{'idempotency_key':'shared'}}";
             case "spam" -> "{'error':{'code':1000,'message':'no spam'}}";
             case "later" -> "{'error':{'code':1001,'message':'busy','temporary':true}}";
             case "abuse" -> "{'disconnect':{'code':4502,'reason':'abuse'}}";
@@ -181,6 +182,27 @@ class UserTokensIT {
                 node.rpc("Messaging/Publish", sender, publish).await(" serial: " + ++serial + " " + duplicate);
             }
         }
+    }
+
+    @Test
+    void theIdOfAUsersNoticeIsTheirsAndThatOfAHookIsShared() {
+        node.rpc("Deletion/DeleteMessages", ANN, "channel: 'chat:purged' all: true notice {message_id: 'a'}")
+                .await("notice_serial: 1");
+        cluster.asRoot("ServerApi/Publish", "channel: 'chat:purged' data: '1' idempotency_key: 'a'")
+                .await("offset: 2");
+
+        String once = publishing("hooked:once", "\"once\"").replace("payload", "message_id: 'a' payload");
+        node.rpc("Messaging/Publish", ANN, once).await("<end>OK");
+        node.rpc("Messaging/Publish", token("users", "bob"), once).await("duplicate: true");
+    }
+
+    @Test
+    void theBackendsUnsubscribeEndsTheApprovalOfAUserWhoIsNotSubscribed() {
+        node.rpc("Changes/CountUnread", ANN, "channels: 'hooked:left'").await("<end>OK");
+        cluster.asRoot("ServerApi/Unsubscribe", "user: 'ann' channel: 'hooked:left'");
+        node.rpc("Changes/CountUnread", ANN, "channels: 'hooked:left'").await("<end>OK");
+
+        assertEquals(2, cluster.backend.asked("subscribe", "hooked:left").size());
     }
 
     @Test

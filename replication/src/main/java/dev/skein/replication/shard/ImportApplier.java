@@ -134,7 +134,12 @@ record ImportApplier(
             }
             ByteString id = ids.covers(draft.timeMillis) ? ids.idOf(section, i, reader) : ByteString.EMPTY;
             if (!id.isEmpty()) {
-                ids.remember(section.channelKey(0), id, serial, progress.shardSerial, draft.timeMillis);
+                ids.remember(
+                        section.channelKey(0),
+                        ids.storedId(section, i, id, reader),
+                        serial,
+                        progress.shardSerial,
+                        draft.timeMillis);
             }
             ByteString key = latestPerKey ? MessageFields.key(section, i, reader) : ByteString.EMPTY;
             if (!key.isEmpty()) {

@@ -70,12 +70,9 @@ record SectionApplier(
         if (section.compareIds() && progress.hasLevel(FeatureLevel.COMBINED)) {
             marks = SectionShape.idMarks(section, keys);
         }
-        SequenceVerdict verdict = producers.check(section, marks);
-        if (verdict instanceof SequenceVerdict.Refuse
-                && section.owner() != 0
-                && progress.hasLevel(FeatureLevel.IDENTITY)) {
-            verdict = producers.check(section, SectionShape.marksWithoutAuthors(section, keys));
-        }
+        boolean ofUser = section.owner() != 0 && progress.hasLevel(FeatureLevel.IDENTITY);
+        SequenceVerdict verdict = producers.check(
+                section, marks, (message, mark) -> ofUser && SectionShape.hadMark(section, message, mark));
         if (verdict instanceof SequenceVerdict.Refuse refuse) {
             return new PublishOutcome.Refused(refuse.error());
         }
@@ -163,7 +160,7 @@ record SectionApplier(
         WireReader reader = section.reader();
         for (int i = from; i < section.messages(); i++) {
             ByteString id = ids.idOf(section, i, reader);
-            known += ids.find(channel, id, ids.storedId(section, i, id)) != null ? 1 : 0;
+            known += ids.find(channel, id, ids.storedId(section, i, id, reader)) != null ? 1 : 0;
         }
         return known;
     }
@@ -228,7 +225,7 @@ record SectionApplier(
             RunBuilder run = null;
             for (int i = from; i < to; i++) {
                 ByteString id = ids.idOf(section, i, reader);
-                ByteString storedId = ids.storedId(section, i, id);
+                ByteString storedId = ids.storedId(section, i, id, reader);
                 Receipt original = ids.find(channel, id, storedId);
                 if (original != null) {
                     tell(channel, head, fresh, i);

@@ -3,7 +3,7 @@ package dev.skein.replication.shard;
 import com.google.protobuf.ByteString;
 import dev.skein.core.ChannelName;
 import dev.skein.core.Limits;
-import dev.skein.proto.client.v1.ChannelMessages;
+import dev.skein.proto.client.v1.MessageBody;
 import dev.skein.proto.client.v1.Section;
 import dev.skein.proto.error.v1.Error;
 import dev.skein.replication.shard.row.Keys;
@@ -76,17 +76,14 @@ final class SectionShape {
         return marks;
     }
 
-    /** The marks that a user's section had below feature level 8, where the node did not always add the author. */
-    static int[] marksWithoutAuthors(SectionView section, ChannelKey[] channels) {
-        Section.Builder bare = Section.newBuilder().setEphemeral(section.ephemeral());
-        for (int part = 0; part < section.parts(); part++) {
-            ChannelMessages.Builder messages = bare.addChannelsBuilder();
-            for (int i = section.first(part); i < section.first(part + 1); i++) {
-                messages.addMessages(
-                        MessageFields.decode(section.message(i)).toBuilder().clearUser());
-            }
-        }
-        return marks(SectionView.of(bare), channels);
+    /** Whether a user's message had this mark below feature level 8, where the node added less to it. */
+    static boolean hadMark(SectionView section, int ordinal, int mark) {
+        MessageBody.Builder body =
+                MessageFields.decode(section.message(ordinal)).toBuilder().clearIdByUser();
+        Section.Builder forms = Section.newBuilder().setEphemeral(section.ephemeral());
+        forms.addChannelsBuilder().addMessages(body.build()).addMessages(body.clearUser());
+        int[] marks = marks(SectionView.of(forms), new ChannelKey[] {section.channelKey(section.partOf(ordinal))});
+        return marks[0] == mark || marks[1] == mark;
     }
 
     /** Marks that are made of the channel and the message id alone. */

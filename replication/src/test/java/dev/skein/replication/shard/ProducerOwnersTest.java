@@ -3,9 +3,12 @@ package dev.skein.replication.shard;
 import static dev.skein.replication.shard.TestShard.ALICE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
 import dev.skein.core.FeatureLevel;
+import dev.skein.proto.replication.v1.ImportBatch;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,15 +54,34 @@ final class ProducerOwnersTest {
         raiseLevel();
 
         assertEquals("=1", sendFirst("ann", "text"));
+        assertEquals("=1", sendFirst("ann", "text", "new"));
+        assertEquals("=1", sendFirst("ann", "text", "new"));
         assertEquals("SEQUENCE_REUSED", sendFirst("ann", "other"));
     }
 
-    private String sendFirst(String user, String text) {
-        return ChangingShard.describe(room.shard.publish(
-                TestShard.bodies(ChangingShard.message(user, text).build().toByteString())
-                        .setProducer(ALICE)
-                        .setFirstSequence(1)
-                        .setOwner(ANN)));
+    @Test
+    void aRestoredMessageIdStillBelongsToItsUser() {
+        raiseLevel();
+        var ofEve = ChangingShard.message("eve", "a").setMessageId("order").setIdByUser(true);
+        ImportBatch.Builder batch = ImportBatch.newBuilder().setThrough(1);
+        batch.addRunsBuilder()
+                .setChannel(TestShard.ROOM)
+                .setFirstSerial(1)
+                .setTimeMs(room.shard.now)
+                .addBodies(ofEve.build().toByteString());
+        room.shard.apply(ImportEntries.entry(batch.build()));
+
+        assertEquals("=1", room.send(ofEve));
+        assertEquals("2", room.send(ChangingShard.message("", "b").setMessageId("order")));
+    }
+
+    private String sendFirst(String user, String... texts) {
+        return ChangingShard.describe(room.shard.publish(TestShard.bodies(Stream.of(texts)
+                        .map(text -> ChangingShard.message(user, text).build().toByteString())
+                        .toArray(ByteString[]::new))
+                .setProducer(ALICE)
+                .setFirstSequence(1)
+                .setOwner(ANN)));
     }
 
     private void raiseLevel() {

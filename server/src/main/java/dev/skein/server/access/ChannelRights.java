@@ -99,6 +99,11 @@ public final class ChannelRights {
         return gateway == null && !new ChangeRights(caller).isService();
     }
 
+    /** Whether the caller's message ids are kept apart from those of other publishers. */
+    boolean hasOwnIds() {
+        return isUser() && access.state().featureLevel() >= FeatureLevel.IDENTITY;
+    }
+
     /** Whether the node names such a caller in each message of a section. */
     boolean needsAuthor(SectionView section) {
         boolean changes = section.parts() > 0 && hasChanges(section.channel(0));

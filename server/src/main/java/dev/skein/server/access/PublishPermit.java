@@ -40,7 +40,7 @@ public record PublishPermit(SectionView section, String actor, boolean authored,
         }
         try {
             boolean authored = caller.rights().needsAuthor(sent);
-            SectionView section = authored ? withAuthor(sent, caller.user()) : sent;
+            SectionView section = authored ? withAuthor(sent, caller) : sent;
             return new PublishPermit(withOwner(section, caller), caller.holder(), authored, null);
         } catch (InvalidProtocolBufferException malformed) {
             return asSent.deniedBy(Errors.of(
@@ -69,15 +69,21 @@ public record PublishPermit(SectionView section, String actor, boolean authored,
         return new PublishPermit(approved, actor, authored, denial);
     }
 
-    private static SectionView withAuthor(SectionView sent, String user) throws InvalidProtocolBufferException {
+    private static SectionView withAuthor(SectionView sent, Caller caller) throws InvalidProtocolBufferException {
         Section.Builder section = Section.parseFrom(sent.bytes()).toBuilder();
+        String user = caller.user();
+        boolean ownIds = caller.rights().hasOwnIds();
         section.getChannelsBuilderList()
-                .forEach(part -> part.getMessagesBuilderList().forEach(message -> message.setUser(user)));
+                .forEach(part -> part.getMessagesBuilderList().forEach(message -> message.setUser(user)
+                        .setIdByUser(ownIds && !message.getMessageId().isEmpty())));
         return SectionView.of(section);
     }
 
     /** The hash includes the producer, because it stays in the log after the user's messages are erased. */
     private static SectionView withOwner(SectionView sent, Caller caller) throws InvalidProtocolBufferException {
+        if (sent.producer().isEmpty()) {
+            return sent;
+        }
         long hash = Hashing.sha256()
                 .newHasher()
                 .putBytes(sent.producer().asReadOnlyByteBuffer())
@@ -85,10 +91,8 @@ public record PublishPermit(SectionView section, String actor, boolean authored,
                 .hash()
                 .asLong();
         // Of a field that comes twice the last one counts, so this replaces an owner that the client has set.
-        PublishSection owner = PublishSection.newBuilder()
-                .setOwner(sent.producer().isEmpty() ? 0 : (hash >>> 1) | 1)
-                .setUserIds(caller.rights().isUser())
-                .build();
+        PublishSection owner =
+                PublishSection.newBuilder().setOwner((hash >>> 1) | 1).build();
         return SectionView.of(sent.bytes().concat(owner.toByteString()));
     }
 }

@@ -66,8 +66,10 @@ public final class MessageIdWindow {
     }
 
     /** An id that a user chose is stored with its author, so that it cannot make another's message a duplicate. */
-    public ByteString storedId(SectionView section, int ordinal, ByteString id) {
-        if (!section.userIds() || id.isEmpty() || !progress.hasLevel(FeatureLevel.IDENTITY)) {
+    public ByteString storedId(SectionView section, int ordinal, ByteString id, WireReader reader) {
+        if (id.isEmpty()
+                || !progress.hasLevel(FeatureLevel.IDENTITY)
+                || !MessageFields.hasIdByUser(section, ordinal, reader)) {
             return id;
         }
         byte[] hash = Hashing.sha256()
@@ -82,7 +84,7 @@ public final class MessageIdWindow {
         return ByteString.copyFrom(hash);
     }
 
-    /** Looks under both ids: a user's original has the plain one if it was restored, or is from before level 8. */
+    /** Looks under both ids: a user's original has the plain one if it is from before level 8. */
     public @Nullable Receipt find(ChannelKey channel, ByteString id, ByteString storedId) {
         Receipt original = find(channel, storedId);
         return original != null || storedId.equals(id) ? original : find(channel, id);

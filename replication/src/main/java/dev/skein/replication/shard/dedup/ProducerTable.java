@@ -57,7 +57,13 @@ public final class ProducerTable {
         this.checks = new ProducerChecks(writes);
     }
 
-    public SequenceVerdict check(SectionView section, int[] marks) {
+    /** Whether a message of a section is the one that a remembered mark stands for. */
+    public interface MarkTest {
+        boolean matches(int ordinal, int mark);
+    }
+
+    /** Checks the sequences. A message whose mark differs is still a retry if {@code earlierForm} matches. */
+    public SequenceVerdict check(SectionView section, int[] marks, MarkTest earlierForm) {
         long first = section.firstSequence();
         Producer own = known(storedId(section));
         Producer producer = own == null ? unattributed(section) : own;
@@ -76,7 +82,7 @@ public final class ProducerTable {
         if (first <= forgotten) {
             return new SequenceVerdict.Refuse(Refusals.tooOld(first, forgotten));
         }
-        return compare(section, marks, producer);
+        return compare(section, marks, producer, (i, mark) -> marks[i] == mark || earlierForm.matches(i, mark));
     }
 
     /** Consumes the sequences of the section's messages from {@code from} on. */
@@ -172,12 +178,12 @@ public final class ProducerTable {
         producers.settle(producer -> writes.put(Keys.producer(producer.id), producer.row()));
     }
 
-    private SequenceVerdict compare(SectionView section, int[] marks, Producer producer) {
+    private SequenceVerdict compare(SectionView section, int[] marks, Producer producer, MarkTest test) {
         long first = section.firstSequence();
         int seen = (int) Math.min(marks.length, producer.last - first + 1);
         RememberedSection original = remembered(producer.id, producer, first);
         if (original.refusal() != null) {
-            return seenRefused(original, first, marks);
+            return seenRefused(original, first, marks, test);
         }
         boolean whole = section.atomic() || section.hasExpectedLastSerial();
         if (whole && original.last() < first + marks.length - 1) {
@@ -189,7 +195,7 @@ public final class ProducerTable {
             if (sequence > original.last()) {
                 original = remembered(producer.id, producer, sequence);
             }
-            if (original.refusal() != null || !original.holds(sequence, marks[i])) {
+            if (original.refusal() != null || !test.matches(i, original.mark(sequence))) {
                 return new SequenceVerdict.Refuse(Refusals.reused(sequence));
             }
             original.receipt(sequence, receipts);
@@ -200,10 +206,10 @@ public final class ProducerTable {
     }
 
     /** A refusal is only repeated to the very section that got it. */
-    private static SequenceVerdict seenRefused(RememberedSection original, long first, int[] marks) {
+    private static SequenceVerdict seenRefused(RememberedSection original, long first, int[] marks, MarkTest test) {
         boolean same = original.first() == first && original.marks().length == marks.length;
         for (int i = 0; same && i < marks.length; i++) {
-            same = original.holds(first + i, marks[i]);
+            same = test.matches(i, original.mark(first + i));
         }
         return same && original.refusal() != null
                 ? new SequenceVerdict.Seen(new PublishOutcome.Refused(original.refusal()))

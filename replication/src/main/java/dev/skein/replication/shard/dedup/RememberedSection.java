@@ -39,9 +39,9 @@ record RememberedSection(long first, int[] marks, List<ReceiptRun> runs, @Nullab
         return first + marks.length - 1;
     }
 
-    /** Whether the message was sent with this sequence before. */
-    boolean holds(long sequence, int mark) {
-        return marks[(int) (sequence - first)] == mark;
+    /** The mark of the message that was sent with this sequence. */
+    int mark(long sequence) {
+        return marks[(int) (sequence - first)];
     }
 
     /** Adds the original's receipt, marked as a duplicate. */

@@ -44,11 +44,19 @@ public record MessageFields(ByteString messageId, ByteString payload, long ttlMi
 
     /** Whether the message has the field that makes it a change. */
     public static boolean hasChange(SectionView section, int ordinal) {
-        WireReader reader = section.reader();
+        return has(CHANGE_TAG, section, ordinal, section.reader());
+    }
+
+    /** Whether a user chose the message's id. */
+    public static boolean hasIdByUser(SectionView section, int ordinal, WireReader reader) {
+        return has(MessageBody.ID_BY_USER_FIELD_NUMBER << 3, section, ordinal, reader);
+    }
+
+    private static boolean has(int wanted, SectionView section, int ordinal, WireReader reader) {
         section.body(ordinal, reader);
         try {
             for (int tag = reader.tag(); tag != 0; tag = reader.tag()) {
-                if (tag == CHANGE_TAG) {
+                if (tag == wanted) {
                     return true;
                 }
                 reader.skip(tag);

@@ -159,6 +159,8 @@ public final class ClientPortHooks implements ChannelHooks {
                     result.getIdempotencyKey().isEmpty() ? message.getMessageId() : result.getIdempotencyKey();
             MessageBody body = Publications.body(data, publisher, result.getSkipHistory() ? "" : messageId).toBuilder()
                     .setKey(result.getKey())
+                    .setIdByUser(
+                            message.getIdByUser() && result.getIdempotencyKey().isEmpty())
                     .build();
             return new ChannelHooks.Approval(
                     Publications.withTags(Publications.withChange(body, message.getChange()), result.getTagsMap()),

@@ -7,6 +7,7 @@ import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.server.access.AccessControl;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.config.EdgeConfig;
+import dev.skein.server.config.HookConfig.Event;
 import dev.skein.server.gateway.channel.EdgeParts;
 import dev.skein.server.gateway.hook.ClientRequest;
 import dev.skein.server.gateway.hook.Hooks;
@@ -115,6 +116,10 @@ public final class EdgeSessions implements GatewayCalls {
     /** Has the sessions of a user that are meant do something; answers how many. */
     @Override
     public int steer(SteerSessionsRequest request) {
+        String left = request.getUnsubscribe().getChannel();
+        if (request.hasUnsubscribe() && parts.hooks().ofChannel(Event.SUBSCRIBE, left) != null) {
+            parts.hooks().approvals().remove(request.getUser(), left);
+        }
         List<EdgeSession> meant = audience.of(request.getUser()).stream()
                 .filter(session ->
                         request.getClient().isEmpty() || request.getClient().equals(session.id()))

@@ -390,6 +390,9 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
     private void answer(SubscribeResult.Builder result) {
         phase = Phase.LIVE;
         session.audience().follows(channel());
+        if (hasOwnTerms()) {
+            new ReadHooks(parts, session).admitted(channel(), terms.expiresMs());
+        }
         ByteString data = terms.claims().data();
         if (!session.client().carries(data)) {
             return;

@@ -21,8 +21,8 @@ record ReadHooks(EdgeParts parts, SessionParts session) {
         return of(channel) != null && !session.client().subscriptions().follows(channel);
     }
 
-    /** A marker or a count may follow the end of a subscription that only a token or the subscribe's data allowed. */
-    void unsubscribed(String channel, long expiresMs) {
+    /** Markers and counts may follow a subscription that only a token or the subscribe's data allowed. */
+    void admitted(String channel, long expiresMs) {
         if (of(channel) != null) {
             parts.hooks().approvals().add(session.credential().user(), channel, expiresMs);
         }

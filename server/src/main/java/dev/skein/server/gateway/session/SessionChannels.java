@@ -105,7 +105,7 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
         if (subscription != null) {
             if (!subscription.isStarting()) {
                 new ReadHooks(parts, session)
-                        .unsubscribed(channel, subscription.terms().expiresMs());
+                        .admitted(channel, subscription.terms().expiresMs());
             }
             subscription.close();
         }

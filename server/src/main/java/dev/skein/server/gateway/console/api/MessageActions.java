@@ -44,7 +44,7 @@ final class MessageActions {
 
     /** A retry with the same {@code id} is deduplicated. */
     CompletableFuture<ObjectNode> publish(Arguments arguments, Operator operator) {
-        arguments.refuse("user", "change");
+        arguments.refuse("user", "change", "ttl_ms", "tags", "idempotency_key", "skip_history");
         String channel = channel(arguments);
         MessageBody body = body(arguments);
         PublishPermit permit = PublishPermit.check(operator.caller(), section(channel, body));
