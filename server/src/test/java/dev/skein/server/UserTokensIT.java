@@ -206,6 +206,26 @@ class UserTokensIT {
     }
 
     @Test
+    void theBackendsUnsubscribeAndDisconnectReachAUsersStreams() {
+        String dee = token("users", "dee");
+        String room = "channel: 'hooked:kick'";
+        try (AccessProbe session = node.rpc("Messaging/Session", dee, HELLO, "subscribe {" + room + "}");
+                AccessProbe stream = cluster.storage.rpc("Messaging/Subscribe", dee, room);
+                AccessProbe watch =
+                        node.rpc("Presence/Attend", dee, "hello {secret: '0123456789abcdef'}", "watch {" + room + "}");
+                AccessProbe pattern = node.rpc("Patterns/SubscribePattern", dee, "pattern: 'chat:kick*'")) {
+            List.of(session, stream, watch, pattern).forEach(each -> each.await("subscribed|answer|started"));
+            cluster.asRoot("ServerApi/Unsubscribe", "user: 'dee' " + room);
+            List.of(session, stream, watch).forEach(each -> each.await("the backend has ended"));
+            session.send(publishing("chat:kick", "still")).await("runs");
+            pattern.await("still");
+
+            cluster.asRoot("ServerApi/Disconnect", "user: 'dee'");
+            List.of(session, pattern).forEach(each -> each.await("<end>UNAUTHENTICATED the backend"));
+        }
+    }
+
+    @Test
     void aMarkerAndACountMayFollowASubscriptionByTokenUntilTheHookRefuses() {
         cluster.publish("hooked:staff", "1");
         String pass = AccessCluster.bare(token("users", "cy", "'channel':'hooked:staff'"));

@@ -53,6 +53,8 @@ public final class AccessControl implements AutoCloseable {
     private final Map<String, Usage> usage = new ConcurrentHashMap<>();
 
     /** Open streams whose services do not watch the credential. */
+    private final UserStreams userStreams = new UserStreams();
+
     private final Set<RevocableCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
 
     private volatile Optional<ChannelHooks> hooks = Optional.empty();
@@ -214,6 +216,10 @@ public final class AccessControl implements AutoCloseable {
     /** The defaults for a namespace that does not exist. */
     NamespaceSpec namespace(String name) {
         return namespaces.getOrDefault(name, NamespaceSpec.getDefaultInstance());
+    }
+
+    public UserStreams userStreams() {
+        return userStreams;
     }
 
     Set<RevocableCall<?, ?>> calls() {

@@ -1,5 +1,6 @@
 package dev.skein.server.access;
 
+import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
 import dev.skein.core.Limits;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Who is at the other end of one stream or call, and what it may do. Decisions on channels are remembered. Owned by the stream's loop;
  * a unary call has one of its own.
  */
-public final class Caller {
+public final class Caller implements UserStreams.Stream {
 
     private static final String SUBJECT = "sub:";
 
@@ -41,6 +42,7 @@ public final class Caller {
     private Usage shared;
     private AccessState seen;
     private boolean streaming;
+    private volatile boolean disconnected;
     private String authorization = "";
 
     Caller(AccessControl access, Grant grant, Usage connection, TimeSource time, boolean clientPort) {
@@ -115,6 +117,10 @@ public final class Caller {
 
     /** Why the credential isn't good any more, or null. Cheap: asked again and again while a stream lasts. */
     public @Nullable Error problem() {
+        if (disconnected) {
+            // After this reason a client connects again, and the hooks decide again.
+            return Errors.of(Reason.REASON_CREDENTIAL_EXPIRED, "the backend has ended this stream; connect again");
+        }
         AccessState now = access.state();
         if (now == seen && grant.expiresMs() > time.wallMillis()) {
             return null;
@@ -250,6 +256,9 @@ public final class Caller {
             problem = shared.openStream();
             if (problem == null) {
                 streaming = true;
+                if (clientPort && rights.isUser()) {
+                    access.userStreams().add(user(), this);
+                }
             } else {
                 connection.closeStream();
             }
@@ -263,7 +272,20 @@ public final class Caller {
             streaming = false;
             connection.closeStream();
             shared.closeStream();
+            if (clientPort) {
+                access.userStreams().remove(user(), this);
+            }
         }
+    }
+
+    @Override
+    public void unsubscribe(ChannelName channel) {
+        rights.unsubscribed.accept(channel);
+    }
+
+    @Override
+    public void disconnect() {
+        disconnected = true;
     }
 
     /** Goes on with a new credential of the same holder; null, or why not. */

@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ public final class ChannelRights {
     private final Map<String, Known> known = new HashMap<>();
     private @Nullable Subscriptions gateway;
     private boolean asksHooks;
+    volatile Consumer<ChannelName> unsubscribed = channel -> {};
 
     ChannelRights(Caller caller, AccessControl access, Usage connection, boolean clientPort) {
         this.caller = caller;
@@ -156,6 +158,11 @@ public final class ChannelRights {
             decision.whenComplete((result, cancelled) -> loop.execute(hooks::close));
         }
         return decision;
+    }
+
+    /** Tells the stream, on its loop, when the backend unsubscribes its user from a channel. */
+    public void onUnsubscribed(Loop loop, Consumer<ChannelName> listener) {
+        unsubscribed = channel -> loop.execute(() -> listener.accept(channel));
     }
 
     /** Counts a user's gRPC subscription for all calls of its connection, until the result is run. */

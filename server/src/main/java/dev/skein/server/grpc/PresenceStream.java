@@ -97,6 +97,14 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
         this.caller = caller;
         this.hooks =
                 caller != null && caller.rights().isUser() ? caller.rights().askHooks(loop) : null;
+        if (caller != null) {
+            // The protocol cannot end one channel. The client enters the others again.
+            caller.rights().onUnsubscribed(loop, channel -> {
+                if (asking || entered.containsKey(channel.full()) || watched.containsKey(channel.full())) {
+                    caller.disconnect();
+                }
+            });
+        }
         out.setOnReadyHandler(() -> loop.execute(this::ready));
     }
 

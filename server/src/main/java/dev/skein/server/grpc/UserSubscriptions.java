@@ -2,11 +2,14 @@ package dev.skein.server.grpc;
 
 import static dev.skein.proto.admin.v1.Permission.PERMISSION_SUBSCRIBE;
 
+import dev.skein.core.ChannelName;
 import dev.skein.proto.client.v1.Demand;
 import dev.skein.proto.client.v1.Subscribe;
+import dev.skein.proto.error.v1.Reason;
 import dev.skein.server.access.ChannelHooks;
 import dev.skein.server.access.ChannelRights;
 import dev.skein.server.runtime.loop.Loop;
+import dev.skein.wire.Errors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +48,7 @@ final class UserSubscriptions {
         this.hooks = rights.askHooks(loop);
         this.open = open;
         this.deny = deny;
+        rights.onUnsubscribed(loop, this::unsubscribed);
     }
 
     /** Includes those that wait for the hook. */
@@ -94,6 +98,15 @@ final class UserSubscriptions {
     void close() {
         List.copyOf(tracked.keySet()).forEach(this::remove);
         hooks.close();
+    }
+
+    private void unsubscribed(ChannelName channel) {
+        var error = Errors.of(Reason.REASON_PERMISSION_DENIED, "the backend has ended this subscription");
+        for (Tracked subscription : List.copyOf(tracked.values())) {
+            if (ChannelName.parse(subscription.request.getChannel()).equals(channel)) {
+                deny.accept(subscription.request.getSubscriptionId(), new ChannelHooks.Denial(error, false));
+            }
+        }
     }
 
     private void ask(Tracked subscription) {

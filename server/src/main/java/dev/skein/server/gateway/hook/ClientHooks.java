@@ -63,6 +63,7 @@ public final class ClientHooks {
         private boolean cancelled;
         private boolean onlyWaits;
         private boolean sharesLimit;
+        private long removalsBefore;
 
         private Call(Hook hook, HookRequest.Builder request, long sinceNanos, Consumer<HookOutcome> then) {
             this.hook = hook;
@@ -224,6 +225,7 @@ public final class ClientHooks {
                 busy.add(channel);
                 if (call.outcome == null) {
                     inFlight++;
+                    call.removalsBefore = hooks.approvals().removals();
                     call.outcome = send(call);
                     call.outcome.thenAccept(outcome -> loop.execute(() -> ended(call, outcome)));
                 }
@@ -278,10 +280,13 @@ public final class ClientHooks {
         return headers;
     }
 
-    private void remember(HookRequest.Builder subscribe, HookOutcome outcome) {
+    private void remember(Call call, HookOutcome outcome) {
+        HookRequest.Builder subscribe = call.request;
         if (outcome instanceof HookOutcome.Approved approved) {
-            hooks.approvals().add(subscribe.getUser(), subscribe.getChannel(), approved.expiresMs());
-        } else {
+            hooks.approvals()
+                    .add(subscribe.getUser(), subscribe.getChannel(), approved.expiresMs(), call.removalsBefore);
+        } else if (!(outcome instanceof HookOutcome.Refused refused
+                && refused.error().getTemporary())) {
             hooks.approvals().remove(subscribe.getUser(), subscribe.getChannel());
         }
     }
@@ -297,7 +302,7 @@ public final class ClientHooks {
             attach(approved.result().getMeta());
         }
         if (event == Event.SUBSCRIBE && !call.onlyWaits) {
-            remember(call.request, outcome);
+            remember(call, outcome);
         }
         if (!call.cancelled) {
             call.then.accept(outcome);

@@ -1,10 +1,13 @@
 package dev.skein.server.gateway.session;
 
+import dev.skein.core.ChannelName;
 import dev.skein.proto.node.v1.DescribeEdgeRequest;
 import dev.skein.proto.node.v1.DescribeEdgeResponse;
 import dev.skein.proto.node.v1.EdgeChannel;
 import dev.skein.proto.node.v1.SteerSessionsRequest;
 import dev.skein.server.access.AccessControl;
+import dev.skein.server.access.UserStreams;
+import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.audit.Audit;
 import dev.skein.server.config.EdgeConfig;
 import dev.skein.server.config.HookConfig.Event;
@@ -120,6 +123,9 @@ public final class EdgeSessions implements GatewayCalls {
         if (request.hasUnsubscribe() && parts.hooks().ofChannel(Event.SUBSCRIBE, left) != null) {
             parts.hooks().approvals().remove(request.getUser(), left);
         }
+        if (request.getClient().isEmpty() && request.getSession().isEmpty()) {
+            parts.access().ifPresent(access -> steerStreams(access.userStreams(), request));
+        }
         List<EdgeSession> meant = audience.of(request.getUser()).stream()
                 .filter(session ->
                         request.getClient().isEmpty() || request.getClient().equals(session.id()))
@@ -128,6 +134,15 @@ public final class EdgeSessions implements GatewayCalls {
                 .toList();
         meant.forEach(session -> session.loop().execute(() -> session.obey(request)));
         return meant.size();
+    }
+
+    private static void steerStreams(UserStreams streams, SteerSessionsRequest request) {
+        if (request.hasUnsubscribe()) {
+            String channel = PrivateChannels.normalize(request.getUnsubscribe().getChannel());
+            streams.unsubscribe(request.getUser(), ChannelName.parse(channel));
+        } else if (request.hasDisconnect() || request.getRefresh().getExpired()) {
+            streams.disconnect(request.getUser());
+        }
     }
 
     @Override
