@@ -34,6 +34,9 @@ final class Commands {
             "bench",
             "dev.skein.benchmarks.BenchMain");
 
+    /** Scripts that pass all their arguments to another script, which parses them. */
+    private static final Map<String, String> WRAPPERS = Map.of("chat", "examples/chat/run");
+
     /** A flag that a shell script parses itself, as a label of a case statement. */
     private static final Pattern SHELL_FLAG = Pattern.compile("(?m)^ +(--[a-z-]+)[ )]");
 
@@ -46,7 +49,7 @@ final class Commands {
                 String name = script.getFileName().toString();
                 lines.add("scripts/" + name);
                 SHELL_FLAG
-                        .matcher(Files.readString(script))
+                        .matcher(Files.readString(checkout.resolve(WRAPPERS.getOrDefault(name, "scripts/" + name))))
                         .results()
                         .forEach(flag -> lines.add(name + " " + flag.group(1)));
             }
