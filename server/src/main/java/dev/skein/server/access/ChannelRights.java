@@ -101,9 +101,9 @@ public final class ChannelRights {
         return gateway == null && !new ChangeRights(caller).isService();
     }
 
-    /** Whether the caller's message ids are kept apart from those of other publishers. */
-    boolean hasOwnIds() {
-        return isUser() && access.state().featureLevel() >= FeatureLevel.IDENTITY;
+    /** Whether the caller's message and request ids are kept apart from those of others. */
+    public boolean hasOwnIds() {
+        return !new ChangeRights(caller).isService() && access.state().featureLevel() >= FeatureLevel.IDENTITY;
     }
 
     /** Whether the node names such a caller in each message of a section. */

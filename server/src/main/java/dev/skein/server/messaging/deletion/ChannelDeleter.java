@@ -1,5 +1,6 @@
 package dev.skein.server.messaging.deletion;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.skein.core.Checks;
 import dev.skein.core.FeatureLevel;
@@ -26,6 +27,7 @@ import dev.skein.server.peer.locate.ShardMap;
 import dev.skein.server.peer.locate.ShardMap.Located;
 import dev.skein.wire.Errors;
 import dev.skein.wire.SectionView;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -68,11 +70,12 @@ public final class ChannelDeleter {
      * @param caller null without access control
      */
     public Supplier<CompletableFuture<DeleteMessagesResponse>> prepare(
-            @Nullable Caller caller, DeleteMessagesRequest request) {
-        Error denied = caller == null ? null : caller.may(Permission.PERMISSION_DELETE, request.getChannel());
+            @Nullable Caller caller, DeleteMessagesRequest sent) {
+        Error denied = caller == null ? null : caller.may(Permission.PERMISSION_DELETE, sent.getChannel());
         if (denied != null) {
             return refused(denied);
         }
+        DeleteMessagesRequest request = caller != null && caller.rights().hasOwnIds() ? withOwnId(sent, caller) : sent;
         if (!request.hasNotice()) {
             return () -> delete(request);
         }
@@ -87,6 +90,22 @@ public final class ChannelDeleter {
                 : () -> delete(request.toBuilder()
                         .setNotice(MessageFields.decode(notice.section().message(0)))
                         .build());
+    }
+
+    /** Otherwise a user's request id would make the backend's deletion with the same id count as a retry. */
+    private static DeleteMessagesRequest withOwnId(DeleteMessagesRequest request, Caller caller) {
+        ByteString id = request.getRequestId();
+        if (id.isEmpty() || id.size() > REQUEST_ID_BYTES_MAX) {
+            return request;
+        }
+        byte[] hash = Hashing.sha256()
+                .newHasher()
+                .putInt(id.size())
+                .putBytes(id.asReadOnlyByteBuffer())
+                .putString(caller.holder(), StandardCharsets.UTF_8)
+                .hash()
+                .asBytes();
+        return request.toBuilder().setRequestId(ByteString.copyFrom(hash)).build();
     }
 
     private static Supplier<CompletableFuture<DeleteMessagesResponse>> refused(Error error) {
