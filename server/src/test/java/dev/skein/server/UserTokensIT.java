@@ -178,10 +178,25 @@ class UserTokensIT {
         String publish = publishing("chat:ids", "1").replace("payload", "message_id: 'order-2' payload");
         for (String duplicate : List.of("", ".*duplicate: true")) {
             int serial = 0;
-            for (String sender : List.of(token("users", "eve"), ANN, ROOT)) {
+            for (String sender : List.of(token("users", "eve"), ANN, token("unspecified", "bob"), ROOT)) {
                 node.rpc("Messaging/Publish", sender, publish).await(" serial: " + ++serial + " " + duplicate);
             }
         }
+    }
+
+    @Test
+    void theRequestIdOfAUsersDeletionSuppressesOnlyTheirOwnRetry() {
+        String purge = "channel: 'chat:requests' all: true request_id: 'purge-1'";
+        cluster.publish("chat:requests", "first");
+        node.rpc("Deletion/DeleteMessages", ANN, purge).await("<end>OK");
+        cluster.publish("chat:requests", "second");
+
+        node.rpc("Deletion/DeleteMessages", ANN, purge).await("<end>OK");
+        cluster.asRoot("Messaging/History", "channel: 'chat:requests'").await("second");
+        cluster.asRoot("Deletion/DeleteMessages", purge);
+
+        AccessProbe history = cluster.asRoot("Messaging/History", "channel: 'chat:requests'");
+        assertFalse(history.has("second"), history::toString);
     }
 
     @Test
@@ -223,6 +238,57 @@ class UserTokensIT {
             cluster.asRoot("ServerApi/Disconnect", "user: 'dee'");
             List.of(session, pattern).forEach(each -> each.await("<end>UNAUTHENTICATED the backend"));
         }
+    }
+
+    @Test
+    void unsubscribeEndsAFeedAPatternOfOneChannelAndEverySpellingOfTheName() {
+        String fay = token("users", "fay");
+        try (AccessProbe feed = node.http("/events?channel=chat:left", fay, "");
+                AccessProbe other = node.http("/events?channel=chat:stays", fay, "");
+                AccessProbe pattern = node.rpc("Patterns/SubscribePattern", fay, "pattern: 'chat:left'");
+                EdgeClient ann = new EdgeClient(node.server.edgeAddress().orElseThrow())) {
+            List.of(feed, other, pattern).forEach(each -> each.await("event: ?open|started"));
+            cluster.asRoot("ServerApi/Unsubscribe", "user: 'fay' channel: 'chat:left'");
+            List.of(feed, pattern).forEach(each -> each.await("the backend has ended"));
+            cluster.publish("chat:stays", "still");
+            other.await("still");
+            cluster.asRoot("ServerApi/Disconnect", "user: 'fay'");
+            other.await("<end>");
+
+            ann.ask("connect", "{\"token\":\"" + AccessCluster.bare(ANN) + "\"}");
+            subscribe(ann, "$other:spelled", "'allow':['history']");
+            assertEquals(List.of("history"), allowed(ann, "$other:spelled"));
+            cluster.asRoot("ServerApi/Unsubscribe", "user: 'ann' channel: 'other:$spelled'");
+            assertEquals(List.of(), allowed(ann, "$other:spelled"));
+        }
+    }
+
+    @Test
+    void theBackendPicksAUsersStreamByTheIdThatItsHookWasTold() {
+        String gil = token("users", "gil");
+        try (AccessProbe first = node.rpc("Messaging/Subscribe", gil, "channel: 'hooked:one'");
+                AccessProbe second = node.rpc("Messaging/Subscribe", gil, "channel: 'hooked:two'");
+                AccessProbe third = node.rpc("Messaging/Subscribe", gil, "channel: 'hooked:three'")) {
+            List.of(first, second, third).forEach(each -> each.await("subscribed"));
+
+            cluster.asRoot("ServerApi/Disconnect", "user: 'gil' client: '" + clientOf("hooked:one") + "'");
+            first.await("<end>UNAUTHENTICATED");
+            cluster.publish("hooked:two", "spared");
+            second.await("spared");
+            cluster.asRoot("ServerApi/Disconnect", "user: 'gil' whitelist: '" + clientOf("hooked:three") + "'");
+            second.await("<end>UNAUTHENTICATED");
+            cluster.publish("hooked:three", "spared");
+            third.await("spared");
+
+            cluster.asRoot(
+                    "ServerApi/Refresh",
+                    "user: 'gil' expire_at: " + (Instant.now().getEpochSecond() + 2));
+            third.await("<end>UNAUTHENTICATED");
+        }
+    }
+
+    private static String clientOf(String channel) {
+        return cluster.backend.asked("subscribe", channel).get(0).text("/client");
     }
 
     @Test

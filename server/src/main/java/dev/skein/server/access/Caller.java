@@ -1,5 +1,6 @@
 package dev.skein.server.access;
 
+import com.google.common.base.Suppliers;
 import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.Checks;
@@ -20,6 +21,8 @@ import dev.skein.wire.SectionView;
 import io.grpc.Context;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +45,12 @@ public final class Caller implements UserStreams.Stream {
     private Usage shared;
     private AccessState seen;
     private boolean streaming;
-    private volatile boolean disconnected;
+
+    /** When the backend wants the stream to end, in wall-clock milliseconds. */
+    private volatile long disconnectMs = Long.MAX_VALUE;
+
+    private final Supplier<String> clientId =
+            Suppliers.memoize(() -> UUID.randomUUID().toString());
     private String authorization = "";
 
     Caller(AccessControl access, Grant grant, Usage connection, TimeSource time, boolean clientPort) {
@@ -117,7 +125,7 @@ public final class Caller implements UserStreams.Stream {
 
     /** Why the credential isn't good any more, or null. Cheap: asked again and again while a stream lasts. */
     public @Nullable Error problem() {
-        if (disconnected) {
+        if (disconnectMs != Long.MAX_VALUE && disconnectMs <= time.wallMillis()) {
             // After this reason a client connects again, and the hooks decide again.
             return Errors.of(Reason.REASON_CREDENTIAL_EXPIRED, "the backend has ended this stream; connect again");
         }
@@ -284,8 +292,15 @@ public final class Caller implements UserStreams.Stream {
     }
 
     @Override
-    public void disconnect() {
-        disconnected = true;
+    public String clientId() {
+        return clientId.get();
+    }
+
+    @Override
+    public synchronized void disconnectAt(long wallMillis) {
+        if (disconnectMs > time.wallMillis()) {
+            disconnectMs = wallMillis;
+        }
     }
 
     /** Goes on with a new credential of the same holder; null, or why not. */

@@ -5,35 +5,35 @@ import com.google.common.collect.SetMultimap;
 import dev.skein.core.ChannelName;
 import java.util.List;
 
-/** The open streams of users at the gRPC port, which the server API reaches like gateway sessions. Thread-safe. */
+/**
+ * The streams that the server API reaches like gateway sessions: those of users at the gRPC port, and the feeds of
+ * {@code /events} and {@code /poll}. Thread-safe.
+ */
 public final class UserStreams {
 
     /** Its methods are called on any thread. */
-    interface Stream {
+    public interface Stream {
+
+        /** The {@code client} that hooks are told. */
+        String clientId();
+
         void unsubscribe(ChannelName channel);
 
-        void disconnect();
+        /** Ends it at this wall-clock time, in milliseconds. It never outlasts its credential. */
+        void disconnectAt(long wallMillis);
     }
 
     private final SetMultimap<String, Stream> streams = HashMultimap.create();
 
-    public void unsubscribe(String user, ChannelName channel) {
-        of(user).forEach(stream -> stream.unsubscribe(channel));
-    }
-
-    public void disconnect(String user) {
-        of(user).forEach(Stream::disconnect);
-    }
-
-    synchronized void add(String user, Stream stream) {
+    public synchronized void add(String user, Stream stream) {
         streams.put(user, stream);
     }
 
-    synchronized void remove(String user, Stream stream) {
+    public synchronized void remove(String user, Stream stream) {
         streams.remove(user, stream);
     }
 
-    private synchronized List<Stream> of(String user) {
+    public synchronized List<Stream> of(String user) {
         return List.copyOf(streams.get(user));
     }
 }

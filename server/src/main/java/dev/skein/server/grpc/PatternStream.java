@@ -2,6 +2,7 @@ package dev.skein.server.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.skein.core.ChannelName;
 import dev.skein.core.ChannelPattern;
 import dev.skein.proto.client.v1.PatternCaughtUp;
 import dev.skein.proto.client.v1.PatternEvent;
@@ -53,6 +54,13 @@ final class PatternStream extends ServerStream implements PatternOutlet {
                 visible = caller != null && caller.rights().isUser()
                         ? caller.rights().visibleIn(pattern)
                         : null;
+                if (caller != null && !pattern.isPrefix()) {
+                    caller.rights().onUnsubscribed(loop, channel -> {
+                        if (channel.equals(ChannelName.parse(pattern.prefix()))) {
+                            fail(Errors.of(Reason.REASON_PERMISSION_DENIED, "the backend has ended this subscription"));
+                        }
+                    });
+                }
                 subscription = parts.fanout().patterns().open(pattern, request, loop, this);
             } else {
                 fail(denied);

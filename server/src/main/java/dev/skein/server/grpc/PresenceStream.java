@@ -101,7 +101,7 @@ final class PresenceStream implements StreamObserver<PresenceFrame> {
             // The protocol cannot end one channel. The client enters the others again.
             caller.rights().onUnsubscribed(loop, channel -> {
                 if (asking || entered.containsKey(channel.full()) || watched.containsKey(channel.full())) {
-                    caller.disconnect();
+                    caller.disconnectAt(0);
                 }
             });
         }

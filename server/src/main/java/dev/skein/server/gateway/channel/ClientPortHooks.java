@@ -28,7 +28,6 @@ import dev.skein.wire.Errors;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -88,13 +87,12 @@ public final class ClientPortHooks implements ChannelHooks {
     }
 
     private final class Requests implements ChannelHooks.Client {
-        private final String id = UUID.randomUUID().toString();
         private final Caller caller;
         private final ClientHooks client;
 
         Requests(Caller caller, Loop loop) {
             this.caller = caller;
-            this.client = new ClientHooks(hooks, loop, time, GRPC, id, false);
+            this.client = new ClientHooks(hooks, loop, time, GRPC, caller.clientId(), false);
         }
 
         @Override

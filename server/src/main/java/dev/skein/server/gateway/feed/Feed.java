@@ -1,5 +1,6 @@
 package dev.skein.server.gateway.feed;
 
+import dev.skein.core.ChannelName;
 import dev.skein.core.Checks;
 import dev.skein.proto.admin.v1.Permission;
 import dev.skein.proto.client.v1.GapCause;
@@ -10,6 +11,7 @@ import dev.skein.proto.error.v1.Error;
 import dev.skein.proto.error.v1.Reason;
 import dev.skein.replication.TailMessage;
 import dev.skein.server.access.Caller;
+import dev.skein.server.access.UserStreams;
 import dev.skein.server.access.token.PrivateChannels;
 import dev.skein.server.gateway.channel.ChannelRules;
 import dev.skein.server.gateway.channel.EdgeParts;
@@ -31,7 +33,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One channel for one client without an SDK, from a position on. Owned by the loop of its connection. */
-public final class Feed implements Outlet, Live {
+public final class Feed implements Outlet, Live, UserStreams.Stream {
 
     /** Where what is fed goes. Called on the feed's loop; never blocks. */
     interface Sink {
@@ -76,6 +78,9 @@ public final class Feed implements Outlet, Live {
     /** When the subscribe hook's approval expires, in wall-clock milliseconds. */
     private long expiresMs = Long.MAX_VALUE;
 
+    /** When the backend wants it to end, likewise. */
+    private long disconnectMs = Long.MAX_VALUE;
+
     private @Nullable Subscription source;
     private boolean closed;
     private boolean started;
@@ -106,6 +111,9 @@ public final class Feed implements Outlet, Live {
         if (denied != null) {
             refuse(denied);
             return;
+        }
+        if (!closed) {
+            sessions.feeds().add(user(), this);
         }
         ChannelRules rules = ChannelRules.of(parts.shards(), channel);
         dev.skein.proto.edge.v1.Error unruly = rules.subscribe(caller);
@@ -158,6 +166,34 @@ public final class Feed implements Outlet, Live {
         source = parts.fanout().open(subscribe, loop, this, this::refuse);
     }
 
+    private String user() {
+        return caller == null ? "" : caller.user();
+    }
+
+    @Override
+    public String clientId() {
+        return hooks.clientId();
+    }
+
+    @Override
+    public void unsubscribe(ChannelName left) {
+        loop.execute(() -> {
+            if (!closed && ChannelName.parse(PrivateChannels.normalize(channel)).equals(left)) {
+                refuse(Errors.of(Reason.REASON_PERMISSION_DENIED, "the backend has ended this subscription"));
+            }
+        });
+    }
+
+    @Override
+    public void disconnectAt(long wallMillis) {
+        loop.execute(() -> {
+            disconnectMs = wallMillis;
+            if (disconnectMs <= parts.time().wallMillis()) {
+                close(Farewell.FORCED);
+            }
+        });
+    }
+
     @Override
     public Loop loop() {
         return loop;
@@ -173,7 +209,7 @@ public final class Feed implements Outlet, Live {
         Error problem = caller == null ? null : caller.problem();
         if (problem != null) {
             refuse(problem);
-        } else if (expiresMs <= parts.time().wallMillis()) {
+        } else if (Math.min(expiresMs, disconnectMs) <= parts.time().wallMillis()) {
             close(Farewell.SUBSCRIPTION_EXPIRED);
         } else if (!closed) {
             sink.tick(nowNanos);
@@ -216,6 +252,7 @@ public final class Feed implements Outlet, Live {
         if (caller != null) {
             caller.closeStream();
         }
+        sessions.feeds().remove(user(), this);
         sessions.ended(this);
     }
 

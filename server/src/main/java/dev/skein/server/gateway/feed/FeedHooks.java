@@ -28,11 +28,11 @@ final class FeedHooks {
 
     private final EdgeParts parts;
     private final ClientHooks hooks;
+    private final String clientId = UUID.randomUUID().toString();
 
     FeedHooks(EdgeParts parts, Loop loop, ClientRequest request) {
         this.parts = parts;
-        this.hooks = new ClientHooks(
-                parts.hooks(), loop, parts.time(), request, UUID.randomUUID().toString(), true);
+        this.hooks = new ClientHooks(parts.hooks(), loop, parts.time(), request, clientId, true);
     }
 
     void connect(Hook hook, Consumer<Caller> admitted, Consumer<Error> refused) {
@@ -89,5 +89,9 @@ final class FeedHooks {
         } else if (verdict instanceof AccessVerdict.Refused refused) {
             refuse.accept(refused.error());
         }
+    }
+
+    String clientId() {
+        return clientId;
     }
 }

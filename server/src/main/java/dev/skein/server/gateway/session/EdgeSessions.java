@@ -38,6 +38,7 @@ public final class EdgeSessions implements GatewayCalls {
     private final SessionRegistry.Group open;
     private final AtomicInteger opened = new AtomicInteger();
     private final Audience<EdgeSession> audience = new Audience<>();
+    private final UserStreams feeds = new UserStreams();
     private final EdgeSession.Shared shared;
 
     /** Those whose commands come by other connections, by their secrets. */
@@ -101,6 +102,11 @@ public final class EdgeSessions implements GatewayCalls {
         }
     }
 
+    /** Where a feed registers once its user is known. */
+    public UserStreams feeds() {
+        return feeds;
+    }
+
     public EdgeParts parts() {
         return parts;
     }
@@ -123,7 +129,8 @@ public final class EdgeSessions implements GatewayCalls {
         if (request.hasUnsubscribe() && parts.hooks().ofChannel(Event.SUBSCRIBE, left) != null) {
             parts.hooks().approvals().remove(request.getUser(), left);
         }
-        if (request.getClient().isEmpty() && request.getSession().isEmpty()) {
+        if (request.getSession().isEmpty()) {
+            steerStreams(feeds, request);
             parts.access().ifPresent(access -> steerStreams(access.userStreams(), request));
         }
         List<EdgeSession> meant = audience.of(request.getUser()).stream()
@@ -137,11 +144,22 @@ public final class EdgeSessions implements GatewayCalls {
     }
 
     private static void steerStreams(UserStreams streams, SteerSessionsRequest request) {
+        streams.of(request.getUser()).stream()
+                .filter(stream ->
+                        request.getClient().isEmpty() || request.getClient().equals(stream.clientId()))
+                .filter(stream -> !request.getDisconnect().getSparedList().contains(stream.clientId()))
+                .forEach(stream -> steer(stream, request));
+    }
+
+    private static void steer(UserStreams.Stream stream, SteerSessionsRequest request) {
         if (request.hasUnsubscribe()) {
             String channel = PrivateChannels.normalize(request.getUnsubscribe().getChannel());
-            streams.unsubscribe(request.getUser(), ChannelName.parse(channel));
+            stream.unsubscribe(ChannelName.parse(channel));
         } else if (request.hasDisconnect() || request.getRefresh().getExpired()) {
-            streams.disconnect(request.getUser());
+            stream.disconnectAt(0);
+        } else if (request.hasRefresh()) {
+            long expiresMs = request.getRefresh().getExpiresMs();
+            stream.disconnectAt(expiresMs == 0 ? Long.MAX_VALUE : expiresMs);
         }
     }
 

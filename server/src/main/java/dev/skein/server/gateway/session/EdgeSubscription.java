@@ -144,6 +144,15 @@ final class EdgeSubscription implements SubscriptionHooks.Subject {
         return fullName;
     }
 
+    /** Whether it is of that channel, however the client has spelled the name. */
+    boolean isOf(String fullName) {
+        try {
+            return fullName().equals(fullName);
+        } catch (IllegalArgumentException notYetRefused) {
+            return false;
+        }
+    }
+
     /** Whether the client counts as a subscriber of that channel. */
     boolean admitsTo(String fullName) {
         return (phase == Phase.LIVE || isResuming()) && fullName().equals(fullName);

@@ -159,6 +159,12 @@ final class SessionChannels implements EdgeSubscription.Owner, ChannelRights.Sub
         channels.keySet().forEach(presence::recheck);
     }
 
+    /** Ends the subscriptions to a channel, under all of its names. */
+    void endByServer(String channel) {
+        String full = ChannelName.parse(PrivateChannels.normalize(channel)).full();
+        List.copyOf(channels.values()).stream().filter(each -> each.isOf(full)).forEach(EdgeSubscription::endByServer);
+    }
+
     /** Ends all without a word. */
     void closeAll() {
         List.copyOf(channels.values()).forEach(EdgeSubscription::close);

@@ -37,12 +37,7 @@ final class SessionOrders {
     void obey(SteerSessionsRequest request) {
         switch (request.getOrderCase()) {
             case SUBSCRIBE -> subscribe(request.getSubscribe());
-            case UNSUBSCRIBE -> {
-                EdgeSubscription present = channels.get(request.getUnsubscribe().getChannel());
-                if (present != null) {
-                    present.endByServer();
-                }
-            }
+            case UNSUBSCRIBE -> channels.endByServer(request.getUnsubscribe().getChannel());
             case DISCONNECT -> disconnect(request.getDisconnect());
             case REFRESH -> refresh(request.getRefresh());
             case ORDER_NOT_SET -> log.debug("ignored a server API command of a later release");
