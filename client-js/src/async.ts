@@ -68,7 +68,24 @@ export function sleep(ms: number): Promise<void> {
   return new Promise((wake) => setTimeout(wake, ms));
 }
 
-/** 128 random bits. Unlike `randomUUID`, this also works on a page without HTTPS. */
+/** Gives a task a signal that aborts after a time, or with `outer`. Older runtimes lack `AbortSignal.timeout`. */
+export async function withTimeout<T>(ms: number, task: (signal: AbortSignal) => Promise<T>, outer?: AbortSignal) {
+  const controller = new AbortController();
+  const abort = () => controller.abort(new Error(`no response within ${ms} ms`));
+  const timer = setTimeout(abort, outer?.aborted ? 0 : ms);
+  outer?.addEventListener('abort', abort);
+  try {
+    return await task(controller.signal);
+  } finally {
+    clearTimeout(timer);
+    outer?.removeEventListener('abort', abort);
+  }
+}
+
+/** 128 random bits. `randomUUID` needs HTTPS, and React Native has no `crypto` without a polyfill. */
 export function randomId(): string {
-  return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const bytes = new Uint8Array(16);
+  const { crypto } = globalThis as { crypto?: Partial<Crypto> };
+  const random = crypto?.getRandomValues?.(bytes) ?? bytes.map(() => Math.random() * 256);
+  return Array.from(random, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }

@@ -17,7 +17,9 @@ export async function dial(
   open: (url: string) => Connection,
   signal: AbortSignal,
 ): Promise<Connection> {
-  signal.throwIfAborted();
+  if (signal.aborted) {
+    throw toError('aborted');
+  }
   const result = new Deferred<Connection>();
   const attempts: Connection[] = [];
   const timer = new Timer();
@@ -46,7 +48,7 @@ export async function dial(
   }
 
   const start = () => void tryNext().catch((failure: unknown) => result.reject(toError(failure)));
-  const abort = () => result.reject(toError(signal.reason));
+  const abort = () => result.reject(toError('aborted'));
   signal.addEventListener('abort', abort);
   start();
   try {

@@ -52,7 +52,7 @@ export class UserBinding {
 export function subjectOf(token: string): string | undefined {
   try {
     const binary = atob((token.split('.')[1] ?? '').replace(/-/g, '+').replace(/_/g, '/'));
-    const json = new TextDecoder().decode(Uint8Array.from(binary, (char) => char.charCodeAt(0)));
+    const json = decodeURIComponent(binary.replace(/[%\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`));
     return token === '' ? '' : text((JSON.parse(json) as { sub?: unknown }).sub);
   } catch {
     return undefined;

@@ -86,8 +86,16 @@ export function checkChannel(channel: string): void {
   check(valid, 'channel', channel === '' ? 'empty' : channel, `a name of 1 to ${CHANNEL_LENGTH_MAX} characters`);
 }
 
+/** The bytes of its JSON in UTF-8. Jest's jsdom and older versions of React Native have no `TextEncoder`. */
 export function sizeOf(data: unknown): number {
-  return new TextEncoder().encode(JSON.stringify(data)).length;
+  const json = (JSON.stringify(data) as string | undefined) ?? '';
+  let bytes = json.length;
+  for (let i = 0; i < json.length; i++) {
+    const unit = json.charCodeAt(i);
+    const isSurrogate = unit >= 0xd800 && unit <= 0xdfff;
+    bytes += unit < 0x80 ? 0 : unit < 0x800 || isSurrogate ? 1 : 2;
+  }
+  return bytes;
 }
 
 /** A checked copy, so that every attempt sends the same bytes. */

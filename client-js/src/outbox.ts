@@ -99,8 +99,8 @@ export class Outbox implements LaneOwner {
   pending(): PendingMessage[] {
     return this.#entries().map(({ message: { channel, data, change }, receipt }) => ({
       channel,
-      data: structuredClone(data),
-      change: structuredClone(change),
+      data: data === undefined ? data : JSON.parse(JSON.stringify(data)) as unknown,
+      change: change && { ...change },
       receipt: receipt.promise,
     }));
   }

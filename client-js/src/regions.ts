@@ -1,3 +1,4 @@
+import { withTimeout } from './async.js';
 import { check } from './errors.js';
 
 const PROBE_TIMEOUT_MS = 3_000;
@@ -138,11 +139,8 @@ export class Regions {
   }
 
   async #roundTrip(url: string, closing: AbortSignal): Promise<number | undefined> {
-    const timeout = AbortSignal.timeout(PROBE_TIMEOUT_MS);
-    // Safari before 17.4 cannot combine signals.
-    const signal = 'any' in AbortSignal ? AbortSignal.any([timeout, closing]) : timeout;
     let leastMs: number | undefined;
-    try {
+    const probeAll = async (signal: AbortSignal) => {
       for (let i = 0; i < PROBES; i++) {
         const start = performance.now();
         const response = await this.probe(`${url}/health`, { cache: 'no-store', signal });
@@ -152,9 +150,9 @@ export class Regions {
         }
         leastMs = Math.min(leastMs ?? Infinity, performance.now() - start);
       }
-    } catch {
-      // Unreachable, or too slow for further probes.
-    }
-    return leastMs;
+      return leastMs;
+    };
+    // It fails if the gateway is unreachable, or too slow for further probes.
+    return withTimeout(PROBE_TIMEOUT_MS, probeAll, closing).catch(() => leastMs);
   }
 }

@@ -103,6 +103,10 @@ export class Router implements ConnectionListener {
     return PATIENCE_MS * 2 ** this.#abandonedMs.filter((time) => Date.now() - time < SLOW_LINK_MS).length;
   }
 
+  #isClosed(): boolean {
+    return this.#closing.signal.aborted;
+  }
+
   #isServed(): boolean {
     return this.connection !== undefined && !this.connection.heartbeat.silent;
   }
@@ -142,7 +146,9 @@ export class Router implements ConnectionListener {
     const timing = { idleMs: this.#heartbeatMs, patienceMs: () => this.#patienceMs() };
     const open = (url: string) => new Connection(url, sdk, timing, this);
     const subject = subjectOf(present);
-    this.#closing.signal.throwIfAborted();
+    if (this.#isClosed()) {
+      return;
+    }
     this.listener.dialing(subject);
     const next = await dial(candidates, open, this.#closing.signal);
     if (next.error) {

@@ -121,7 +121,8 @@ function modifiersOf(declaration) {
 export function surfaceOf(directory, edit = (text) => text) {
   const sources = resolve(directory, 'dist');
   const { name, exports } = JSON.parse(edit(readFileSync(resolve(directory, 'package.json'), 'utf8')));
-  const files = Object.values(exports).map((file) => resolve(directory, file.replace(/js$/, 'd.ts')));
+  const modules = Object.values(exports).map((target) => target.default ?? target);
+  const files = modules.map((file) => resolve(directory, file.replace(/js$/, 'd.ts')));
   const options = { strict: true, types: [], module: ts.ModuleKind.NodeNext, target: ts.ScriptTarget.ES2023 };
   const host = ts.createCompilerHost(options);
   host.readFile = (file) => (file.startsWith(sources) ? edit(ts.sys.readFile(file)) : ts.sys.readFile(file));

@@ -1,4 +1,4 @@
-import { type CryptoKey, type JWK, type JWTPayload, type KeyObject, SignJWT } from 'jose';
+import type { CryptoKey, JWK, JWTPayload, KeyObject } from 'jose';
 import { randomId } from '../async.js';
 import { check } from '../errors.js';
 
@@ -54,6 +54,8 @@ export class TokenSigner {
     check(Number.isInteger(ttlSeconds) && ttlSeconds > 0, 'ttlSeconds', ttlSeconds, '1 or more');
     const { key, algorithm = 'HS256', keyId, audience = 'skein', issuer } = this.#options;
     const iat = Math.floor(Date.now() / 1_000);
+    // jose is only an ES module. Loading it here lets CommonJS use the rest of this entry point on any runtime.
+    const { SignJWT } = await import('jose');
     return new SignJWT({ sub: user, aud: audience, iss: issuer, iat, exp: iat + ttlSeconds, jti: id, info, ...more })
       .setProtectedHeader({ alg: algorithm, kid: keyId })
       .sign(typeof key === 'string' ? new TextEncoder().encode(key) : key);
