@@ -7,6 +7,9 @@ import { type Receipt, sizeOf, toReceipt, type WireReceipt } from './messages.js
 const WINDOW = 64;
 const WINDOW_BYTES = 64 * 1024;
 const RETRY_MS_MAX = 2_000;
+/** A quota saves up only 250 ms of its rate, so a longer pause loses some. The retries cover one message a second. */
+const THROTTLED_RETRY_MS_MAX = 200;
+const THROTTLED_RETRIES = 10;
 
 /** A message as it is stored until its outcome is known. */
 export interface StoredMessage {
@@ -171,7 +174,9 @@ export class Lane {
       this.resume();
       return;
     }
-    this.#window = error.code === ErrorCode.tooManyRequests ? 1 : this.#window;
+    // Everything behind a refused message is sent again, and each attempt costs a hook request and quota.
+    const mayBeFailover = error.code === ErrorCode.internal ? this.#failures === 0 : error.code < ErrorCode.internal;
+    this.#window = mayBeFailover ? this.#window : 1;
     if (error.code === ErrorCode.outOfSequence && !this.entries[0]?.inDoubt) {
       // The shard has forgotten an idle producer.
       this.#renumber(0);
@@ -183,7 +188,9 @@ export class Lane {
     this.owner.save();
     this.#lastError = error.message;
     this.#backingOff = true;
-    this.#timer.set(backoffMs(this.#failures++, RETRY_MS_MAX), () => this.resume());
+    const throttled = error.code === ErrorCode.tooManyRequests && this.#failures < THROTTLED_RETRIES;
+    const delayMs = backoffMs(this.#failures++, throttled ? THROTTLED_RETRY_MS_MAX : RETRY_MS_MAX);
+    this.#timer.set(delayMs, () => this.resume());
   }
 
   #awaitsSubscription({ code }: SkeinError): boolean {

@@ -178,3 +178,31 @@ test('a corrupt or full storage does not stop publishing', async () => {
 
   assert.equal((await open(async (request) => shard.take(request), storage).add('room', 'a')).serial, 1);
 });
+
+test('the queue of a muted user costs two attempts a message', async () => {
+  let attempts = 0;
+  const outbox = open(() => Promise.reject({ code: 403, attempt: attempts++ }));
+  await Promise.allSettled(Array.from({ length: 60 }, (_, i) => outbox.add('room', i)));
+
+  assert.ok(attempts <= 120, `${attempts} attempts`);
+});
+
+test('a queue reaches the rate of a quota', async ({ mock }) => {
+  mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  const shard = new Shard();
+  let paidAtMs = 0;
+  // One a second, by the gateway's rule.
+  const outbox = open(async (request) => {
+    if (paidAtMs - Date.now() > 250) {
+      throw { code: 111 };
+    }
+    paidAtMs = Math.max(paidAtMs, Date.now()) + 1_000;
+    return shard.take(request);
+  });
+  Array.from({ length: 200 }, (_, i) => outbox.add('room', i));
+  for (; Date.now() < 60_000; mock.timers.tick(10)) {
+    await turn();
+  }
+
+  assert.ok(shard.log.length >= 60, `${shard.log.length} messages in a minute`);
+});
