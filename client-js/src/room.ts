@@ -1,7 +1,7 @@
-import { Semaphore } from './async.js';
+import { Deferred, Semaphore } from './async.js';
 import type { Change, FoldedMessage, FoldedPage } from './changes.js';
 import type { Skein } from './client.js';
-import { check, ErrorCode, notify, toError } from './errors.js';
+import { check, ErrorCode, notify, SkeinError, toError } from './errors.js';
 import type { Message, Position, Receipt } from './messages.js';
 import type { SubscribeOptions, Subscription } from './subscription.js';
 import { Transcript } from './transcript.js';
@@ -11,6 +11,10 @@ export interface RoomOptions<T> extends Pick<SubscribeOptions, 'token' | 'onErro
   user: string;
   /** Messages of a page, 1 to 300; 50. */
   limit?: number;
+  /** Keeps so many messages, plus as many as `loadOlder` has added. Newer ones push out the oldest. By default, all. */
+  messagesMax?: number;
+  /** Closes the room, also while it is opening. `openRoom` then rejects with `ErrorCode.closed`. */
+  signal?: AbortSignal;
   /** The messages or the read marker have changed. Not called for the first page. */
   onUpdate?: (room: Room<T>) => void;
   /** Gets every live message as it is, including changes, other users' read markers and ephemeral messages. */
@@ -29,7 +33,11 @@ export class Room<T = unknown> {
   #arrived?: Message<T>[];
   /** The subscription has skipped messages, so the transcript waits for a new page. */
   #resets = 0;
+  /** By how many messages `loadOlder` has widened the window. */
+  #older = 0;
   readonly #loads = new Semaphore(1);
+  readonly #closing = new Deferred<never>();
+  readonly #abort = () => this.close();
 
   private constructor(
     private readonly skein: Skein,
@@ -40,9 +48,15 @@ export class Room<T = unknown> {
   /** See {@link Skein.openRoom}. */
   static async open<T>(skein: Skein, channel: string, options: RoomOptions<T>): Promise<Room<T>> {
     check(typeof options.user === 'string', 'user', options.user, 'the name of the signed-in user');
+    const { messagesMax = 1, signal } = options;
+    check(Number.isSafeInteger(messagesMax) && messagesMax > 0, 'messagesMax', messagesMax, '1 or more');
     const room = new Room(skein, channel, options);
+    signal?.addEventListener('abort', room.#abort);
     try {
-      await room.#open();
+      if (signal?.aborted) {
+        throw closedError();
+      }
+      await Promise.race([room.#open(), room.#closing.promise]);
       return room;
     } catch (failure) {
       room.close();
@@ -107,6 +121,8 @@ export class Room<T = unknown> {
 
   close(): void {
     this.#closed = true;
+    this.#closing.reject(closedError());
+    this.options.signal?.removeEventListener('abort', this.#abort);
     this.#subscription?.close();
   }
 
@@ -127,6 +143,9 @@ export class Room<T = unknown> {
   }
 
   #subscribe(after?: Position): Subscription {
+    if (this.#closed) {
+      throw closedError();
+    }
     const { token, onError, onJoin, onLeave } = this.options;
     return (this.#subscription = this.skein.subscribe<T>(this.channel, {
       after, token, onError, onJoin, onLeave,
@@ -143,13 +162,23 @@ export class Room<T = unknown> {
       if (before === undefined) {
         this.#transcript = new Transcript(user, page);
         this.#epoch = page.position.epoch;
+        this.#older = 0;
       } else {
         this.#transcript?.prepend(page);
+        this.#older += page.messages.length;
       }
       arrived.forEach((message) => this.#transcript?.apply(message));
       return page;
     } finally {
       this.#arrived = undefined;
+      this.#trim();
+    }
+  }
+
+  /** Not while a page is loading, which must border on the oldest message. */
+  #trim(): void {
+    if (!this.#arrived) {
+      this.#transcript?.trim((this.options.messagesMax ?? Infinity) + this.#older);
     }
   }
 
@@ -173,10 +202,10 @@ export class Room<T = unknown> {
 
   #received(message: Message<T>): void {
     if (!message.ephemeral) {
-      const { messages, read } = this;
       this.#arrived?.push(message);
-      this.#transcript?.apply(message);
-      if (this.#transcript && this.#resets === 0 && (messages !== this.messages || read !== this.read)) {
+      const changed = this.#transcript?.apply(message);
+      this.#trim();
+      if (changed && this.#resets === 0) {
         this.#updated();
       }
     }
@@ -192,4 +221,8 @@ export class Room<T = unknown> {
     const epoch = (this.#resets === 0 ? this.#subscription?.position?.epoch : undefined) ?? this.#epoch;
     return this.skein.change(this.channel, { ...change, epoch }, data);
   }
+}
+
+function closedError(): SkeinError {
+  return new SkeinError(ErrorCode.closed, 'the room is closed');
 }

@@ -23,7 +23,7 @@ export class Transcript<T> {
     this.prepend(newest);
   }
 
-  /** Oldest first. The array and a changed message are replaced, never modified. */
+  /** Oldest first. The array and a changed message are replaced, never modified. It is built only when it is read. */
   get messages(): readonly FoldedMessage<T>[] {
     return (this.#list ??= Array.from(this.#rows.values(), ({ message }) => message));
   }
@@ -36,21 +36,39 @@ export class Transcript<T> {
     this.read = Math.max(this.read, read);
   }
 
-  apply(event: Message<T>): void {
+  /** Forgets the oldest messages beyond a count. They become an older page. */
+  trim(countMax: number): void {
+    for (const serial of this.#rows.size > countMax ? this.#rows.keys() : []) {
+      if (this.#rows.size <= countMax) {
+        this.before = serial;
+        return;
+      }
+      this.#rows.delete(serial);
+      this.#list = undefined;
+    }
+  }
+
+  /** Returns whether the messages or the read marker have changed. */
+  apply(event: Message<T>): boolean {
     const { serial, change } = event;
+    const { end, read } = this;
+    this.end = Math.max(end, serial);
     const own = event.author?.user === this.user;
     const row = change && this.#rows.get(change.target);
-    if (!change && serial > this.end) {
+    if (!change && serial > end) {
       this.#set({ ...event, appends: [], version: serial, edited: undefined, reactions: [] }, serial);
     } else if (change?.kind === 'read') {
-      this.read = own ? Math.max(this.read, change.target) : this.read;
+      this.read = own ? Math.max(read, change.target) : read;
+      return this.read !== read;
     } else if (row && serial > row.through && change.kind === 'delete') {
       this.#rows.delete(change.target);
       this.#list = undefined;
     } else if (row && serial > row.through) {
       this.#set(changed(row.message, event, own), serial);
+    } else {
+      return false;
     }
-    this.end = Math.max(this.end, serial);
+    return true;
   }
 
   #set(message: FoldedMessage<T>, through: number): void {
