@@ -68,6 +68,10 @@ class ReservedMethodsIT {
                 publish(elsewhere, channel, 1, text).at("/rpc/data"));
         assertEquals(191, code(publish(elsewhere, channel, 1, "other")));
         assertEquals(serial, history(elsewhere, channel).size());
+        List<String> ids = cluster.backend.asked("publish", channel).stream()
+                .map(asked -> asked.text("/message_id"))
+                .toList();
+        assertEquals(List.of(0, 0, 2), ids.stream().map(ids::indexOf).toList(), ids::toString);
     }
 
     @Test

@@ -135,6 +135,19 @@ class UserTokensIT {
     }
 
     @Test
+    void theHookRecognisesARetryByItsMessageId() {
+        for (String text : List.of("1", "1", "2")) {
+            String publish = publishing("hooked:ids", text).replace("payload", "message_id: 'order-1' payload");
+            node.rpc("Messaging/Publish", ANN, publish).await("<end>");
+        }
+
+        List<String> ids = cluster.backend.asked("publish", "hooked:ids").stream()
+                .map(asked -> asked.text("/message_id"))
+                .toList();
+        assertEquals(List.of(0, 0, 2), ids.stream().map(ids::indexOf).toList(), ids::toString);
+    }
+
+    @Test
     void aRetryThroughTheHookAtAnotherNodeIsADuplicate() {
         String publish = publishing("hooked:retry", "\"darn\"")
                 .replace("{channels", "{producer: '0123456789abcdef' first_sequence: 1 channels");

@@ -1,5 +1,8 @@
 package dev.skein.server.gateway.channel;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.skein.core.ChannelPattern;
 import dev.skein.core.TimeSource;
@@ -35,6 +38,7 @@ import java.util.stream.Stream;
 /** Asks the gateway's subscribe and publish hooks about users at the gRPC port. Thread-safe. */
 public final class ClientPortHooks implements ChannelHooks {
     private static final ClientRequest GRPC = new ClientRequest("grpc", Map.of());
+    private static final int ID_LENGTH = 32;
 
     private final Hooks hooks;
     private final TimeSource time;
@@ -135,7 +139,8 @@ public final class ClientPortHooks implements ChannelHooks {
             client.publish(
                     hook,
                     caller.user(),
-                    ApiChanges.forHook(channel, message.getPayload(), message.getChange()),
+                    ApiChanges.forHook(channel, message.getPayload(), message.getChange())
+                            .setMessageId(identify(channel, message)),
                     outcome -> {
                         if (outcome instanceof HookOutcome.Approved approval) {
                             approved.accept(
@@ -144,6 +149,20 @@ public final class ClientPortHooks implements ChannelHooks {
                             denied.accept(denial(outcome));
                         }
                     });
+        }
+
+        /** The user chooses the id, so it is bound to the content: a hook may skip its checks for one that it knows. */
+        private String identify(String channel, MessageBody message) {
+            if (message.getMessageId().isEmpty()) {
+                return "";
+            }
+            return Hashing.sha256()
+                    .newHasher()
+                    .putString(caller.user() + '\0' + channel + '\0', UTF_8)
+                    .putBytes(message.toByteArray())
+                    .hash()
+                    .toString()
+                    .substring(0, ID_LENGTH);
         }
 
         private ChannelHooks.Approval rewrite(MessageBody message, HookResult result) {

@@ -153,6 +153,10 @@ final class Asking {
         }
         var message =
                 ApiChanges.forHook(channel, request.data(), request.change()).setEphemeral(request.ephemeral());
+        Numbering numbering = request.numbering();
+        if (numbering != null) {
+            message.setMessageId(numbering.messageId());
+        }
         session.client().hooks().publish(hook, session.credential().user(), message, outcome -> {
             if (outcome instanceof HookOutcome.Approved approved) {
                 HookResult result = ApiChanges.applicable(approved.result(), request.change());
