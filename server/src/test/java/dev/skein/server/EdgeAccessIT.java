@@ -186,6 +186,7 @@ class EdgeAccessIT {
                     client.ask("subscribe", subscribe(kid, channel, claims)).path("subscribe");
             assertTrue(subscribed.path("expires").asBoolean(), subscribed.toString());
             assertTrue(subscribed.path("ttl").asInt() > 590);
+            assertTrue(subscribed.path("ttl").asInt() <= 595, "the refresh is due before the token expires");
             assertEquals("[1,\"two\"]", subscribed.path("data").toString());
 
             client.ask("publish", "{\"channel\":\"" + channel + "\",\"data\":1}");

@@ -130,8 +130,7 @@ final class SessionCredential {
         if (millis == 0 || byHook || refreshHook != null) {
             return 0;
         }
-        long ahead = Math.min(millis / 10, EdgeLimits.REFRESH_AHEAD_MILLIS_MAX);
-        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, (millis - ahead) / 1_000));
+        return Terms.secondsUntilRefresh(millis, EdgeLimits.REFRESH_AHEAD_MILLIS_MAX);
     }
 
     /** Ends the session when the credential has gone, or has been over for long. */

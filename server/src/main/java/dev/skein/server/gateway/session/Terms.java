@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Terms(ChannelClaims claims, long expiresMs, @Nullable ChannelGrant grant, boolean byServer) {
 
+    private static final long REFRESH_AHEAD_MILLIS_MAX = 5_000;
+
     /** The client asks, and its session's rights decide. */
     static final Terms OF_SESSION = new Terms(ChannelClaims.NONE, Long.MAX_VALUE, null, false);
 
@@ -34,8 +36,14 @@ record Terms(ChannelClaims claims, long expiresMs, @Nullable ChannelGrant grant,
         return expire() || grant != null;
     }
 
-    /** Seconds until they end, rounded up; 0: they don't. */
+    /** Seconds until the client should come with a new token; 0: they don't end. */
     int ttlSeconds(long wallMillis) {
-        return expire() ? (int) Math.min(Integer.MAX_VALUE, Math.max(1, (expiresMs - wallMillis + 999) / 1_000)) : 0;
+        return expire() ? secondsUntilRefresh(expiresMs - wallMillis, REFRESH_AHEAD_MILLIS_MAX) : 0;
+    }
+
+    /** Ahead of the expiry, because an SDK only then begins to fetch a token, and its requests must not be denied. */
+    static int secondsUntilRefresh(long leftMillis, long aheadMillisMax) {
+        long ahead = Math.min(leftMillis / 10, aheadMillisMax);
+        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, (leftMillis - ahead) / 1_000));
     }
 }
