@@ -130,8 +130,15 @@ final class ClientConnection {
     void reply(Reply reply) {
         if (!transport.isReady() && transport.queuedBytes() > EdgeLimits.QUEUE_BYTES_HARD_MAX) {
             close(Farewell.SLOW);
-        } else {
+        } else if (reply.hasPush() || reply.hasUnsubscribe()) {
             push(List.of(codec().encode(reply)));
+            if (reply.hasUnsubscribe() || reply.getPush().hasUnsubscribe()) {
+                // The client would take the old subscription's messages for those of its next one.
+                transport.barrier();
+            }
+        } else if (!ended) {
+            // SDKs time out a command whose response waits behind a backlog of messages.
+            transport.sendAhead(codec().encode(reply));
         }
     }
 

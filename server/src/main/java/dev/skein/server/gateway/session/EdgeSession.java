@@ -77,6 +77,7 @@ public final class EdgeSession implements Live {
 
     private long connectingNanos;
     private long readyNanos;
+    private long queuedBytesAtTick;
     private long pingDueNanos;
     private long pingedNanos;
     private boolean pinged;
@@ -199,6 +200,7 @@ public final class EdgeSession implements Live {
 
     /** A frame has come. The first ones cost more than all that follow, and after an outage they are those of thousands. */
     public void received(byte[] frame) {
+        heard();
         boolean isNew = framesInTurn > 0 && parts.time().nanoTime() - openedNanos < EdgeLimits.NEW_NANOS;
         if (!isNew && framesWaiting == 0) {
             take(frame);
@@ -236,7 +238,14 @@ public final class EdgeSession implements Live {
         }
     }
 
-    /** The transport takes more. */
+    /** The client has shown that it is there. Its pong, or the ping, may be waiting behind other bytes. */
+    public void heard() {
+        if (pinged) {
+            pingedNanos = parts.time().nanoTime();
+        }
+    }
+
+    /** The transport takes more, or has delivered some of what it has. */
     public void ready() {
         readyNanos = parts.time().nanoTime();
         channels.go();
@@ -274,10 +283,12 @@ public final class EdgeSession implements Live {
     }
 
     private void tickTransport(long now) {
-        if (transport.isReady() || !channels.areHeldUp()) {
+        long queuedBytes = transport.queuedBytes();
+        if (transport.isReady() || !channels.areHeldUp() || queuedBytes < queuedBytesAtTick) {
             readyNanos = now;
         }
-        if (transport.queuedBytes() > EdgeLimits.QUEUE_BYTES_MAX || now - readyNanos > EdgeLimits.STALL_NANOS_MAX) {
+        queuedBytesAtTick = queuedBytes;
+        if (queuedBytes > EdgeLimits.QUEUE_BYTES_MAX || now - readyNanos > EdgeLimits.STALL_NANOS_MAX) {
             close(Farewell.SLOW);
         }
     }
@@ -453,6 +464,8 @@ public final class EdgeSession implements Live {
         if (request.getName().equals("skein-js")) {
             // It must not send one user's outbox as another. Other SDKs get only the fields of their protocol.
             result.getSkeinBuilder().setUser(credential.user());
+            // By this it tells a slow link from a silent node.
+            result.setNode(parts.node());
         }
         int ttl = credential.ttlSeconds();
         if (ttl > 0) {

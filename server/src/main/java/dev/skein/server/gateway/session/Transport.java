@@ -19,6 +19,14 @@ public interface Transport {
     /** Sends replies of the codec, at least one; ignored once it is closed. */
     void send(List<byte[]> replies);
 
+    /** Sends a reply that may overtake those which wait for a slow link. */
+    default void sendAhead(byte[] reply) {
+        send(List.of(reply));
+    }
+
+    /** Nothing may overtake the replies that have been sent so far. */
+    default void barrier() {}
+
     /** Whether commands come by other connections, so that the client has to be told whereto. */
     boolean isEmulated();
 

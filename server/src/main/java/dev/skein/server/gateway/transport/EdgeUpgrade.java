@@ -40,7 +40,11 @@ public final class EdgeUpgrade {
         String protocols = Codecs.JSON.subprotocol() + "," + Codecs.PROTOBUF.subprotocol();
         handshake(context, request, target, protocols, handshaker -> {
             Codec codec = codec(handshaker, target);
-            opened(sessions, context, new WebSocketTransport(context.channel(), codec), opening, Optional.empty());
+            boolean inParts =
+                    target.parameters().getOrDefault("skein_parts", List.of()).contains("1");
+            var transport = new WebSocketTransport(
+                    context.channel(), codec, sessions.parts().time(), inParts);
+            opened(sessions, context, transport, opening, Optional.empty());
         });
     }
 
@@ -63,7 +67,15 @@ public final class EdgeUpgrade {
                 target,
                 null,
                 handshaker -> opened(
-                        sessions, context, new WebSocketTransport(context.channel(), Codecs.PUSHES), opening, first));
+                        sessions,
+                        context,
+                        new WebSocketTransport(
+                                context.channel(),
+                                Codecs.PUSHES,
+                                sessions.parts().time(),
+                                false),
+                        opening,
+                        first));
     }
 
     private static void handshake(

@@ -1,12 +1,12 @@
 package dev.skein.server.gateway.transport;
 
+import dev.skein.core.TimeSource;
 import dev.skein.server.gateway.protocol.BadFrameException;
 import dev.skein.server.gateway.protocol.Codec;
 import dev.skein.server.gateway.protocol.EdgeLimits;
 import dev.skein.server.gateway.protocol.Farewell;
 import dev.skein.server.gateway.session.EdgeSession;
 import dev.skein.server.gateway.session.Transport;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -23,7 +23,6 @@ import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
-import io.netty.handler.flush.FlushConsolidationHandler;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -36,11 +35,9 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
 
     private static final Logger log = LoggerFactory.getLogger(WebSocketTransport.class);
 
-    /** A larger frame isn't worth waiting for others. */
-    private static final int FLUSHED_BYTES = 4 << 10;
-
     private final Channel connection;
     private final Codec codec;
+    private final FrameWriter frames;
     private @Nullable EdgeSession session;
     private boolean closing;
     private boolean spoken;
@@ -48,9 +45,17 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     /** What the client has pinged since it was pinged itself. */
     private int pings;
 
-    WebSocketTransport(Channel connection, Codec codec) {
+    /** The bytes that were sent up to the session's last ping. */
+    private long pingedAtBytes;
+
+    /** Whether the present read from the socket has completed a frame. */
+    private boolean readFrame;
+
+    /** @param inParts whether the client has asked for large replies in parts */
+    WebSocketTransport(Channel connection, Codec codec, TimeSource time, boolean inParts) {
         this.connection = connection;
         this.codec = codec;
+        this.frames = new FrameWriter(connection, codec, time, inParts, this::resume);
     }
 
     void attach(EdgeSession opened) {
@@ -59,6 +64,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
+        readFrame = true;
         if (frame instanceof TextWebSocketFrame && !ByteBufUtil.isText(frame.content(), StandardCharsets.UTF_8)) {
             close(WebSocketCloseStatus.INVALID_PAYLOAD_DATA.code(), "text frame is not UTF-8");
         } else if (frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame) {
@@ -70,10 +76,39 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
             }
         } else if (frame instanceof PongWebSocketFrame && codec.isOneWay() && session != null) {
             session.ponged();
+        } else if (frame instanceof PongWebSocketFrame) {
+            acknowledged(frame);
         } else if (frame instanceof PingWebSocketFrame) {
             pinged(context, frame);
         } else if (frame instanceof CloseWebSocketFrame) {
             closedByClient(context, frame);
+        }
+    }
+
+    /** A frame that takes long to arrive shows that the client is there. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (!readFrame && !closing && session != null) {
+            session.heard();
+            frames.reportProgress();
+        }
+        readFrame = false;
+    }
+
+    private void acknowledged(WebSocketFrame pong) {
+        // A browser also acknowledges for a page that is frozen, so that counts only until the ping has arrived.
+        boolean pingIsUnderWay = frames.acknowledgedBytes() < pingedAtBytes;
+        if (!closing && session != null && frames.acknowledge(pong.content())) {
+            if (pingIsUnderWay) {
+                session.heard();
+            }
+            resume();
+        }
+    }
+
+    private void resume() {
+        if (session != null) {
+            session.ready();
         }
     }
 
@@ -102,6 +137,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
             context.close();
         } else {
             closing = true;
+            frames.discard();
             context.writeAndFlush(frame.retain()).addListener(ChannelFutureListener.CLOSE);
             closeLater();
         }
@@ -141,13 +177,13 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
 
     @Override
     public boolean isReady() {
-        return connection.isWritable();
+        return connection.isWritable() && frames.isReady();
     }
 
     @Override
     public long queuedBytes() {
         ChannelOutboundBuffer queue = connection.unsafe().outboundBuffer();
-        return queue == null ? 0 : queue.totalPendingWriteBytes();
+        return queue == null ? 0 : queue.totalPendingWriteBytes() + frames.heldBytes();
     }
 
     @Override
@@ -158,6 +194,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     @Override
     public void pinged() {
         pings = 0;
+        pingedAtBytes = frames.sentBytes();
         if (codec.isOneWay() && !closing) {
             connection.writeAndFlush(new PingWebSocketFrame());
         }
@@ -173,24 +210,22 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
             replies.forEach(each -> connection.write(new TextWebSocketFrame(Unpooled.wrappedBuffer(each))));
             connection.flush();
         } else {
-            ByteBuf bytes = Unpooled.wrappedBuffer(codec.frame(replies));
-            int size = bytes.readableBytes();
-            // A frame that fails half written must be the last.
-            connection
-                    .writeAndFlush(codec.isText() ? new TextWebSocketFrame(bytes) : new BinaryWebSocketFrame(bytes))
-                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-            if (size > FLUSHED_BYTES) {
-                flush();
-            }
+            frames.send(replies);
         }
     }
 
-    /** Past what gathers small frames of many connections: each has a copy of its own until it is written. */
-    private void flush() {
-        ChannelHandlerContext gathering = connection.pipeline().context(FlushConsolidationHandler.class);
-        if (gathering != null) {
-            gathering.flush();
+    @Override
+    public void sendAhead(byte[] reply) {
+        if (closing || codec.isOneWay()) {
+            send(List.of(reply));
+        } else {
+            frames.sendAhead(reply);
         }
+    }
+
+    @Override
+    public void barrier() {
+        frames.barrier();
     }
 
     @Override
@@ -209,6 +244,7 @@ final class WebSocketTransport extends SimpleChannelInboundHandler<WebSocketFram
     private void close(int code, String reason) {
         if (!closing) {
             closing = true;
+            frames.release();
             connection.writeAndFlush(new CloseWebSocketFrame(code, reason));
             closeLater();
         }

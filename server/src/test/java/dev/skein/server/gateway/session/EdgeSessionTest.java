@@ -82,6 +82,19 @@ class EdgeSessionTest {
     }
 
     @Test
+    void aClientThatKeepsSendingMayAnswerAPingLate() {
+        client.open().says(CONNECT).taken();
+        millisToPing();
+        for (int i = 0; i < 5; i++) {
+            loop.advance(5_000);
+            client.says("{\"id\":2,\"rpc\":{\"method\":\"skein.ping\"}}");
+        }
+        assertEquals(0, client.code);
+        loop.advance(9_000);
+        assertEquals(3012, client.code);
+    }
+
+    @Test
     void anAnswerWithoutAPingIsRefused() {
         client.open().says(CONNECT).says(PONG);
         assertEquals(3501, client.code);
