@@ -4,6 +4,7 @@ import {
 } from './changes.js';
 import type { Connection } from './connection.js';
 import { check, ErrorCode, notify, SkeinError, toError } from './errors.js';
+import { Feed } from './feed.js';
 import type { Send } from './lane.js';
 import {
   type Author, checkChannel, copyData, DATA_BYTES_MAX, type Page, type Receipt, sizeOf, toPage, type WirePage,
@@ -11,7 +12,7 @@ import {
 import { Outbox, type OutboxOptions, type PendingMessage } from './outbox.js';
 import { Room, type RoomOptions } from './room.js';
 import { Router, type RouterOptions } from './router.js';
-import { ResumingSubscription, type SubscribeOptions, type Subscription, toMember } from './subscription.js';
+import { type SubscribeOptions, type Subscription, toMember } from './subscription.js';
 
 const REQUEST_TIMEOUT_MS = 30_000;
 const CONNECTION_POLL_MS = 20;
@@ -44,15 +45,18 @@ export class Skein {
   #status: Status = { state: 'connecting' };
   readonly #router: Router;
   readonly #outbox: Outbox;
-  readonly #subscriptions = new Map<string, ResumingSubscription>();
+  readonly #feeds = new Map<string, Feed>();
   readonly #reads = new Semaphore(READS_MAX);
+  /** Several large pages at once exceed what a gateway queues for a slow link, and would do so again. */
+  readonly #retriedReads = new Semaphore(1);
 
   constructor(private readonly options: SkeinOptions) {
-    const isSubscribed = (channel: string) => this.#subscriptions.get(channel)?.live === true;
+    const isSubscribed = (channel: string) => this.#feeds.get(channel)?.live === true;
     this.#outbox = new Outbox(options, (channel) => this.#sender(channel), isSubscribed);
     this.#router = new Router(options, {
       dialing: (subject) => this.#outbox.presume(subject),
       admit: (identity) => this.#outbox.admit(identity),
+      hasUnsent: () => !this.#outbox.isEmpty,
       changed: (error) => this.#changed(error),
       refused: (error) => this.#end(error),
     });
@@ -91,7 +95,9 @@ export class Skein {
     checkChannel(channel);
     const request = { channel, data: copyData(data), ephemeral: true };
     try {
-      return (await this.#connectionFor(channel)?.call('skein.publish', request)) !== undefined;
+      const connection = this.#connectionFor(channel);
+      await (connection && this.#request([channel], () => connection.call('skein.publish', request)));
+      return connection !== undefined;
     } catch (failure) {
       if (toError(failure).temporary) {
         return false;
@@ -105,23 +111,22 @@ export class Skein {
     return this.#outbox.pending();
   }
 
+  /** Several subscriptions to one channel share one at the gateway. Each has its own position and callbacks. */
   subscribe<T = unknown>(channel: string, options: SubscribeOptions<T>): Subscription {
     this.#checkOpen();
     checkChannel(channel);
     const { serial = 0 } = options.after ?? {};
     check(Number.isSafeInteger(serial) && serial >= 0, 'after.serial', serial, '0 or more');
     check(typeof options.onMessage === 'function', 'onMessage', typeof options.onMessage, 'a function');
-    if (this.#subscriptions.has(channel)) {
-      throw new SkeinError(ErrorCode.alreadySubscribed, `channel: ${channel} (expected: one without a subscription)`);
-    }
-    const subscription: ResumingSubscription = new ResumingSubscription(channel, options as SubscribeOptions, () => {
-      if (subscription.closed) {
-        this.#subscriptions.delete(channel);
+    const feed: Feed = this.#feeds.get(channel) ?? new Feed(channel, () => {
+      if (feed.closed) {
+        this.#feeds.delete(channel);
       }
       this.#outbox.resume(channel);
     });
-    this.#subscriptions.set(channel, subscription);
-    subscription.attach(this.#router.connection);
+    const subscription = feed.add(options as SubscribeOptions);
+    this.#feeds.set(channel, feed);
+    feed.attach(this.#router.connection);
     return subscription;
   }
 
@@ -171,23 +176,24 @@ export class Skein {
 
   /** Permissions can depend on the subscription, so a channel's requests wait for it. */
   #connectionFor(channel: string): Connection | undefined {
-    return this.#subscriptions.get(channel)?.live === false ? undefined : this.#router.connection;
+    return this.#feeds.get(channel)?.live === false ? undefined : this.#router.connection;
   }
 
   #sender(channel: string): Send | undefined {
-    const subscription = this.#subscriptions.get(channel);
-    const early = subscription?.resuming === true && !subscription.live;
-    const connection = early ? this.#router.connection : this.#connectionFor(channel);
-    return connection && (async (request) => {
-      try {
-        return await connection.call('skein.publish', request);
-      } catch (failure) {
-        // If the subscribe ahead of it has failed, the permission may come with the next one.
-        const { code, message } = toError(failure);
-        const temporary = early && code === ErrorCode.permissionDenied;
-        throw temporary ? new SkeinError(code, message, { temporary }) : failure;
-      }
-    });
+    const connection = this.#feeds.get(channel)?.resuming ? this.#router.connection : this.#connectionFor(channel);
+    return connection && ((request) => this.#request([channel], () => connection.call('skein.publish', request)));
+  }
+
+  /** A denial is temporary if the permission may come with a channel's next subscribe, or with its next token. */
+  async #request<T>(channels: readonly string[], send: () => Promise<T>): Promise<T> {
+    const watches = channels.map((channel) => this.#feeds.get(channel)?.watchAdmission());
+    try {
+      return await send();
+    } catch (failure) {
+      const { code, message } = toError(failure);
+      const temporary = code === ErrorCode.permissionDenied && watches.some((hadLapsed) => hadLapsed?.());
+      throw temporary ? new SkeinError(code, message, { temporary }) : failure;
+    }
   }
 
   async #awaitConnection(channels: readonly string[], deadlineMs: number): Promise<Connection> {
@@ -204,7 +210,7 @@ export class Skein {
 
   /** The highest serial that this client has received or written. */
   #knownSerial(channel: string): number {
-    return Math.max(this.#subscriptions.get(channel)?.position?.serial ?? 0, this.#outbox.lastSerial(channel));
+    return Math.max(this.#feeds.get(channel)?.position?.serial ?? 0, this.#outbox.lastSerial(channel));
   }
 
   #page<T>(method: string, channel: string, { limit, before, consistent }: HistoryOptions): Promise<T> {
@@ -218,7 +224,8 @@ export class Skein {
     for (let failures = 0; ; failures++) {
       const connection = await this.#awaitConnection(channels, deadlineMs);
       try {
-        return await this.#reads.run(() => read(connection));
+        const attempt = () => this.#reads.run(() => this.#request(channels, () => read(connection)));
+        return await (failures === 0 ? attempt() : this.#retriedReads.run(attempt));
       } catch (failure) {
         if (!toError(failure).temporary) {
           throw failure;
@@ -236,7 +243,7 @@ export class Skein {
 
   #changed(error?: SkeinError): void {
     const { connection, region } = this.#router;
-    this.#subscriptions.forEach((subscription) => subscription.attach(connection));
+    this.#feeds.forEach((feed) => feed.attach(connection));
     this.#outbox.resumeAll();
     this.#status = connection ? { state: 'connected', region } : { state: 'connecting', error };
     notify(this.options.onStatus, this.#status);
@@ -247,7 +254,7 @@ export class Skein {
       this.#status = { state: 'closed', error };
       this.#outbox.close(error);
       this.#router.close();
-      this.#subscriptions.forEach((subscription) => subscription.end(error));
+      this.#feeds.forEach((feed) => feed.end(error));
       notify(this.options.onStatus, this.#status);
     }
   }

@@ -2,6 +2,9 @@ import { Centrifuge, type Options } from 'centrifuge';
 import { Deferred, Semaphore } from './async.js';
 import { ErrorCode, SkeinError, toError } from './errors.js';
 import { Heartbeat, type HeartbeatTiming } from './heartbeat.js';
+import type { Candidate } from './regions.js';
+import { adapt, expireCalls } from './sdk.js';
+import type { Transport } from './transports.js';
 
 const TIMEOUT_MS = 10_000;
 /** Below the gateway's limits for unanswered commands. */
@@ -9,12 +12,16 @@ const CALLS_MAX = 200;
 const SUBSCRIBES_MAX = 256;
 const SDK_UNAUTHORIZED = 1;
 
+export interface Route extends Candidate {
+  transport: Transport;
+}
+
 export interface ConnectionListener {
   silent(connection: Connection): void;
   closed(connection: Connection, error: SkeinError): void;
 }
 
-/** One WebSocket to one gateway. It never reconnects: the SDK would stay with the same address. */
+/** One connection to one gateway. It never reconnects: the SDK would stay with the same address. */
 export class Connection {
   readonly sdk: Centrifuge;
   readonly heartbeat: Heartbeat;
@@ -24,23 +31,29 @@ export class Connection {
   error?: SkeinError;
   /** Who the gateway has admitted, if it tells. */
   user?: string;
+  /** The gateway's node, if it tells. */
+  node?: string;
   readonly #calls = new Semaphore(CALLS_MAX);
 
   constructor(
-    readonly url: string,
+    readonly route: Route,
     options: Partial<Options>,
     timing: HeartbeatTiming,
     private readonly listener: ConnectionListener,
   ) {
-    this.sdk = new Centrifuge(`${url.replace(/^http/, 'ws')}/connection/websocket`, {
+    this.sdk = new Centrifuge(`${route.url.replace(/^http/, 'ws')}/connection/websocket?skein_parts=1`, {
       ...options,
       name: 'skein-js',
       timeout: TIMEOUT_MS,
     });
-    // The SDK drops a publication's time and key. This replaces a private method, so its version is pinned.
-    Object.assign(this.sdk, { _getPublicationContext: (_channel: string, publication: unknown) => publication });
-    this.#readUser();
     this.heartbeat = new Heartbeat(timing, () => this.#ping(), () => listener.silent(this));
+    adapt(this.sdk, {
+      greeted: ({ node, skein }) => {
+        this.node = node;
+        this.user = skein && (skein.user ?? '');
+      },
+      received: () => this.heartbeat.received(),
+    });
     this.sdk.on('error', ({ type, error }) => {
       if (type === 'connect' || type === 'transport') {
         this.close(this.#lost(error.message, error.code === ErrorCode.tokenExpired ? error.code : undefined));
@@ -80,34 +93,24 @@ export class Connection {
       this.error = error;
       this.heartbeat.stop();
       this.opened.reject(error);
-      // The SDK sends a request some microtasks after its call, and would keep a timer for it after a disconnect.
-      setTimeout(() => this.sdk.disconnect());
+      // The SDK sends a request some microtasks after its call, and would keep it after a disconnect.
+      setTimeout(() => {
+        this.sdk.disconnect();
+        expireCalls(this.sdk, Infinity);
+      });
       this.listener.closed(this, error);
     }
   }
 
-  /** The SDK drops this field of the connect result, and a request for it would delay each failover. */
-  #readUser(): void {
-    const sdk = this.sdk as unknown as { _connectResponse(result: { skein?: { user?: string } }): void };
-    const proceed = sdk._connectResponse.bind(sdk);
-    sdk._connectResponse = (result) => {
-      this.user = result.skein && (result.skein.user ?? '');
-      proceed(result);
-    };
-  }
-
-  /** A gateway of an earlier release refuses the method, which is a response too. */
+  /** Its response proves that the link holds no earlier one, so a command that is still unanswered can time out. */
   async #ping(): Promise<void> {
-    try {
-      await this.sdk.rpc('skein.ping', {});
-    } catch (failure) {
-      if (toError(failure).code < ErrorCode.internal) {
-        this.close(this.#lost('no response'));
-      }
-    }
+    const sentMs = performance.now();
+    // A gateway of an earlier release refuses the method, which is a response too.
+    await this.sdk.rpc('skein.ping', {}).catch(() => undefined);
+    expireCalls(this.sdk, sentMs - TIMEOUT_MS);
   }
 
   #lost(reason: string, code: number = ErrorCode.connectionLost): SkeinError {
-    return new SkeinError(code, `${this.url}: ${reason}`, { temporary: true });
+    return new SkeinError(code, `${this.route.url}: ${reason}`, { temporary: true });
   }
 }

@@ -1,25 +1,23 @@
 import { Deferred, Timer } from './async.js';
-import type { Connection } from './connection.js';
+import type { Connection, Route } from './connection.js';
 import { ErrorCode, toError } from './errors.js';
-import type { Candidate } from './regions.js';
 
 /** A connection takes about so many round trips: TCP, TLS, the upgrade and the connect command. */
 const ROUND_TRIPS = 5;
 const HEAD_START_MS_MIN = 150;
 const UNKNOWN_RTT_MS = 100;
+/** The next transport is for a network that blocks the first. It should not win a race on a slow one. */
+const TRANSPORT_HEAD_START_MS = 2_000;
 
 /**
- * Connects to the first candidate that responds. Each gets a head start on the next, so a silent one costs no timeout.
+ * Connects to the first route that responds. Each gets a head start on the next, so a silent one costs no timeout.
  * Rejects when all have failed, or when one refuses the client or its token.
  */
 export async function dial(
-  candidates: readonly Candidate[],
-  open: (url: string) => Connection,
+  routes: readonly Route[],
+  open: (route: Route) => Connection,
   signal: AbortSignal,
 ): Promise<Connection> {
-  if (signal.aborted) {
-    throw toError('aborted');
-  }
   const result = new Deferred<Connection>();
   const attempts: Connection[] = [];
   const timer = new Timer();
@@ -27,30 +25,35 @@ export async function dial(
   let settled = false;
   let winner: Connection | undefined;
 
+  const changesTransport = () => routes[attempts.length]?.transport !== attempts.at(-1)?.route.transport;
+
   async function tryNext(): Promise<void> {
-    const candidate = candidates[attempts.length];
-    if (!candidate || settled) {
+    const route = routes[attempts.length];
+    if (!route || settled) {
       return;
     }
-    timer.set(Math.max(HEAD_START_MS_MIN, ROUND_TRIPS * (candidate.rttMs ?? UNKNOWN_RTT_MS)), start);
-    const connection = open(candidate.url);
+    const connection = open(route);
     attempts.push(connection);
+    const leastMs = changesTransport() ? TRANSPORT_HEAD_START_MS : HEAD_START_MS_MIN;
+    timer.set(Math.max(leastMs, ROUND_TRIPS * (route.rttMs ?? UNKNOWN_RTT_MS)), start);
     try {
       await connection.opened.promise;
       result.resolve(connection);
     } catch (failure) {
       const { temporary, code } = toError(failure);
-      if (!temporary || code === ErrorCode.tokenExpired || ++failures === candidates.length) {
+      if (!temporary || code === ErrorCode.tokenExpired || ++failures === routes.length) {
         throw failure;
       }
-      start();
+      if (!changesTransport() || failures === attempts.length) {
+        start();
+      }
     }
   }
 
   const start = () => void tryNext().catch((failure: unknown) => result.reject(toError(failure)));
   const abort = () => result.reject(toError('aborted'));
   signal.addEventListener('abort', abort);
-  start();
+  (signal.aborted ? abort : start)();
   try {
     winner = await result.promise;
     return winner;

@@ -10,6 +10,7 @@ export const ErrorCode = {
   limitExceeded: 106,
   badRequest: 107,
   tokenExpired: 109,
+  expired: 110,
   tooManyRequests: 111,
   outOfSequence: 190,
   targetNotFound: 192,

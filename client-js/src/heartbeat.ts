@@ -1,7 +1,10 @@
 import { Timer } from './async.js';
+import { isHidden } from './page.js';
 
 /** While a request is unanswered, a ping tells a silent gateway from one that waits for a leader. */
 const BUSY_INTERVAL_MS = 250;
+/** The gateway's own ping may be queued behind a backlog, so it needs other evidence that the client is there. */
+const REPEAT_MS = 5_000;
 
 export interface HeartbeatTiming {
   idleMs: number;
@@ -9,12 +12,18 @@ export interface HeartbeatTiming {
   patienceMs(): number;
 }
 
-/** Notices that a connection has gone silent, which TCP may take minutes to report. */
+/** Notices that a connection has gone silent, which TCP may take minutes to report. Any received bytes end silence. */
 export class Heartbeat {
   /** A ping is overdue, and nothing else has arrived. */
   silent = false;
+  /** When it last became silent, by `performance.now()`. */
+  silentSinceMs = 0;
   readonly #timer = new Timer();
-  #rttMs = 0;
+  /** The average of the longest pause during each ping: a round trip, or the time between two parts of a backlog. */
+  #pauseMs = 0;
+  #longestPauseMs = 0;
+  #waitingSinceMs = 0;
+  #pingedMs = 0;
   #unanswered = 0;
   #pinging = false;
   #stopped = false;
@@ -31,25 +40,28 @@ export class Heartbeat {
       this.schedule();
     }
     try {
-      const result = await response;
-      this.received();
-      return result;
+      return await response;
     } finally {
       this.#unanswered--;
       this.schedule();
     }
   }
 
-  /** A message has arrived. The response to a ping may be queued behind more of them. */
+  /** Bytes have arrived. The response to a ping may be queued behind more of them. */
   received(): void {
     if (this.#pinging && !this.#stopped) {
+      this.#longestPauseMs = Math.max(this.#longestPauseMs, performance.now() - this.#waitingSinceMs);
       this.#awaitResponse();
+      if (this.#waitingSinceMs - this.#pingedMs > REPEAT_MS) {
+        this.#pingedMs = this.#waitingSinceMs;
+        void this.ping();
+      }
     }
   }
 
-  schedule(): void {
+  schedule(delayMs = this.#unanswered > 0 ? BUSY_INTERVAL_MS : this.timing.idleMs): void {
     if (!this.#pinging && !this.#stopped) {
-      this.#timer.set(this.#unanswered > 0 ? BUSY_INTERVAL_MS : this.timing.idleMs, () => void this.#send());
+      this.#timer.set(delayMs, () => void this.#send());
     }
   }
 
@@ -59,11 +71,16 @@ export class Heartbeat {
   }
 
   async #send(): Promise<void> {
-    const start = performance.now();
+    if (this.#unanswered === 0 && isHidden()) {
+      // This spares the battery. The SDK still notices when the gateway's own pings stop.
+      return;
+    }
     this.#pinging = true;
+    this.#pingedMs = performance.now();
+    this.#longestPauseMs = 0;
     this.#awaitResponse();
     await this.ping();
-    this.#rttMs += (performance.now() - start - this.#rttMs) / 4;
+    this.#pauseMs += (this.#longestPauseMs - this.#pauseMs) / 4;
     this.#pinging = false;
     this.silent = false;
     this.schedule();
@@ -71,8 +88,10 @@ export class Heartbeat {
 
   #awaitResponse(): void {
     this.silent = false;
-    this.#timer.set(Math.max(this.timing.patienceMs(), 4 * this.#rttMs), () => {
+    this.#waitingSinceMs = performance.now();
+    this.#timer.set(Math.max(this.timing.patienceMs(), 4 * this.#pauseMs), () => {
       this.silent = true;
+      this.silentSinceMs = performance.now();
       this.onSilent();
     });
   }

@@ -62,6 +62,10 @@ export class Outbox implements LaneOwner {
     return this.#storage !== undefined;
   }
 
+  get isEmpty(): boolean {
+    return this.#entries().length === 0;
+  }
+
   /** Takes over what an earlier page has left. */
   restore(): void {
     this.#page.addEventListener?.('pagehide', this.#hidden);

@@ -1,21 +1,30 @@
 import { UnauthorizedError } from 'centrifuge';
-import { backoffMs, fetchToken, Timer } from './async.js';
-import { Connection, type ConnectionListener } from './connection.js';
+import { backoffMs, sleep, Timer } from './async.js';
+import { Connection, type ConnectionListener, type Route } from './connection.js';
 import { dial } from './dial.js';
 import { check, ErrorCode, SkeinError, toError } from './errors.js';
 import { type Identity, subjectOf } from './identity.js';
-import { type Candidate, type GatewayList, type Probe, Regions } from './regions.js';
+import { type PageListener, watchPage } from './page.js';
+import { Regions } from './regions.js';
+import { Survey } from './survey.js';
+import { TokenSource } from './token.js';
+import { type TransportOptions, Transports } from './transports.js';
 
 const RECONNECT_MS_MAX = 10_000;
+/** While a message waits. Not every return of the network has an `online` event. */
+const URGENT_RECONNECT_MS_MAX = 1_000;
 /** A connection that ends sooner counts as a failed attempt. */
 const STABLE_MS = 5_000;
 const PATIENCE_MS = 600;
 const DOUBLINGS_MAX = 4;
 const SLOW_LINK_MS = 30_000;
-const SURVEY_AWAY_MS = 15_000;
-const SURVEY_HOME_MS = 300_000;
+/** For how long a connection may be silent if its own node responds to another. */
+const SAME_NODE_SILENCE_MS = 5_000;
+const STANDBY_POLL_MS = 50;
+/** An older attempt to connect may be waiting for a network that is gone. */
+const STALE_ATTEMPT_MS = 1_000;
 
-export interface RouterOptions {
+export interface RouterOptions extends TransportOptions {
   /** Base URLs, such as `https://eu.chat.example.com`. Give one for each region; the client learns the rest. */
   gateways: string | readonly string[];
   /** A token, or a function that fetches one whenever it expires. Throw `UnauthorizedError` to close the client. */
@@ -24,10 +33,6 @@ export interface RouterOptions {
   region?: string;
   /** Time between pings on an idle connection; 5,000. Lower notices a silent outage sooner, and costs battery. */
   heartbeatMs?: number;
-  /** A WebSocket class, for Node.js before version 22. */
-  websocket?: unknown;
-  /** Replaces the global `fetch` for measuring regions. */
-  fetch?: Probe;
 }
 
 export interface RouterListener {
@@ -35,6 +40,7 @@ export interface RouterListener {
   dialing(subject: string | undefined): void;
   /** Asked before anything is sent on a new connection. An error refuses it for good. */
   admit(identity: Identity): SkeinError | undefined;
+  hasUnsent(): boolean;
   /** The connection or its region has changed. */
   changed(error?: SkeinError): void;
   /** Connecting again would not help. */
@@ -42,19 +48,22 @@ export interface RouterListener {
 }
 
 /** Keeps one connection to the nearest healthy region. It fails over, and returns when a nearer region is back. */
-export class Router implements ConnectionListener {
+export class Router implements ConnectionListener, PageListener {
   connection?: Connection;
   region?: string;
   readonly #regions: Regions;
+  readonly #transports: Transports;
+  readonly #tokens?: TokenSource;
   readonly #closing = new AbortController();
   readonly #retry = new Timer();
-  readonly #nextSurvey = new Timer();
   readonly #heartbeatMs: number;
-  /** Kept across connections, because the backend that issues tokens may be in the lost region. */
-  #token?: string;
-  #dialing = false;
+  readonly #unwatchPage: () => void;
+  #survey?: Survey;
+  /** The attempt to replace a lost or silent connection. */
+  #attempt?: { aborter: AbortController; sinceMs: number };
   #failures = 0;
   #connectedMs = 0;
+  #onlineMs = 0;
   /** When the last silent connections were replaced. */
   #abandonedMs: number[] = [];
 
@@ -62,18 +71,18 @@ export class Router implements ConnectionListener {
     private readonly options: RouterOptions,
     private readonly listener: RouterListener,
   ) {
-    const hasSockets = options.websocket !== undefined || typeof WebSocket !== 'undefined';
-    check(hasSockets, 'websocket', 'missing', 'the class from the package ws, or Node.js 22');
+    this.#transports = new Transports(options);
     this.#heartbeatMs = options.heartbeatMs ?? 5_000;
     check(this.#heartbeatMs >= 100 && this.#heartbeatMs <= 600_000, 'heartbeatMs', this.#heartbeatMs, '100 to 600000');
-    const probe: Probe = (url, init) => (options.fetch ?? fetch)(url, init);
-    this.#regions = new Regions([options.gateways].flat(), probe, options.region);
+    this.#regions = new Regions([options.gateways].flat(), this.#transports.fetch, options.region);
+    this.#tokens = typeof options.token === 'function' ? new TokenSource(options.token) : undefined;
+    this.#unwatchPage = watchPage(this);
     this.#retry.set(0, () => void this.#reconnect());
   }
 
   /** The connection stays in use unless another one opens first. */
   silent(connection: Connection): void {
-    this.#regions.failed(connection.url);
+    this.#regions.failed(connection.route.url);
     void this.#reconnect();
   }
 
@@ -81,20 +90,43 @@ export class Router implements ConnectionListener {
     if (error.code === ErrorCode.tokenExpired && typeof this.options.token === 'string') {
       this.listener.refused(new SkeinError(error.code, 'token: expired (expected: a function that fetches one)'));
     } else if (error.code === ErrorCode.tokenExpired) {
-      this.#token = undefined;
+      this.#tokens?.refused(true);
     } else if (connection === this.connection) {
       this.connection = undefined;
       this.region = undefined;
-      this.#regions.failed(connection.url);
+      this.#survey?.stop();
+      this.#regions.failed(connection.route.url);
       this.#failures = Date.now() - this.#connectedMs > STABLE_MS ? 0 : this.#failures;
       this.#failed(error);
     }
   }
 
+  online(): void {
+    this.#onlineMs = Date.now();
+    this.#transports.forget();
+    this.shown();
+    if (this.connection) {
+      this.#move(this.connection, this.#transports.upgrade(this.connection.route)).catch(() => undefined);
+    }
+  }
+
+  /** Checks the connection, or connects without further backoff. */
+  shown(): void {
+    this.connection?.heartbeat.schedule(0);
+    this.#survey?.resume();
+    if (this.#attempt && Date.now() - this.#attempt.sinceMs > STALE_ATTEMPT_MS) {
+      this.#attempt.aborter.abort();
+      this.#attempt = undefined;
+    }
+    this.#failures = 0;
+    void this.#reconnect();
+  }
+
   close(): void {
     this.#closing.abort();
+    this.#attempt?.aborter.abort();
+    this.#unwatchPage();
     this.#retry.clear();
-    this.#nextSurvey.clear();
     this.connection?.close();
   }
 
@@ -103,26 +135,26 @@ export class Router implements ConnectionListener {
     return PATIENCE_MS * 2 ** this.#abandonedMs.filter((time) => Date.now() - time < SLOW_LINK_MS).length;
   }
 
-  #isClosed(): boolean {
-    return this.#closing.signal.aborted;
-  }
-
   #isServed(): boolean {
     return this.connection !== undefined && !this.connection.heartbeat.silent;
   }
 
   async #reconnect(): Promise<void> {
-    if (this.#dialing || this.#isServed()) {
+    if (this.#attempt || this.#isServed()) {
       return;
     }
-    this.#dialing = true;
+    const aborter = new AbortController();
+    const { signal } = aborter;
+    this.#attempt = { aborter, sinceMs: Date.now() };
     try {
-      await this.#connect(this.#regions.candidates(), () => !this.#isServed());
+      await this.#connect(this.#transports.routes(this.#regions.candidates()), signal, () => !this.#isServed());
     } catch (failure) {
       const unauthorized = failure instanceof UnauthorizedError;
-      this.#failed(unauthorized ? new SkeinError(ErrorCode.unauthorized, failure.message) : toError(failure));
+      if (!signal.aborted) {
+        this.#failed(unauthorized ? new SkeinError(ErrorCode.unauthorized, failure.message) : toError(failure));
+      }
     } finally {
-      this.#dialing = false;
+      this.#attempt = signal.aborted ? this.#attempt : undefined;
     }
   }
 
@@ -131,80 +163,101 @@ export class Router implements ConnectionListener {
       return;
     }
     if (error.temporary || this.connection) {
-      this.#retry.set(backoffMs(this.#failures++, RECONNECT_MS_MAX), () => void this.#reconnect());
+      const hasToken = !this.#tokens || this.#tokens.token !== undefined;
+      const isUrgent = hasToken && error.code === ErrorCode.connectionLost && this.listener.hasUnsent();
+      const delayMs = backoffMs(this.#failures++, isUrgent ? URGENT_RECONNECT_MS_MAX : RECONNECT_MS_MAX);
+      this.#retry.set(delayMs, () => void this.#reconnect());
       this.listener.changed(error);
     } else {
       this.listener.refused(error);
     }
   }
 
-  async #connect(candidates: Candidate[], isStillWanted: () => boolean): Promise<void> {
-    const { token, websocket = null } = this.options;
-    const getToken = typeof token === 'function' ? async () => (this.#token = await fetchToken(token)) : null;
-    const present = typeof token === 'string' ? token : (this.#token ?? (await getToken?.()) ?? '');
-    const sdk = { token: present, getToken: present === '' ? null : getToken, websocket };
-    const timing = { idleMs: this.#heartbeatMs, patienceMs: () => this.#patienceMs() };
-    const open = (url: string) => new Connection(url, sdk, timing, this);
-    const subject = subjectOf(present);
-    if (this.#isClosed()) {
-      return;
+  /** Leaves a working connection for a better one, if that opens. */
+  async #move(from: Connection, routes: Route[]): Promise<void> {
+    if (routes.length > 0) {
+      await this.#connect(routes, this.#closing.signal, () => from === this.connection);
     }
-    this.listener.dialing(subject);
-    const next = await dial(candidates, open, this.#closing.signal);
+  }
+
+  async #connect(routes: Route[], signal: AbortSignal, isStillWanted: () => boolean): Promise<void> {
+    const { next, subject } = await this.#open(routes, signal);
+    const isWanted = () => !signal.aborted && isStillWanted();
+    while (isWanted() && !next.error && this.#mayRecover(next)) {
+      await sleep(STANDBY_POLL_MS);
+    }
     if (next.error) {
       throw next.error;
     }
-    if (this.#closing.signal.aborted || !isStillWanted()) {
-      next.close();
-      return;
-    }
-    const refusal = this.listener.admit({ user: next.user, subject });
+    const refusal = isWanted() ? this.listener.admit({ user: next.user, subject }) : undefined;
     if (refusal) {
       next.close();
       this.listener.refused(refusal);
-      return;
+    } else if (isWanted()) {
+      this.#use(next);
+    } else {
+      next.close();
     }
+  }
+
+  async #open(routes: Route[], signal: AbortSignal): Promise<{ next: Connection; subject?: string }> {
+    const tokens = this.#tokens;
+    const kept = tokens?.token !== undefined;
+    const given = typeof this.options.token === 'string' ? this.options.token : '';
+    const token = tokens ? (tokens.token ?? (await tokens.fetch())) : given;
+    const getToken = tokens && token !== '' ? () => tokens.fetch() : null;
+    const timing = { idleMs: this.#heartbeatMs, patienceMs: () => this.#patienceMs() };
+    const open = (route: Route) =>
+      new Connection(route, { token, getToken, websocket: this.#transports.socketClass(route) }, timing, this);
+    const subject = subjectOf(token);
+    if (!signal.aborted) {
+      this.listener.dialing(subject);
+    }
+    try {
+      return { next: await dial(routes, open, signal), subject };
+    } catch (failure) {
+      const { code, message, temporary } = toError(failure);
+      // Without a token, a connect hook decides, and may give any other code.
+      const isAboutToken = !temporary && (token !== '' || code === ErrorCode.unauthorized);
+      throw isAboutToken && tokens?.refused(kept) ? new SkeinError(code, message, { temporary: true }) : failure;
+    }
+  }
+
+  /**
+   * A standby at the same node proves that the link is at fault. It only looks faster because it has no backlog yet,
+   * and all that is under way would be sent again. After a change of networks, the old connection is probably dead.
+   */
+  #mayRecover(standby: Connection): boolean {
+    const { node, heartbeat } = this.connection ?? {};
+    const isSameNode = node !== undefined && node === standby.node;
+    const isSameNetwork = Date.now() - this.#onlineMs > SAME_NODE_SILENCE_MS;
+    const silenceMs = heartbeat?.silent ? performance.now() - heartbeat.silentSinceMs : Infinity;
+    return isSameNode && isSameNetwork && silenceMs < SAME_NODE_SILENCE_MS;
+  }
+
+  #use(next: Connection): void {
     const previous = this.connection;
     if (previous?.heartbeat.silent) {
       this.#abandonedMs = [Date.now(), ...this.#abandonedMs].slice(0, DOUBLINGS_MAX);
     }
     this.connection = next;
-    this.#regions.worked(next.url);
-    this.region = candidates.find(({ url }) => url === next.url)?.region;
+    this.region = next.route.region ?? (next.route.url === previous?.route.url ? this.region : undefined);
     this.#connectedMs = Date.now();
+    this.#regions.worked(next.route.url);
+    this.#transports.worked(next.route);
     previous?.close();
-    void this.#survey(next);
+    this.#survey?.stop();
+    this.#survey = new Survey(next, this.#regions, {
+      located: (region) => {
+        if (region !== this.region) {
+          this.region = region;
+          this.listener.changed();
+        }
+      },
+      measured: (better) =>
+        this.#move(next, better ? this.#transports.routes([better]) : this.#transports.upgrade(next.route)),
+    });
+    this.#survey.resume();
     this.listener.changed();
-  }
-
-  /** Surveys become rarer only gradually, because a busy moment can make a near region look far. */
-  async #survey(connection: Connection, pausedMs = SURVEY_AWAY_MS / 2): Promise<void> {
-    const isCurrent = () => connection === this.connection;
-    let delayMs = SURVEY_AWAY_MS;
-    this.#nextSurvey.clear();
-    try {
-      // It must not wait behind a backlog of publishes.
-      const list = (await connection.sdk.rpc('skein.gateways', {})).data as GatewayList;
-      this.#regions.update(list);
-      if (isCurrent() && this.region !== list.region) {
-        this.region = list.region;
-        this.listener.changed();
-      }
-      await this.#regions.measure(this.#closing.signal);
-      if (isCurrent()) {
-        // A proxy may pass WebSockets and refuse the probe.
-        this.#regions.worked(connection.url);
-      }
-      const better = this.#regions.betterThan(list.region);
-      if (better && better.url !== connection.url && isCurrent()) {
-        await this.#connect([better], isCurrent);
-      }
-      delayMs = this.#regions.isAway(list.region) ? SURVEY_AWAY_MS : Math.min(SURVEY_HOME_MS, 2 * pausedMs);
-    } catch {
-      // The client stays where it is until the next survey.
-    }
-    if (isCurrent()) {
-      this.#nextSurvey.set(delayMs * (0.5 + Math.random()), () => void this.#survey(connection, delayMs));
-    }
   }
 }

@@ -1,8 +1,7 @@
-import type { ClientInfo, SubscribedContext, Subscription as SdkSubscription } from 'centrifuge';
-import { Deferred, fetchToken } from './async.js';
-import type { Connection } from './connection.js';
+import type { ClientInfo } from 'centrifuge';
+import { Deferred } from './async.js';
 import { ErrorCode, notify, SkeinError } from './errors.js';
-import { type Author, type Message, type Position, toMessage, toPosition } from './messages.js';
+import type { Author, Message, Position } from './messages.js';
 
 export interface SubscribeOptions<T = unknown> {
   /** Gets each message once, in the channel's order. */
@@ -31,37 +30,53 @@ export function toMember({ user, client, connInfo, chanInfo }: ClientInfo): Auth
   return { user, client, info: connInfo as unknown, channelInfo: chanInfo as unknown };
 }
 
-/** A subscription that outlives connections: on each new one, it resumes from its own position. */
-export class ResumingSubscription implements Subscription {
+/** One caller's view of a channel's feed, with a position of its own. The feed may be behind it, for another caller. */
+export class Subscriber implements Subscription {
   readonly #started = new Deferred<Position>();
   readonly started = this.#started.promise;
   position: Position | undefined;
-  /** Whether the gateway counts the client as a subscriber now. */
-  live = false;
-  /** The subscribe has been sent with a position. The gateway lets a publish follow it at once. */
-  resuming = false;
-  closed = false;
-  #connection?: Connection;
-  #detach?: () => void;
-  #token = '';
+  #hasStarted = false;
+  #lost = false;
+  #closed = false;
 
-  /** @param changed called when it resumes, becomes live or closes */
   constructor(
-    private readonly channel: string,
-    private readonly options: SubscribeOptions,
-    private readonly changed: () => void,
+    readonly options: SubscribeOptions,
+    private readonly leave: (subscriber: Subscriber) => void,
   ) {
     this.position = options.after;
   }
 
-  attach(connection: Connection | undefined): void {
-    if (connection !== this.#connection) {
-      this.#detach?.();
-      this.#detach = undefined;
-      this.#connection = connection;
-      this.live = false;
-      this.resuming = false;
-      void connection?.subscribes.run(() => this.#start(connection));
+  get wantsMembers(): boolean {
+    return this.options.onJoin !== undefined || this.options.onLeave !== undefined;
+  }
+
+  /** Whether it misses nothing if the feed continues after this position. */
+  canFollow({ epoch, serial }: Position): boolean {
+    const own = this.position;
+    return !own || (own.serial >= serial && (own.epoch === epoch || own.epoch === ''));
+  }
+
+  /** The channel cannot continue from its position. */
+  lose(): void {
+    this.position = undefined;
+    this.#lost = true;
+  }
+
+  /** The feed continues after this position. */
+  follow(start: Position): void {
+    const lost = this.#lost;
+    this.#lost = false;
+    this.#hasStarted = true;
+    this.position = { epoch: start.epoch, serial: this.position?.serial ?? start.serial };
+    this.#started.resolve(this.position);
+    notify(lost && !this.#closed ? this.options.onReset : undefined, this.position);
+  }
+
+  deliver(message: Message): void {
+    const { position } = this;
+    if (position && this.#hasStarted && !this.#closed && (message.ephemeral || message.serial > position.serial)) {
+      this.position = message.ephemeral ? position : { epoch: position.epoch, serial: message.serial };
+      notify(this.options.onMessage, message);
     }
   }
 
@@ -70,76 +85,11 @@ export class ResumingSubscription implements Subscription {
   }
 
   end(error: SkeinError): void {
-    if (!this.closed) {
-      this.closed = true;
-      this.attach(undefined);
+    if (!this.#closed) {
+      this.#closed = true;
       this.#started.reject(error);
-      this.changed();
+      this.leave(this);
       notify(error.code === ErrorCode.closed ? undefined : this.options.onError, error);
     }
-  }
-
-  /** Resolves at the first response. The SDK retries temporary errors by itself. */
-  async #start(connection: Connection): Promise<void> {
-    if (connection !== this.#connection) {
-      return;
-    }
-    const { token, onJoin, onLeave } = this.options;
-    const source = connection.sdk.newSubscription(this.channel, {
-      recoverable: true,
-      since: this.position && { offset: this.position.serial, epoch: this.position.epoch },
-      token: this.#token,
-      getToken: token && (async () => (this.#token = await fetchToken(token))),
-      joinLeave: onJoin !== undefined || onLeave !== undefined,
-      minResubscribeDelay: 100,
-      maxResubscribeDelay: 5_000,
-    });
-    this.#listen(source, connection);
-    const response = new Promise<unknown>((answered) => {
-      source.on('subscribed', answered).on('error', answered);
-      this.#detach = () => {
-        source.removeAllListeners().on('error', answered);
-        connection.sdk.removeSubscription(source);
-        answered(undefined);
-      };
-    });
-    source.subscribe();
-    this.resuming = this.position !== undefined && (!token || this.#token !== '');
-    this.changed();
-    await connection.heartbeat.watch(response);
-  }
-
-  #listen(source: SdkSubscription, connection: Connection): void {
-    source.on('subscribed', (result) => this.#subscribed(result));
-    source.on('subscribing', () => (this.live = this.resuming = false));
-    source.on('error', ({ type }) => {
-      this.resuming = false;
-      if (type === 'configuration') {
-        // The connection's token has expired. The SDK blames the subscription, and would end it.
-        connection.close();
-      }
-    });
-    source.on('unsubscribed', ({ code, reason }) => {
-      this.end(new SkeinError(code < ErrorCode.internal ? ErrorCode.permissionDenied : code, reason));
-    });
-    source.on('join', ({ info }) => notify(this.options.onJoin, toMember(info)));
-    source.on('leave', ({ info }) => notify(this.options.onLeave, toMember(info)));
-    source.on('publication', (publication) => {
-      const message = toMessage(publication);
-      connection.heartbeat.received();
-      if (this.position && !message.ephemeral) {
-        this.position = { epoch: this.position.epoch, serial: message.serial };
-      }
-      notify(this.options.onMessage, message);
-    });
-  }
-
-  #subscribed({ recovered, streamPosition }: SubscribedContext): void {
-    const lost = this.position !== undefined && !recovered;
-    this.position = toPosition(streamPosition ?? {});
-    this.live = true;
-    this.#started.resolve(this.position);
-    this.changed();
-    notify(lost ? this.options.onReset : undefined, this.position);
   }
 }

@@ -1,0 +1,215 @@
+import type { SubscribedContext, Subscription as SdkSubscription, UnsubscribedContext } from 'centrifuge';
+import { backoffMs, Timer } from './async.js';
+import type { Connection } from './connection.js';
+import { ErrorCode, notify, SkeinError } from './errors.js';
+import { type Position, toMessage, toPosition } from './messages.js';
+import { onAccepted } from './sdk.js';
+import { type SubscribeOptions, Subscriber, toMember } from './subscription.js';
+import { TokenSource } from './token.js';
+
+const SUBSCRIBERS_MAX = 1_024;
+const RESUBSCRIBE_MS_MAX = 5_000;
+/** A token can expire so much before its `ttl` is over: earlier gateways round that up, and it takes time to arrive. */
+const EXPIRY_MARGIN_MS = 2_000;
+
+/**
+ * The one subscription that a gateway allows for a channel, shared by the client's subscribers. It outlives
+ * connections: on each new one, it resumes from the position of the subscriber that is furthest behind.
+ */
+export class Feed {
+  position: Position | undefined;
+  /** Whether the gateway counts the client as a subscriber now. */
+  live = false;
+  /** The subscribe has been sent with a position. The gateway lets a publish follow it at once. */
+  resuming = false;
+  /** Replaced, never modified, because a callback may subscribe or close. */
+  #subscribers: readonly Subscriber[] = [];
+  readonly #retry = new Timer();
+  #connection?: Connection;
+  #detach?: () => void;
+  #starts = 0;
+  #refusals = 0;
+  #tokens?: TokenSource;
+  #hasMembers = false;
+  /** Until when the gateway's present admission certainly holds. */
+  #admittedUntilMs = 0;
+
+  /** @param changed called when it resumes, becomes live or closes */
+  constructor(
+    private readonly channel: string,
+    private readonly changed: () => void,
+  ) {}
+
+  get closed(): boolean {
+    return this.#subscribers.length === 0;
+  }
+
+  add(options: SubscribeOptions): Subscriber {
+    if (this.#subscribers.length === SUBSCRIBERS_MAX) {
+      const text = `subscriptions of ${this.channel}: ${SUBSCRIBERS_MAX + 1} (expected: at most ${SUBSCRIBERS_MAX})`;
+      throw new SkeinError(ErrorCode.limitExceeded, text);
+    }
+    const subscriber = new Subscriber(options, (leaving) => this.#remove(leaving));
+    const needsMore = (subscriber.wantsMembers && !this.#hasMembers) || (options.token && !this.#tokens);
+    this.#subscribers = [...this.#subscribers, subscriber];
+    this.#hasMembers ||= subscriber.wantsMembers;
+    this.#tokens ??= options.token && new TokenSource(this.#tokenFunction(options.token));
+    const start = this.live ? this.position : undefined;
+    if (needsMore || (start && !subscriber.canFollow(start))) {
+      this.#restart();
+    } else if (start) {
+      subscriber.follow(start);
+    }
+    return subscriber;
+  }
+
+  attach(connection: Connection | undefined): void {
+    if (connection !== this.#connection) {
+      this.#connection = connection;
+      this.#restart();
+    }
+  }
+
+  end(error: SkeinError): void {
+    const ending = this.#subscribers;
+    this.#close();
+    ending.forEach((subscriber) => subscriber.end(error));
+  }
+
+  /**
+   * Call it before a request, and its result after a denial. That tells whether the permission may have been missing
+   * only because the subscription was starting, or its token was due for renewal.
+   */
+  watchAdmission(): () => boolean {
+    const untilMs = this.live ? this.#admittedUntilMs : 0;
+    const starts = this.#starts;
+    return () => !this.closed && (!this.live || starts !== this.#starts || Date.now() > untilMs);
+  }
+
+  /** The function of a subscriber that has left may belong to a view that is gone. */
+  #tokenFunction(first: () => Promise<string>): () => Promise<string> {
+    return () => (this.#subscribers.find(({ options }) => options.token)?.options.token ?? first)();
+  }
+
+  #remove(leaving: Subscriber): void {
+    if (!this.closed) {
+      this.#subscribers = this.#subscribers.filter((each) => each !== leaving);
+      if (this.#subscribers.length === 0) {
+        this.#close();
+      }
+    }
+  }
+
+  #close(): void {
+    this.#subscribers = [];
+    this.attach(undefined);
+    this.changed();
+  }
+
+  #stop(): void {
+    this.#retry.clear();
+    this.#detach?.();
+    this.#detach = undefined;
+    this.live = this.resuming = false;
+    this.#starts++;
+  }
+
+  #restart(): void {
+    this.#stop();
+    const connection = this.#connection;
+    const starts = this.#starts;
+    void connection?.subscribes.run(async () => (starts === this.#starts ? this.#start(connection) : undefined));
+  }
+
+  /** Resolves at the first response. The SDK retries temporary errors by itself. */
+  async #start(connection: Connection): Promise<void> {
+    const tokens = this.#tokens;
+    const kept = tokens?.token;
+    const since = this.#subscribers.flatMap(({ position }) => position ?? []).sort((a, b) => a.serial - b.serial)[0];
+    const source = connection.sdk.newSubscription(this.channel, {
+      recoverable: true,
+      since: since && { offset: since.serial, epoch: since.epoch },
+      token: kept ?? '',
+      getToken: tokens && (() => tokens.fetch().then(nonEmpty)),
+      joinLeave: this.#hasMembers,
+      minResubscribeDelay: 100,
+      maxResubscribeDelay: RESUBSCRIBE_MS_MAX,
+    });
+    this.position = since;
+    this.#listen(source, connection);
+    source.on('unsubscribed', (result) => this.#unsubscribed(result, !this.live && tokens?.token === kept));
+    const response = new Promise<unknown>((answered) => {
+      source.on('subscribed', answered).on('error', answered);
+      this.#detach = () => {
+        source.removeAllListeners().on('error', answered);
+        connection.sdk.removeSubscription(source);
+        answered(undefined);
+      };
+    });
+    source.subscribe();
+    this.resuming = since !== undefined && (!tokens || Boolean(kept));
+    this.changed();
+    await connection.heartbeat.watch(response);
+  }
+
+  #listen(source: SdkSubscription, connection: Connection): void {
+    onAccepted(source, (ttlSeconds) => (this.#admittedUntilMs = Date.now() + 1_000 * ttlSeconds - EXPIRY_MARGIN_MS));
+    source.on('subscribed', (result) => this.#subscribed(result));
+    source.on('subscribing', () => (this.live = this.resuming = false));
+    source.on('error', ({ type }) => {
+      this.resuming = false;
+      if (type === 'configuration') {
+        // The connection's token has expired. The SDK blames the subscription, and would end it.
+        connection.close();
+      }
+    });
+    source.on('join', ({ info }) => this.#subscribers.forEach((each) => notify(each.options.onJoin, toMember(info))));
+    source.on('leave', ({ info }) => this.#subscribers.forEach((each) => notify(each.options.onLeave, toMember(info))));
+    source.on('publication', (publication) => {
+      const message = toMessage(publication);
+      if (this.position && !message.ephemeral) {
+        this.position = { epoch: this.position.epoch, serial: message.serial };
+      }
+      this.#subscribers.forEach((subscriber) => subscriber.deliver(message));
+    });
+  }
+
+  /** The gateway has judged one position. Subscribers at others may have joined since the request, or be ahead. */
+  #subscribed({ recovered, streamPosition }: SubscribedContext): void {
+    const asked = this.position;
+    const start = toPosition(streamPosition ?? {});
+    const isJudged = ({ position }: Subscriber) =>
+      asked && position?.epoch === asked.epoch && position.serial === asked.serial;
+    const others = this.#subscribers.filter((each) => !isJudged(each));
+    this.#subscribers.filter((each) => !recovered && isJudged(each)).forEach((each) => each.lose());
+    if (others.some(({ position }) => position && position.serial < start.serial)) {
+      this.#restart();
+      return;
+    }
+    others.filter((each) => !each.canFollow(start)).forEach((each) => each.lose());
+    this.position = start;
+    this.live = true;
+    this.#refusals = 0;
+    this.changed();
+    this.#subscribers.forEach((subscriber) => subscriber.follow(start));
+  }
+
+  /** @param kept whether the subscribe was refused, with a token that was fetched for an earlier one */
+  #unsubscribed({ code, reason }: UnsubscribedContext, kept: boolean): void {
+    const isAboutToken = code === ErrorCode.permissionDenied || code === ErrorCode.expired;
+    if (isAboutToken && this.#tokens?.refused(kept)) {
+      this.#stop();
+      this.#retry.set(backoffMs(this.#refusals++, RESUBSCRIBE_MS_MAX), () => this.#restart());
+    } else {
+      this.end(new SkeinError(code < ErrorCode.internal ? ErrorCode.permissionDenied : code, reason));
+    }
+  }
+}
+
+/** The SDK would take an empty token for an `UnauthorizedError`. */
+function nonEmpty(token: string): string {
+  if (token === '') {
+    throw new Error('token: empty (expected: a JWT)');
+  }
+  return token;
+}

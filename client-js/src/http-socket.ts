@@ -1,0 +1,117 @@
+import { Timer } from './async.js';
+import { type Greeting, PART } from './sdk.js';
+
+/** Commands share a request up to this length. In UTF-8, that stays below the gateway's limit of 64 KiB. */
+const BATCH_LENGTH_MAX = 16 * 1024;
+const UPLOAD_PING_MS = 250;
+/** The SDK ignores the response, because no command of its own has this id. */
+const UPLOAD_PING = JSON.stringify({ id: 2 ** 31 - 1, rpc: { method: 'skein.ping', data: {} } });
+
+export type Fetch = (url: string, init: RequestInit) => Promise<Partial<Response>>;
+
+/**
+ * Looks like a WebSocket to the SDK, but receives from one endless HTTP response and sends by POST requests. The SDK's
+ * own HTTP transport lets commands overtake each other, hides a frame's progress, and escapes a frame so that one
+ * within the size limit can exceed it.
+ */
+export class HttpSocket {
+  onopen?: () => void;
+  onmessage?: (event: { data: string }) => void;
+  onclose?: (event: object) => void;
+  readonly #closing = new AbortController();
+  readonly #uploadPing = new Timer();
+  /** `Connection` limits the unanswered commands, and so this queue. */
+  readonly #queue: string[] = [];
+  #address?: Greeting & { session?: string };
+  #opened = false;
+  #posting = false;
+
+  constructor(
+    private readonly url: string,
+    private readonly fetch: Fetch,
+  ) {
+    void Promise.resolve().then(() => this.onopen?.());
+  }
+
+  /** The first frame is the connect command. The SDK sends no other until that is answered. */
+  send(frame: string): void {
+    if (this.#opened) {
+      this.#queue.push(frame);
+    }
+    (this.#opened ? this.#drain() : this.#receive(frame)).catch(() => this.close());
+    this.#opened = true;
+  }
+
+  close(): void {
+    if (!this.#closing.signal.aborted) {
+      this.#closing.abort();
+      this.#uploadPing.clear();
+      // The SDK must first handle what has arrived, which may be the reason.
+      setTimeout(() => this.onclose?.({}));
+    }
+  }
+
+  async #receive(connect: string): Promise<void> {
+    const reader = (await this.#post('connection/http_stream', 'application/json', connect)).body?.getReader();
+    const decoder = new TextDecoder();
+    let line = '';
+    for (let chunk = await reader?.read(); chunk?.value; chunk = await reader?.read()) {
+      const text = decoder.decode(chunk.value, { stream: true });
+      const end = text.lastIndexOf('\n') + 1;
+      const lines = end > 0 ? line + text.slice(0, end) : '';
+      line = end > 0 ? text.slice(end) : line + text;
+      if (lines) {
+        this.#address ??= (JSON.parse(lines.slice(0, lines.indexOf('\n'))) as { connect?: Greeting }).connect;
+      }
+      this.onmessage?.({ data: lines || PART });
+    }
+    this.close();
+  }
+
+  /** One request at a time keeps the commands in order. */
+  async #drain(): Promise<void> {
+    while (!this.#posting && this.#queue.length > 0) {
+      let length = 0;
+      const excess = this.#queue.findIndex((frame, i) => (length += frame.length) > BATCH_LENGTH_MAX && i > 0);
+      this.#posting = true;
+      this.#pingDuringUpload();
+      await this.#emulate(this.#queue.splice(0, excess < 0 ? this.#queue.length : excess).join('\n'));
+      this.#uploadPing.clear();
+      this.#posting = false;
+    }
+  }
+
+  /** The connection's own ping waits in the queue, so a slow upload would look like a silent gateway. */
+  #pingDuringUpload(): void {
+    this.#uploadPing.set(UPLOAD_PING_MS, () => {
+      this.#emulate(UPLOAD_PING).then(() => this.#posting && this.#pingDuringUpload(), () => this.close());
+    });
+  }
+
+  async #emulate(frame: string): Promise<void> {
+    const { node = '', session = '' } = this.#address ?? {};
+    await this.#post('emulation', 'application/octet-stream', protobuf([node, session, frame]));
+  }
+
+  async #post(path: string, type: string, body: BodyInit): Promise<Partial<Response>> {
+    const { signal } = this.#closing;
+    const headers = { 'content-type': type };
+    const response = await this.fetch(`${this.url}/${path}`, { method: 'POST', headers, body, signal });
+    if (!response.ok) {
+      throw new Error(`HTTP ${String(response.status)}`);
+    }
+    return response;
+  }
+}
+
+/** An `EmulationRequest`: strings in the fields 1, 2 and 3. Unlike JSON, it carries a frame without escapes. */
+function protobuf(fields: string[]): Uint8Array<ArrayBuffer> {
+  return Uint8Array.from(fields.flatMap((text, i) => {
+    const bytes = new TextEncoder().encode(text);
+    return [((i + 1) << 3) | 2, ...varint(bytes.length), ...bytes];
+  }));
+}
+
+function varint(value: number): number[] {
+  return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...varint(value >> 7)];
+}

@@ -1,0 +1,24 @@
+/** The parts of a browser's global object that tell about the page. Other runtimes have few or none. */
+const scope: Partial<EventTarget> & { document?: Partial<Document> } = globalThis;
+
+export function isHidden(): boolean {
+  return scope.document?.visibilityState === 'hidden';
+}
+
+export interface PageListener {
+  /** The device has a network again, perhaps another one. */
+  online(): void;
+  /** The user sees the page again. */
+  shown(): void;
+}
+
+/** Returns a function that ends the listening. */
+export function watchPage(listener: PageListener): () => void {
+  const events = [
+    [scope, 'online', () => listener.online()],
+    [scope, 'pageshow', () => listener.shown()],
+    [scope.document, 'visibilitychange', () => (isHidden() ? undefined : listener.shown())],
+  ] as const;
+  events.forEach(([target, name, handler]) => target?.addEventListener?.(name, handler));
+  return () => events.forEach(([target, name, handler]) => target?.removeEventListener?.(name, handler));
+}

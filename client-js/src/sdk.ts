@@ -1,0 +1,89 @@
+// Every use of the SDK's private members is in this file. They are why its version is pinned.
+import type { Centrifuge, Subscription } from 'centrifuge';
+import { ErrorCode } from './errors.js';
+
+/** Begins a part of a frame that is not the last. With nothing behind it, it only shows that the gateway is there. */
+export const PART = '+';
+const LAST_PART = '=';
+
+/** What the SDK drops of the connect result. A request for it would delay each failover. */
+export interface Greeting {
+  node?: string;
+  skein?: { user?: string };
+}
+
+interface Call {
+  callback: unknown;
+  errback: (failure: { error: object }) => void;
+  sinceMs?: number;
+}
+
+interface SdkInternals {
+  _callbacks: Record<string, Call>;
+  _registerCall: (id: number, callback: unknown, errback: Call['errback']) => void;
+  _connectResponse: (result: Greeting) => void;
+  _dataReceived: (data: string, transportId: number) => void;
+  _waitServerPing: () => void;
+  _getPublicationContext: (channel: string, publication: unknown) => unknown;
+}
+
+type SubscriptionInternals = Record<'_setSubscribed' | '_refreshResponse', (result: { ttl?: number }) => void>;
+
+export interface SdkListener {
+  greeted(greeting: Greeting): void;
+  /** Bytes have arrived, perhaps not a whole frame. */
+  received(): void;
+}
+
+/**
+ * Makes the SDK accept frames in parts, and keep a publication's time and key. Once it is connected, its commands have
+ * no timers, because a response may need any time on a slow link: see {@link expireCalls}.
+ */
+export function adapt(client: Centrifuge, listener: SdkListener): void {
+  const sdk = client as unknown as SdkInternals;
+  const connected = sdk._connectResponse.bind(sdk);
+  const received = sdk._dataReceived.bind(sdk);
+  let parts = '';
+  sdk._getPublicationContext = (_channel, publication) => publication;
+  sdk._connectResponse = (result) => {
+    sdk._registerCall = (id, callback, errback) => {
+      sdk._callbacks[id] = { callback, errback, sinceMs: performance.now() };
+    };
+    listener.greeted(result);
+    connected(result);
+  };
+  sdk._dataReceived = (data, transportId) => {
+    listener.received();
+    if (data[0] === PART) {
+      parts += data.slice(1);
+      sdk._waitServerPing();
+    } else {
+      const frame = data[0] === LAST_PART ? parts + data.slice(1) : data;
+      parts = '';
+      received(frame, transportId);
+    }
+  };
+}
+
+/** Times out the unanswered commands that were sent before a time of `performance.now()`. */
+export function expireCalls(client: Centrifuge, beforeMs: number): void {
+  const calls = (client as unknown as SdkInternals)._callbacks;
+  for (const [id, { sinceMs = Infinity, errback }] of Object.entries(calls)) {
+    if (sinceMs < beforeMs) {
+      Reflect.deleteProperty(calls, id);
+      errback({ error: { code: ErrorCode.timeout, message: 'timeout' } });
+    }
+  }
+}
+
+/** Reports for how many seconds the gateway has accepted a subscription, at its start and at each renewal. */
+export function onAccepted(source: Subscription, listener: (ttlSeconds: number) => void): void {
+  const subscription = source as unknown as SubscriptionInternals;
+  for (const name of ['_setSubscribed', '_refreshResponse'] as const) {
+    const proceed = subscription[name].bind(subscription);
+    subscription[name] = (result) => {
+      listener(result.ttl ?? Infinity);
+      proceed(result);
+    };
+  }
+}
