@@ -4,35 +4,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
-import { Skein, UnauthorizedError } from '@skein/client';
-import { SkeinApi, TokenSigner, verifyWebhook } from '@skein/client/server';
-import websocket from 'ws';
-
-const { gateways, deadGateway, apiKey, jwks, audience, webhookPort, webhookSecret } = JSON.parse(process.argv[2]);
-const [key] = JSON.parse(jwks).keys;
-const signer = new TokenSigner({ key: Buffer.from(key.k, 'base64url').toString(), keyId: key.kid, audience });
-const api = new SkeinApi({ gateways: [deadGateway, ...gateways], apiKey });
-const allow = { 'default:*': ['subscribe', 'publish', 'history', 'presence'] };
-
-function connect(t, user, options = {}) {
-  const token = () => signer.connectionToken({ user, info: { name: user.toUpperCase() }, allow });
-  const client = new Skein({ gateways: [deadGateway, ...gateways], token, websocket, ...options });
-  t.after(() => client.close());
-  return client;
-}
-
-async function follow(client, channel, options = {}) {
-  const messages = [];
-  await client.subscribe(channel, { onMessage: (message) => messages.push(message), ...options }).started;
-  return messages;
-}
-
-async function eventually(condition) {
-  for (const end = Date.now() + 60_000; !(await condition()); await setTimeout(10)) {
-    assert.ok(Date.now() < end, String(condition));
-  }
-}
+import { UnauthorizedError } from '@skein/client';
+import { SkeinApi, verifyWebhook } from '@skein/client/server';
+import {
+  allow, api, apiKey, connect, eventually, follow, gateways, signer, webhookPort, webhookSecret,
+} from './client-js-setup.mjs';
 
 async function settled(t, user, region) {
   const client = connect(t, user, { region });

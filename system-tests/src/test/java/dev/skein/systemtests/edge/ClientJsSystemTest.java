@@ -49,6 +49,14 @@ class ClientJsSystemTest {
     private static final Path HOME = Path.of("target", "sdk-client-js").toAbsolutePath();
     private static final String WEBHOOK_SECRET = "whsec_" + "A".repeat(32);
 
+    private static final List<String> FILES = List.of(
+            "client-js.html",
+            "client-js-setup.mjs",
+            "client-js-link.mjs",
+            "client-js.test.mjs",
+            "client-js-pages.test.mjs",
+            "client-js-links.test.mjs");
+
     private static EdgeCluster cluster;
     private static NodeJs browser;
     private static HttpServer files;
@@ -70,7 +78,7 @@ class ClientJsSystemTest {
                 "--ignore-scripts",
                 "--no-audit",
                 built.resolve(archive).toString());
-        for (String file : List.of("client-js.html", "client-js.test.mjs")) {
+        for (String file : FILES) {
             try (InputStream in = NodeJs.class.getResourceAsStream("/sdk/" + file)) {
                 Files.write(HOME.resolve(file), in.readAllBytes());
             }
@@ -81,6 +89,9 @@ class ClientJsSystemTest {
         hasChromium = Page.launch(browser).isPresent();
         cluster = EdgeCluster.start(data);
         grpc = cluster.grpc("ap");
+        grpc.admin()
+                .createNamespace(NamespaceSpec.named("rooms").withShards(1).withChanges())
+                .join();
     }
 
     private static void serve(HttpExchange exchange) throws IOException {
@@ -125,9 +136,23 @@ class ClientJsSystemTest {
                                         .withSecret(WEBHOOK_SECRET)),
                         GroupStart.earliest())
                 .join();
-        grpc.admin()
-                .createNamespace(NamespaceSpec.named("rooms").withShards(1).withChanges())
-                .join();
+
+        runInNodeJs("client-js.test.mjs");
+
+        assertEquals(List.of("ann \"é\""), stored("hooked"));
+    }
+
+    @Test
+    void itWorksAsPagesUseIt() throws Exception {
+        runInNodeJs("client-js-pages.test.mjs");
+    }
+
+    @Test
+    void itWorksOnSlowAndRestrictedLinks() throws Exception {
+        runInNodeJs("client-js-links.test.mjs");
+    }
+
+    private static void runInNodeJs(String file) throws Exception {
         String settings = new ObjectMapper()
                 .writeValueAsString(Map.of(
                         "gateways",
@@ -145,10 +170,9 @@ class ClientJsSystemTest {
                         "webhookSecret",
                         WEBHOOK_SECRET));
 
-        String report = ClientJs.run(HOME, "node", "--test-reporter=tap", "client-js.test.mjs", settings);
+        String report = ClientJs.run(HOME, "node", "--test-reporter=tap", file, settings);
 
         assertTrue(report.contains("# fail 0"), report);
-        assertEquals(List.of("ann \"é\""), stored("hooked"));
     }
 
     @Test

@@ -1,0 +1,188 @@
+// The installed package as pages use it: views that come and go, a failing backend, and the browser's events.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { test } from 'node:test';
+import { openLink } from './client-js-link.mjs';
+import { allow, api, connect, eventually, follow, gateways, signer } from './client-js-setup.mjs';
+
+const serials = (messages) => messages.map(({ serial }) => serial);
+const onlySubscribes = () => signer.connectionToken({ user: 'ann', allow: { 'default:*': ['subscribe'] } });
+const inRooms = (t) => connect(t, 'ann', {
+  token: () => signer.connectionToken({ user: 'ann', allow: { 'rooms:*': allow['default:*'] } }),
+});
+
+/** Gives the global object a page's events. */
+function asPage(t) {
+  const window = new EventTarget();
+  const document = Object.assign(new EventTarget(), { visibilityState: 'visible' });
+  const members = {
+    document,
+    addEventListener: window.addEventListener.bind(window),
+    removeEventListener: window.removeEventListener.bind(window),
+  };
+  Object.assign(globalThis, members);
+  t.after(() => Object.keys(members).forEach((name) => delete globalThis[name]));
+  return { window, document };
+}
+
+const FAILURES = {
+  'an error page': () => '<h1>502 Bad Gateway</h1>',
+  'an empty body': () => '',
+  'an object': () => ({ error: 'unavailable' }),
+  'an error with a code': () => Promise.reject(Object.assign(new Error('unavailable'), { code: 503 })),
+};
+for (const [name, fail] of Object.entries(FAILURES)) {
+  test(`${name} from the token endpoint is fetched again`, async (t) => {
+    const channel = `$failing.${name.length}${name.at(-1)}`;
+    const failOnce = (sign, calls = 0) => async () => (calls++ === 0 ? fail() : sign());
+    const ann = connect(t, 'ann', { token: failOnce(() => signer.connectionToken({ user: 'ann', allow })) });
+    await follow(ann, channel, { token: failOnce(() => signer.subscriptionToken({ user: 'ann', channel })) });
+
+    assert.equal((await ann.publish(channel, 1)).serial, 1);
+  });
+}
+
+test('an error page at a refresh does not close the client', async (t) => {
+  let calls = 0;
+  const sign = () => signer.connectionToken({ user: 'ann', ttlSeconds: 3, allow });
+  const token = async () => (++calls === 2 ? '<h1>502</h1>' : sign());
+  const ann = connect(t, 'ann', { token });
+  await eventually(() => calls > 2 || ann.status.state === 'closed');
+
+  await ann.publish('refreshed', 1);
+});
+
+test('a send and a read wait for a subscription token that is late', async (t) => {
+  const link = await openLink(t);
+  const channel = '$late';
+  const ann = connect(t, 'ann', { ...link.options, token: onlySubscribes });
+  const sign = (ttlSeconds) =>
+    signer.subscriptionToken({ user: 'ann', channel, ttlSeconds, allow: ['publish', 'history'] });
+  let [calls, denied] = [0, false];
+  const token = () => (calls++ === 0 ? sign(3) : eventually(() => denied).then(() => sign(600)));
+  await follow(ann, channel, { token });
+  link.sessions.at(-1).on('message', (frame) => (denied ||= String(frame).includes('"code":103')));
+
+  await eventually(() => Promise.all([ann.publish(channel, 1), ann.history(channel)]).then(() => denied));
+});
+
+test('a denial under a valid subscription token is final', async (t) => {
+  const channel = '$read-only';
+  const ann = connect(t, 'ann', { token: onlySubscribes });
+  await follow(ann, channel, { token: () => signer.subscriptionToken({ user: 'ann', channel }) });
+
+  await assert.rejects(ann.publish(channel, 1), { code: 103 });
+});
+
+for (const event of ['online', 'pageshow']) {
+  test(`the client connects at ${event}, without its backoff`, async (t) => {
+    const { window } = asPage(t);
+    const link = Object.assign(await openLink(t), { down: true });
+    let failed;
+    const ann = connect(t, 'ann', { ...link.options, token: await signer.connectionToken({ user: 'ann', allow }),
+      onStatus: () => failed() });
+    await new Promise((resolve) => (failed = resolve));
+    // The failed attempt ends in a timer of its own.
+    await new Promise((resolve) => setTimeout(resolve));
+    const attempts = link.sessions.length;
+    link.down = false;
+    window.dispatchEvent(new Event(event));
+
+    assert.equal(link.sessions.length, attempts + 1);
+    await ann.publish('woken', 1);
+  });
+}
+
+test('a hidden page sends no pings and probes no regions until it is shown', async (t) => {
+  const { document } = asPage(t);
+  document.visibilityState = 'hidden';
+  const link = await openLink(t);
+  const hidden = connect(t, 'ann', { ...link.options, heartbeatMs: 100 });
+  const messages = await follow(hidden, 'hidden');
+  link.frames = [];
+  for (let i = 0; i < 30; i++) {
+    await api.publish('hidden', i);
+  }
+  await eventually(() => messages.length === 30);
+  assert.deepEqual([link.frames.filter((frame) => frame !== '{}'), link.probes], [[], 0]);
+
+  document.visibilityState = 'visible';
+  document.dispatchEvent(new Event('visibilitychange'));
+  await eventually(() => link.probes > 0 && link.frames.some((frame) => frame.includes('skein.ping')));
+});
+
+test('subscriptions to one channel have their own positions', async (t) => {
+  const ann = connect(t, 'ann');
+  const { epoch } = await ann.publish('shared', 1);
+  const [first, resets] = [[], []];
+  const leaving = ann.subscribe('shared', { onMessage: (message) => first.push(message) });
+  await leaving.started;
+  await ann.publish('shared', 2);
+  await eventually(() => first.length === 1);
+  const [earlier, foreign] = await Promise.all([
+    follow(ann, 'shared', { after: { epoch, serial: 0 }, onReset: assert.fail }),
+    follow(ann, 'shared', { after: { epoch: 'other', serial: 1 }, onReset: (position) => resets.push(position) }),
+  ]);
+  await ann.publish('shared', 3);
+  await eventually(() => first.length === 2);
+  leaving.close();
+  await ann.publish('shared', 4);
+  await eventually(() => earlier.length === 4);
+
+  assert.deepEqual([serials(first), serials(earlier), resets.length], [[2, 3], [1, 2, 3, 4], 1]);
+  assert.deepEqual(serials(foreign), [1, 2, 3, 4].slice(resets[0].serial));
+});
+
+test('a view that mounts, unmounts and mounts again has a working room', async (t) => {
+  const ann = inRooms(t);
+  const unmounted = new AbortController();
+  const cancelled = ann.openRoom('rooms:mounted', { user: 'ann', signal: unmounted.signal, onUpdate: assert.fail });
+  unmounted.abort();
+  await assert.rejects(cancelled, { code: 4 });
+  const [closed, room] = await Promise.all([1, 2].map(() => ann.openRoom('rooms:mounted', { user: 'ann' })));
+  closed.close();
+  await room.send('hello');
+
+  await eventually(() => room.messages.length === 1);
+  assert.equal(closed.messages.length, 0);
+});
+
+test('a bounded room drops its oldest messages, and loads them again', async (t) => {
+  const room = await inRooms(t).openRoom('rooms:bounded', { user: 'ann', messagesMax: 3, limit: 2 });
+  await Promise.all([1, 2, 3, 4, 5, 6].map((data) => room.send(data)));
+  await eventually(() => room.messages.at(-1)?.serial === 6);
+  assert.deepEqual(serials(room.messages), [4, 5, 6]);
+
+  await room.loadOlder();
+  assert.deepEqual(serials(room.messages), [2, 3, 4, 5, 6]);
+  await room.send(7);
+  await eventually(() => room.messages.at(-1).serial === 7);
+  assert.deepEqual(serials(room.messages), [3, 4, 5, 6, 7]);
+});
+
+test('a room builds its list only when that is read', async (t) => {
+  let updates = 0;
+  const room = await inRooms(t).openRoom('rooms:flat', { user: 'ann', onUpdate: () => updates++ });
+  const reads = t.mock.getter(Object.getPrototypeOf(room), 'messages');
+  await room.send(1);
+  await eventually(() => updates === 1);
+
+  assert.equal(reads.mock.callCount(), 0);
+});
+
+test('it loads from CommonJS, and runs without what React Native and jsdom lack', async () => {
+  const script = `
+    const websocket = require('ws');
+    require('@skein/client/server');
+    new Response('');
+    delete AbortSignal.prototype.throwIfAborted, delete AbortSignal.timeout, delete AbortSignal.any;
+    for (const name of ['crypto', 'TextEncoder', 'TextDecoder', 'structuredClone']) delete globalThis[name];
+    const { Skein } = require('@skein/client');
+    const client = new Skein({ gateways: process.argv[1], token: process.argv[2], websocket, publishTimeoutMs: 60000 });
+    client.publish('old-runtime', 'é').then(({ serial }) => process.exit(console.log(serial)));
+    client.pending();`;
+  const flags = ['--no-experimental-require-module'].filter((flag) => process.allowedNodeEnvironmentFlags.has(flag));
+  const token = await signer.connectionToken({ user: 'ann', allow });
+
+  assert.equal(execFileSync(process.execPath, [...flags, '-e', script, gateways[0], token]).toString().trim(), '1');
+});
