@@ -12,7 +12,8 @@ const path = (name) => fileURLToPath(new URL(`../page/${name}`, import.meta.url)
 const text = (content, type) => new Blob([content], { type: `text/${type};charset=utf-8` });
 
 const bundle = await build({ entryPoints: [path('main.js')], bundle: true, format: 'esm', write: false });
-const origins = gateways.flatMap((url) => [url, url.replace(/^http/, 'ws')]).join(' ');
+// A source with a path prefix would match only that one path.
+const origins = gateways.map((url) => new URL(url).origin).map((url) => `${url} ${url.replace(/^http/, 'ws')}`);
 
 const routes = {
   'GET /': async () => text(await readFile(path('index.html')), 'html'),
@@ -26,7 +27,7 @@ const routes = {
 };
 
 serve(routes, {
-  'content-security-policy': `default-src 'self'; connect-src 'self' ${origins}; frame-ancestors 'none'`,
+  'content-security-policy': `default-src 'self'; connect-src 'self' ${origins.join(' ')}; frame-ancestors 'none'`,
   'x-content-type-options': 'nosniff',
   'cache-control': 'no-store',
 })

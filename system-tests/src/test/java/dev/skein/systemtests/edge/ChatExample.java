@@ -65,12 +65,20 @@ final class ChatExample implements AutoCloseable {
     ChatExample() throws IOException {}
 
     void start(Path data) throws Exception {
+        start(data, Optional.empty());
+    }
+
+    /** @param proxy the only way to the gateways; started here */
+    void start(Path data, Optional<Nginx> proxy) throws Exception {
         Path example = data.resolve("examples/chat");
         ClientJs.build(data.resolve("client-js"));
         ClientJs.install("examples/chat", FILES, example);
         String settings = Pattern.compile("\\$\\{(\\w+)}")
                 .matcher(Files.readString(example.resolve("node.yaml")))
                 .replaceAll(name -> variables.get(name.group(1)));
+        if (proxy.isPresent()) {
+            settings = settings.replace("\nedge:\n", "\nedge:\n  advertised: " + proxy.get().url + "\n");
+        }
         cluster = LocalCluster.start(
                 ClusterPlan.of(REGIONS, 1, "close", 1)
                         .withNamespaces(List.of(new NamespacePlan(
@@ -89,20 +97,23 @@ final class ChatExample implements AutoCloseable {
         operator.groups()
                 .create(GroupSpec.of("bot", "chat:*").withWebhook(bot), GroupStart.earliest())
                 .join();
-        startBackend(example);
+        List<String> edges =
+                cluster.state().nodes().stream().map(each -> each.edge()).toList();
+        if (proxy.isPresent()) {
+            proxy.get().start(data.resolve("nginx"), edges);
+        }
+        startBackend(
+                example,
+                proxy.map(nginx -> nginx.url)
+                        .orElse(edges.stream().map(edge -> "http://" + edge).collect(Collectors.joining(","))));
     }
 
-    private void startBackend(Path example) throws IOException {
+    private void startBackend(Path example, String gateways) throws IOException {
         ProcessBuilder node = new ProcessBuilder("node", "server/main.js")
                 .directory(example.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         node.environment().putAll(variables);
-        node.environment()
-                .put(
-                        "SKEIN_GATEWAYS",
-                        cluster.state().nodes().stream()
-                                .map(each -> "http://" + each.edge())
-                                .collect(Collectors.joining(",")));
+        node.environment().put("SKEIN_GATEWAYS", gateways);
         backend = node.start();
         assertEquals("The chat is at " + url + "/", backend.inputReader().readLine());
     }

@@ -1,0 +1,77 @@
+package dev.skein.systemtests.edge;
+
+import static dev.skein.core.testing.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.skein.local.launch.PlaceName;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The example chat in Chromium, behind a proxy that refuses WebSockets and adds a path prefix. */
+@Timeout(400)
+@Tag("slow")
+class ChatBehindNginxSystemTest {
+
+    @Test
+    void usersChatAcrossTheLossOfTheirRegion(@TempDir Path data) throws Exception {
+        assumeTrue(NodeJs.isThere(), "Node.js and npm are not on the PATH");
+        Optional<Nginx> installed = Nginx.find();
+        assumeTrue(installed.isPresent(), "nginx is not installed");
+        try (Nginx nginx = installed.get();
+                NodeJs browser = NodeJs.start("browser.js", "chat-nginx");
+                ChatExample chat = new ChatExample()) {
+            assumeTrue(Page.launch(browser).isPresent(), "there is no Chromium for this machine");
+            chat.start(data, Optional.of(nginx));
+            Page ann = signIn(browser, chat, "ann");
+            Page bob = signIn(browser, chat, "bob");
+            ann.type("before\n");
+            bob.await("shows('ann before')");
+
+            String status = ann.await("document.querySelector('#status').textContent.startsWith('region')")
+                    .evaluate("document.querySelector('#status').textContent")
+                    .asText();
+            chat.cluster.kill(PlaceName.region(status.substring("region ".length())));
+            ann.type("during\n");
+            bob.await("shows('ann during')").type("after\n");
+
+            for (Page page : List.of(ann, bob)) {
+                eventually(
+                        Duration.ofMinutes(1),
+                        () -> assertEquals(List.of("ann before", "ann during", "bob after"), texts(page)));
+                page.assertNoProblems();
+            }
+            String requests = Files.readString(data.resolve("nginx/access.log"));
+            assertTrue(requests.contains("POST /realtime/emulation"), requests);
+        }
+    }
+
+    private static Page signIn(NodeJs browser, ChatExample chat, String user) throws IOException {
+        Page page = Page.open(browser, chat.url + "/#general", 900, 700, "light");
+        page.awaitFocus("#name").type(user + "\n");
+        try (InputStream script = NodeJs.class.getResourceAsStream("/sdk/chat-observer.js")) {
+            page.await("!document.querySelector('#send').disabled").evaluate(new String(script.readAllBytes(), UTF_8));
+        }
+        return page;
+    }
+
+    private static List<String> texts(Page page) {
+        return page.evaluate("transcript()")
+                .valueStream()
+                .map(JsonNode::asText)
+                .map(line -> line.substring(line.indexOf(' ') + 1))
+                .toList();
+    }
+}
