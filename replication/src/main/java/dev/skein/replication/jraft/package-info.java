@@ -31,6 +31,9 @@
  *   <li>{@code TermGuard} hides higher terms from a leader whose disk is stalled. Assumes: a leader steps down without
  *       a quorum's responses. Guard: {@code TermGuardTest},
  *       {@code RaftLinksIT#aLeaderWhoseDiskStandsStillFallsSilentAndIsSucceeded}.
+ *   <li>{@code ReadRefusals} fails a read's heartbeat that a follower has refused, and {@code GroupNode} confirms no
+ *       read in a joint configuration. Assumes: JRaft counts a failed call without reading its response; the private
+ *       field {@code conf} holds the configuration. Guard: {@code ReadConfirmationIT}.
  *   <li>{@code SenderGate} refuses non-members while a leader is known, and admits their pre-votes otherwise.
  *       Assumes: {@code getCurrentConf} lists the members; a follower does not record a pre-vote. Guard:
  *       {@code RaftLinksIT#aStrangersVoteDoesNotUnseatALeader},

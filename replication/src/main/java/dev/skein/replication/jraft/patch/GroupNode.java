@@ -1,6 +1,7 @@
 package dev.skein.replication.jraft.patch;
 
 import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogId;
@@ -153,9 +154,16 @@ public final class GroupNode extends NodeImpl {
     @Override
     public void handleReadIndexRequest(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
         CONFIRMING_READ.set(true);
+        readLock.lock();
         try {
-            super.handleReadIndexRequest(request, done);
+            if (isLeader(false) && JRaftFields.isJoint(this)) {
+                // JRaft would ask only the new voters, although the old ones alone may have elected another leader.
+                done.run(new Status(RaftError.EAGAIN, "the voters are changing"));
+            } else {
+                super.handleReadIndexRequest(request, done);
+            }
         } finally {
+            readLock.unlock();
             CONFIRMING_READ.set(false);
         }
         if (isLeader(false)) {

@@ -1,6 +1,7 @@
 package dev.skein.replication.jraft.patch;
 
 import com.alipay.sofa.jraft.ReadOnlyService;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
 import com.alipay.sofa.jraft.core.Replicator;
@@ -18,6 +19,7 @@ public final class JRaftFields {
 
     private static final VarHandle LEADER_SEEN = field(NodeImpl.class, "lastLeaderTimestamp", long.class);
     private static final VarHandle FOLLOWER_SEEN = field(Replicator.class, "lastRpcSendTimestamp", long.class);
+    private static final VarHandle MEMBERS = field(NodeImpl.class, "conf", ConfigurationEntry.class);
     private static final VarHandle READS = field(NodeImpl.class, "readOnlyService", ReadOnlyService.class);
     private static final VarHandle SCANNER =
             field(ReadOnlyServiceImpl.class, "scheduledExecutorService", ScheduledExecutorService.class);
@@ -34,6 +36,11 @@ public final class JRaftFields {
     /** Advances the time of the last acknowledged request, by which a leader decides to step down. No read uses it. */
     public static void followerSeen(ThreadId replicator, long nanos) {
         advance(FOLLOWER_SEEN, replicator.getData(), nanos);
+    }
+
+    /** Whether the group is in a joint configuration. The caller holds the node's lock. */
+    static boolean isJoint(NodeImpl node) {
+        return MEMBERS.get(node) instanceof ConfigurationEntry members && !members.isStable();
     }
 
     /**

@@ -20,6 +20,7 @@ import dev.skein.replication.disk.DiskFitness;
 import dev.skein.replication.jraft.RaftPeers;
 import dev.skein.replication.jraft.patch.AnswerFilter;
 import dev.skein.replication.jraft.patch.GroupNode;
+import dev.skein.replication.jraft.patch.ReadRefusals;
 import dev.skein.replication.jraft.patch.SnapshotOffers;
 import dev.skein.replication.jraft.patch.TermGuard;
 import dev.skein.replication.jraft.patch.VotersLogs;
@@ -163,6 +164,11 @@ final class LinkRpcClient implements RpcClient {
     private AnswerFilter filter(Object request) {
         if (request instanceof RequestVoteRequest vote) {
             return vote.getPreVote() ? bound().preVotes().sent(vote) : votersLogs.filter(vote);
+        }
+        if (request instanceof AppendEntriesRequest append
+                && RaftMessage.isHeartbeat(append)
+                && GroupNode.isConfirmingRead()) {
+            return new ReadRefusals();
         }
         TermGuard guard = new TermGuard(request, links().disk());
         return request instanceof AppendEntriesRequest append && !RaftMessage.isHeartbeat(append)
